@@ -30,6 +30,7 @@ module dev.logkv.server {
             dev.logkv.cli;
     exports dev.logkv.server.spi;
 
+    uses dev.logkv.server.ClusterBackups;
     uses dev.logkv.server.spi.ClusterProvider;
     uses dev.logkv.server.spi.InterpreterProvider;
     uses dev.logkv.server.spi.ReplicaReader;

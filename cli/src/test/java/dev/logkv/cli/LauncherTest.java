@@ -146,12 +146,18 @@ class LauncherTest {
         Path node = checkout.resolve("node");
         Path store = Files.createDirectories(node.resolve("shards/0/store"));
         for (String command :
-                List.of("backup " + node, "backup " + store, "restore " + node, "restore s3://b")) {
+                List.of(
+                        "backup " + node,
+                        "backup " + store,
+                        "restore " + node,
+                        "restore s3://b",
+                        "backups " + node,
+                        "backups s3://b")) {
             assertThat(entries(run(Map.of(), command.split(" ", 2)), "-cp"))
                     .as(command)
                     .containsAll(NODE_JARS);
         }
-        for (String command : List.of("backup", "restore")) {
+        for (String command : List.of("backup", "backups", "restore")) {
             assertThat(run(Map.of(), command, "from", "to")).doesNotContain("-cp");
         }
     }

@@ -10,6 +10,7 @@ import dev.logkv.cli.console.Style;
 import dev.logkv.cli.console.Table;
 import dev.logkv.cli.option.BackupKeyArgument;
 import dev.logkv.cli.option.BackupLocation;
+import dev.logkv.server.ClusterBackups;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -88,9 +89,9 @@ public final class BackupsCommand implements Callable<Integer> {
                 exitCode = Math.max(exitCode, list(repository.shard(shard)));
             }
         }
-        List<String> problems = ShardSurvey.problems(repository, shards);
+        List<String> problems = ClusterBackups.load().problems(repository);
         if (isCluster && !json && problems.isEmpty() && exitCode == ExitCodes.OK) {
-            printCluster(ShardSurvey.commonPeriods(repository, shards));
+            printCluster(repository);
         }
         for (String problem : problems) {
             context.streams().say("incomplete: " + problem);
@@ -104,13 +105,14 @@ public final class BackupsCommand implements Callable<Integer> {
         return exitCode;
     }
 
-    private void printCluster(List<ShardSurvey.Period> periods) {
+    private void printCluster(Backup repository) {
+        List<ClusterBackups.Period> periods = ClusterBackups.load().commonPeriods(repository);
         Output out = context.streams().out();
         if (periods.isEmpty()) {
             out.line(
                     "the whole cluster: its shards have no point in time in common; each is restored to its newest state");
         }
-        for (ShardSurvey.Period period : periods) {
+        for (ClusterBackups.Period period : periods) {
             out.line(
                     "the whole cluster: any point in time from %s to %s"
                             .formatted(period.first(), period.last()));
@@ -125,7 +127,7 @@ public final class BackupsCommand implements Callable<Integer> {
 
     /** If the cluster still needs a skipped repository, its slots are reported as missing. */
     private boolean skips(Backup backup) {
-        boolean lacksKey = ShardSurvey.lacksKey(backup);
+        boolean lacksKey = ClusterBackups.load().needsAnotherKey(backup);
         if (lacksKey) {
             context.streams()
                     .say("omitting " + backup.location() + ", which needs another encryption key");

@@ -125,7 +125,7 @@ public final class RestoreCommand implements Callable<Integer> {
                                         BackupText.LOSS_MAX,
                                         warning -> context.streams().say("warning: " + warning));
         boolean isNumbered = line != null || (moment != null && time == null);
-        List<Integer> shards = ClusterRestore.shardsOf(repository, time);
+        List<Integer> shards = ShardRestore.shardsOf(repository, time);
         if (shards.isEmpty()) {
             restore(repository, target);
         } else if (isNumbered) {
@@ -157,13 +157,12 @@ public final class RestoreCommand implements Callable<Integer> {
                             "restore",
                             quiet.isSet(),
                             progress ->
-                                    new ClusterRestore(
-                                                    repository.withProgress(progress),
-                                                    target,
-                                                    time,
-                                                    warnings::add)
-                                            .allowingStaleSlots(allowsStaleSlots)
-                                            .run());
+                                    ShardRestore.run(
+                                            repository.withProgress(progress),
+                                            target,
+                                            time,
+                                            allowsStaleSlots,
+                                            warnings::add));
             if (!quiet.isSet()) {
                 lines.forEach(context.streams().out()::line);
             }

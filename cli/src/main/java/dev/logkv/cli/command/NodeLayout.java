@@ -42,6 +42,14 @@ public final class NodeLayout {
         }
     }
 
+    /** Refuses a directory that would be served as empty because its restore was interrupted. */
+    public static void checkRestoreFinished(Path directory) {
+        if (Files.exists(directory.resolve("shards.tmp-restore")) && shards(directory).isEmpty()) {
+            throw CommandFailure.unusable(
+                    "the restore into " + directory + " was interrupted; run it again");
+        }
+    }
+
     /** Returns the real path of the longest part of a path that exists. */
     private static Path realAncestor(Path path) {
         Path absolute = path.toAbsolutePath();

@@ -19,7 +19,6 @@ import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Range;
-import dev.logkv.cli.backup.ClusterRestore;
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.DiskStores;
@@ -133,7 +132,7 @@ final class ServerRun {
                         path ->
                                 ServerLog.info(
                                         "the backup directory " + path + " does not exist yet"));
-        ClusterRestore.checkFinished(store.directory());
+        NodeLayout.checkRestoreFinished(store.directory());
         var run = new ServerRun(given, store, settings, stop);
         if (redis != null && !isNode) {
             try (FirstStart start = run.firstStart) {

@@ -3,7 +3,7 @@ package dev.logkv.cli.serve;
 import dev.logkv.Backup;
 import dev.logkv.ProgressListener;
 import dev.logkv.cli.backup.BackupText;
-import dev.logkv.cli.backup.ClusterRestore;
+import dev.logkv.cli.backup.ShardRestore;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.DiskStores;
 import dev.logkv.cli.command.NodeLayout;
@@ -40,15 +40,14 @@ final class StartupRestore implements ProgressListener {
         // A restart with a store must not depend on the repository.
         boolean hasStore = DiskStores.holdsFinishedStore(directory);
         if (!hasStore
-                && ClusterRestore.shardsOf(repository, null).stream()
+                && ShardRestore.shardsOf(repository, null).stream()
                         .anyMatch(shard -> !repository.shard(shard).isEmpty())) {
             if (!foundsCluster) {
                 throw CommandFailure.usage(
                         repository.location()
                                 + " has the backups of a cluster; add --cluster-init");
             }
-            new ClusterRestore(repository, directory, null, ServerLog::warn)
-                    .run()
+            ShardRestore.run(repository, directory, null, false, ServerLog::warn)
                     .forEach(ServerLog::info);
             return;
         }

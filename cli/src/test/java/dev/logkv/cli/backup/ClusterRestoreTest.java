@@ -9,6 +9,8 @@ import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKV;
 import dev.logkv.cli.Cli;
 import dev.logkv.cli.command.NodeLayout;
+import dev.logkv.server.ClusterBackups;
+import dev.logkv.server.ClusterBackups.StaleSlots;
 import dev.logkv.server.spi.ReplicaReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,8 +18,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,8 +88,8 @@ class ClusterRestoreTest {
         Instant standalone = backup.list().spans().getFirst().last();
         backUp(1, 0, 0, 16_383);
 
-        assertThat(ClusterRestore.shardsOf(backup, null)).containsExactly(0);
-        assertThat(ClusterRestore.shardsOf(backup, standalone)).isEmpty();
+        assertThat(ShardRestore.shardsOf(backup, null)).containsExactly(0);
+        assertThat(ShardRestore.shardsOf(backup, standalone)).isEmpty();
     }
 
     @Test
@@ -185,30 +189,41 @@ class ClusterRestoreTest {
     }
 
     @Test
-    void intersection_hasOnlyTheTimesOfBoth_andJoinsOverlappingTimelines() {
-        List<Backup.Span> spans = List.of(span(25, 40), span(0, 10), span(8, 15));
+    void javaProgram_makesTheSameChecks_andRestores() {
+        ClusterBackups backups = ClusterBackups.load();
+        Backup repository = Backup.in(root.resolve("backups"));
+        Path target = root.resolve("target");
+        List<String> warnings = new ArrayList<>();
+        Supplier<List<Backup.Restored>> restore =
+                () -> backups.restore(repository, target, null, StaleSlots.REFUSE, warnings::add);
+        backUp(1, 0, 0, 8_191);
+        assertThat(backups.problems(repository)).singleElement().asString().contains("slot 8192");
+        assertThatThrownBy(restore::get)
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("slot 8192");
 
-        assertThat(ShardSurvey.intersection(List.of(period(5, 30), period(50, 60)), spans))
-                .containsExactly(period(5, 15), period(25, 30));
-    }
-
-    private static Backup.Span span(int first, int last) {
-        return new Backup.Span(1, 0, Instant.ofEpochSecond(first), 0, Instant.ofEpochSecond(last));
-    }
-
-    private static ShardSurvey.Period period(int first, int last) {
-        return new ShardSurvey.Period(Instant.ofEpochSecond(first), Instant.ofEpochSecond(last));
+        backUp(1, 1, 8_192, 16_383);
+        assertThat(backups.problems(repository)).isEmpty();
+        assertThat(restore.get())
+                .extracting(Backup.Restored::store)
+                .containsExactly(NodeLayout.store(target, 0), NodeLayout.store(target, 1));
+        assertThat(warnings).isEmpty();
+        assertThatThrownBy(restore::get)
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("not empty");
     }
 
     @Test
     void interruptedRestore_isNotServed_andCanBeRepeated() throws IOException {
         Path target =
                 Files.createDirectories(root.resolve("target/shards.tmp-restore")).getParent();
-        assertThatThrownBy(() -> ClusterRestore.checkFinished(target))
+        assertThatThrownBy(() -> NodeLayout.checkRestoreFinished(target))
                 .hasMessageContaining("was interrupted");
 
         backUp(1, 0, 0, 16_383);
+        // The interrupted run had already finished one shard.
+        Backup.in(root.resolve("backups")).shard(0).restore(target.resolve("shards.tmp-restore/0"));
         assertThat(restore("target").exitCode()).isZero();
-        ClusterRestore.checkFinished(target);
+        NodeLayout.checkRestoreFinished(target);
     }
 }

@@ -43,7 +43,7 @@ final class DirectoryConversion {
     private static final String LOCK = "LOCK";
     private static final String UNFINISHED = ".tmp";
     private static final String UNFINISHED_MARKER = "marker" + UNFINISHED;
-    private static final String UNFINISHED_RESTORE = "shards.tmp-restore";
+    static final String UNFINISHED_RESTORE = "shards.tmp-restore";
 
     /** Segments, tables, manifests and loads, which are numbered, and holds. */
     private static final Pattern STORE_FILE =
@@ -124,6 +124,17 @@ final class DirectoryConversion {
         } catch (IOException e) {
             throw failure(e);
         }
+    }
+
+    /** Checks that the directory has no store or shards, and is neither a node's nor inside one. */
+    void checkRestorable() throws IOException {
+        if (Files.exists(directory.resolve(SHARDS))
+                || isMarked()
+                || (Files.isDirectory(directory) && !storeFiles(directory).isEmpty())) {
+            throw new IllegalArgumentException(
+                    directory + " is not empty; restore into a new or empty directory");
+        }
+        checkNotNested();
     }
 
     /** Moves the files of the store in the directory itself to the unfinished store. */

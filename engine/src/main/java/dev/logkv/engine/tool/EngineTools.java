@@ -1,14 +1,12 @@
 package dev.logkv.engine.tool;
 
 import dev.logkv.engine.admin.OtherDatabase;
-import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.fs.FileFailure;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.table.Compressors;
 import dev.logkv.engine.version.ManifestFiles;
 import dev.logkv.engine.version.NodeMarker;
-import dev.logkv.engine.version.StoredManifest;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -36,23 +34,6 @@ public final class EngineTools {
     /** Returns whether a directory is a cluster node's. */
     public static boolean isNodeDirectory(Path directory) {
         return directory.resolve(ManifestFiles.name(NodeMarker.NUMBER)).toFile().exists();
-    }
-
-    /**
-     * Makes a restored store an unfinished restore again, whose files the next restore can reuse.
-     */
-    public static void reopenRestore(Path store) throws IOException {
-        try (Directory directory = new DiskFileSystem().openDirectory(store)) {
-            List<String> names = directory.list();
-            if (!names.contains(StoredManifest.RESTORING)) {
-                directory.create(StoredManifest.RESTORING).close();
-            }
-            for (String name : names) {
-                if (isManifest(name)) {
-                    directory.delete(name);
-                }
-            }
-        }
     }
 
     /**

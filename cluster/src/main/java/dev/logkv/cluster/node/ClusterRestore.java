@@ -1,13 +1,9 @@
-package dev.logkv.cli.backup;
+package dev.logkv.cluster.node;
 
 import dev.logkv.Backup;
-import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
-import dev.logkv.cli.command.CommandFailure;
-import dev.logkv.cli.command.Directories;
-import dev.logkv.cli.command.DiskStores;
-import dev.logkv.cli.command.NodeLayout;
-import dev.logkv.engine.tool.EngineTools;
+import dev.logkv.cluster.base.DurableFiles;
+import dev.logkv.server.ClusterBackups.StaleSlots;
 import dev.logkv.server.spi.ReplicaReader;
 import dev.logkv.server.spi.Topology;
 import java.io.IOException;
@@ -27,7 +23,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,28 +30,34 @@ import org.jspecify.annotations.Nullable;
  * restored. Not thread-safe.
  *
  * <p>The shards are backed up independently, so only the restored stores tell which belong
- * together. Shard 0 determines the cluster. A shard is omitted if it did not exist at that time, or
- * is left over from another cluster. If a split is backed up but its new shard is not, the old
- * shard's state from just before the split stands in for it, if that is recent.
+ * together. Shard 0 determines the cluster. A shard is omitted if it did not exist at the requested
+ * time, or is left over from another cluster. If a split is backed up but its new shard is not, the
+ * old shard's state from just before the split supplies the new shard's slots, provided that the
+ * split is recent.
  */
-public final class ClusterRestore {
-    /** An idle shard records the time every minute. */
+final class ClusterRestore {
+    /**
+     * The age at which a shard's backup counts as stale. Even an idle shard's backup advances every
+     * minute.
+     */
     private static final Duration AGE_MAX = Duration.ofMinutes(3);
 
     /**
-     * How far before a split to look, in milliseconds. Its time is from the cluster's clock, and
-     * those of a backup from one node's.
+     * The offsets before a split at which to try a restore of the parent shard, in milliseconds.
+     * Several are needed because the split's time comes from the cluster's clock, but a backup's
+     * times come from one node's clock.
      */
     private static final List<Integer> BEFORE_SPLIT_MILLIS = List.of(1, 100, 3_000, 30_000);
 
-    private static final String STAGING = "shards.tmp-restore";
+    /** The file with which the engine marks a store whose restore is unfinished. */
+    private static final String RESTORING = "restore.tmp";
 
     private record Part(Backup source, Backup.Restored restored, ReplicaReader.Shard state) {
         Part(Backup source, Backup.Restored restored) {
-            this(source, restored, ReplicaReader.load().shard(restored.store()));
+            this(source, restored, new ReplicaFiles().shard(restored.store()));
         }
 
-        /** Returns the slot after its last. */
+        /** Returns the exclusive end of the shard's slot range. */
         int endSlot() {
             return state.slots().last() + 1;
         }
@@ -66,92 +67,43 @@ public final class ClusterRestore {
     private final Path target;
     private final Path staging;
     private final @Nullable Instant time;
-    private final Consumer<String> news;
+    private final StaleSlots staleSlots;
+    private final Consumer<String> warnings;
     private final NavigableMap<Integer, Part> parts = new TreeMap<>();
     private int attempts;
-    private boolean allowsStaleSlots;
 
-    /** The shards that another cluster has backed up last. */
+    /** The shards whose newest backup belongs to a different cluster than shard 0's backup. */
     private final List<Integer> foreign = new ArrayList<>();
 
-    /** Why a shard that may have existed at that time cannot be restored. */
+    /**
+     * Why a shard could not be restored, or null. It is reported only if slots turn out to be
+     * missing.
+     */
     private @Nullable String uncovered;
 
     /**
      * Prepares a restore.
      *
      * @param time null for the newest state
-     * @param news receives warnings
      */
-    public ClusterRestore(
-            Backup repository, Path target, @Nullable Instant time, Consumer<String> news) {
+    ClusterRestore(
+            Backup repository,
+            Path target,
+            @Nullable Instant time,
+            StaleSlots staleSlots,
+            Consumer<String> warnings) {
         this.repository = repository;
         this.target = target;
-        this.staging = target.resolve(STAGING);
+        this.staging = target.resolve(DirectoryConversion.UNFINISHED_RESTORE);
         this.time = time;
-        this.news = news;
+        this.staleSlots = staleSlots;
+        this.warnings = warnings;
     }
 
-    /** Sets whether a split of any age may stand in for a shard without a backup. */
-    ClusterRestore allowingStaleSlots(boolean allows) {
-        allowsStaleSlots = allows;
-        return this;
-    }
-
-    /** Refuses a directory that would be served as empty because its restore was interrupted. */
-    public static void checkFinished(Path directory) {
-        if (Files.exists(directory.resolve(STAGING)) && NodeLayout.shards(directory).isEmpty()) {
-            throw CommandFailure.unusable(
-                    "the restore into " + directory + " was interrupted; run it again");
-        }
-    }
-
-    /**
-     * Returns the shards to restore, or none if the repository's own backups apply. It has both
-     * after a store or a single shard has grown into several, and the one that was in use wins.
-     */
-    public static List<Integer> shardsOf(Backup repository, @Nullable Instant time) {
-        List<Integer> shards = repository.shards();
-        // The store that a cluster has replaced may have written later, or with a key that is gone.
-        boolean isReplaced =
-                shards.contains(0)
-                        && repository.shard(0).cluster().isPresent()
-                        && (time == null || ShardSurvey.lacksKey(repository))
-                        && lastUse(repository.shard(0), time).isAfter(Instant.MIN);
-        if (shards.isEmpty() || isReplaced || repository.isEmpty()) {
-            return shards;
-        }
-        Instant own = lastUse(repository, time);
-        return shards.stream()
-                        .anyMatch(shard -> lastUse(repository.shard(shard), time).isAfter(own))
-                ? shards
-                : List.of();
-    }
-
-    /** Returns the latest time that a repository covers, up to a limit. */
-    private static Instant lastUse(Backup backup, @Nullable Instant limit) {
-        if (backup.isEmpty()) {
-            return Instant.MIN;
-        }
-        Backup.Listing listing = backup.list();
-        if (listing.spans().isEmpty()) {
-            return Instant.MAX; // all are corrupt, which its restore must report
-        }
-        return listing.spans().stream()
-                .filter(span -> limit == null || !span.first().isAfter(limit))
-                .map(span -> limit == null || span.last().isBefore(limit) ? span.last() : limit)
-                .max(Instant::compareTo)
-                .orElse(Instant.MIN);
-    }
-
-    /** Restores the shards, and returns a line about each. The target gets them all at once. */
-    public List<String> run() {
-        if (Files.exists(target.resolve("shards")) || DiskStores.holdsStore(target)) {
-            throw CommandFailure.usage(
-                    target + " is not empty; restore into a new or empty directory");
-        }
-        NodeLayout.checkWritable(target);
+    /** Restores the shards in a staging directory, and moves them to the target with one rename. */
+    List<Backup.Restored> run() {
         try {
+            new DirectoryConversion(target, () -> {}).checkRestorable();
             boolean isResumable = false;
             try {
                 reopenStaging();
@@ -162,7 +114,7 @@ public final class ClusterRestore {
                 throw outage;
             } finally {
                 if (!isResumable) {
-                    Directories.deleteTree(staging);
+                    DurableFiles.deleteRecursively(staging);
                 }
             }
         } catch (IOException e) {
@@ -171,16 +123,16 @@ public final class ClusterRestore {
     }
 
     /**
-     * Each restore below then keeps what the one with its number has downloaded in an earlier run.
+     * Marks the stores that an interrupted run has left as unfinished restores. The engine then
+     * reuses their files instead of downloading them again.
      */
     private void reopenStaging() throws IOException {
-        Directories.deleteTree(staging.resolve("shards"));
-        if (Files.exists(staging)) {
-            try (Stream<Path> stores = Files.list(staging)) {
-                for (Path store : stores.toList()) {
-                    if (!LogKV.isSystemFile(store.toFile().getName())) {
-                        EngineTools.reopenRestore(store);
-                    }
+        DurableFiles.deleteRecursively(staging.resolve("shards"));
+        for (String store : DurableFiles.list(staging)) {
+            Files.write(staging.resolve(store, RESTORING), new byte[0]);
+            for (String name : DurableFiles.list(staging.resolve(store))) {
+                if (name.endsWith(".manifest")) {
+                    Files.delete(staging.resolve(store, name));
                 }
             }
         }
@@ -209,7 +161,7 @@ public final class ClusterRestore {
         Backup source = repository.shard(shard);
         if (ShardSurvey.lacksKey(source)) {
             uncovered = "wrong key for " + source.location();
-            news.accept(
+            warnings.accept(
                     "omitting %s, which needs another encryption key".formatted(source.location()));
             return;
         }
@@ -220,8 +172,9 @@ public final class ClusterRestore {
             Part part = restore(source, time);
             if (!part.state.cluster().equals(cluster)) {
                 foreign.add(shard);
-                Directories.deleteTree(part.restored.store());
-            } else if (part.state.number() == shard) { // its log starts with that of its parent
+                DurableFiles.deleteRecursively(part.restored.store());
+            } else if (part.state.number() == shard) {
+                // Another number means that the store is still a copy of its parent shard.
                 parts.put(shard, part);
             }
         } catch (IllegalArgumentException e) {
@@ -230,13 +183,16 @@ public final class ClusterRestore {
             }
             boolean isPruned =
                     source.list().backups().stream().noneMatch(backup -> backup.number() == 1);
-            if (isPruned || lastUse(source, time).isAfter(Instant.MIN)) {
+            if (isPruned || ShardSurvey.lastUse(source, time).isAfter(Instant.MIN)) {
                 uncovered = e.getMessage();
             }
         }
     }
 
-    /** Takes a shard's last backup from shard 0's cluster, if slots are missing without it. */
+    /**
+     * If slots are still missing, restores the newest backup of a shard that the given cluster
+     * wrote.
+     */
     private void addEarlier(int shard, UUID cluster) throws IOException {
         Backup source = repository.shard(shard);
         Set<Integer> lines = new HashSet<>();
@@ -247,15 +203,15 @@ public final class ClusterRestore {
                 var part = new Part(source, source.restore(nextStore(), backup.number()));
                 if (part.state.cluster().equals(cluster) && part.state.number() == shard) {
                     parts.put(shard, part);
-                    news.accept(
+                    warnings.accept(
                             "shard %s is restored as of %s; its later backups are not from the same cluster as shard 0"
                                     .formatted(shard, backup.time()));
                     return;
                 }
-                Directories.deleteTree(part.restored.store());
+                DurableFiles.deleteRecursively(part.restored.store());
             }
         }
-        news.accept(
+        warnings.accept(
                 "omitting %s, which is not from the same cluster as shard 0"
                         .formatted(source.location()));
     }
@@ -277,12 +233,12 @@ public final class ClusterRestore {
 
     private void warnOfOldShards() {
         Map<Integer, Instant> ends = new TreeMap<>();
-        parts.forEach((shard, part) -> ends.put(shard, lastUse(part.source, null)));
+        parts.forEach((shard, part) -> ends.put(shard, ShardSurvey.lastUse(part.source, null)));
         Instant limit = Collections.max(ends.values()).minus(AGE_MAX);
         ends.forEach(
                 (shard, end) -> {
                     if (end.isBefore(limit)) {
-                        news.accept(
+                        warnings.accept(
                                 "the backup of shard %s ends at %s, long before the backup of another shard; its later writes are missing"
                                         .formatted(shard, end));
                     }
@@ -301,26 +257,27 @@ public final class ClusterRestore {
 
     private Part standIn(int slot) throws IOException {
         if (uncovered != null) {
-            throw CommandFailure.usage(uncovered);
+            throw new IllegalArgumentException(uncovered);
         }
         for (Part parent : parts.values()) {
             Instant split = parent.state.split();
             Part earlier = parent.endSlot() == slot && split != null ? before(parent, split) : null;
             if (earlier != null) {
-                news.accept(
+                warnings.accept(
                         "the shard with the slots %s-%s has no backup for the requested time, so these slots are restored as of the split at %s"
                                 .formatted(slot, earlier.endSlot() - 1, split));
                 return earlier;
             }
         }
-        throw CommandFailure.unusable(
+        throw new IllegalStateException(
                 "no backup in %s has the slot %s, so nothing was restored. Choose an earlier time with 'logkv restore --until', or restore each shards/N by itself"
                         .formatted(repository.location(), slot));
     }
 
     private @Nullable Part before(Part parent, Instant split) throws IOException {
-        if (!allowsStaleSlots && split.plus(AGE_MAX).isBefore(lastUse(parent.source, time))) {
-            throw CommandFailure.unusable(
+        if (staleSlots == StaleSlots.REFUSE
+                && split.plus(AGE_MAX).isBefore(ShardSurvey.lastUse(parent.source, time))) {
+            throw new IllegalStateException(
                     "the slots from %s have no backup since their split at %s, so nothing was restored. To accept the loss of their later writes, use 'logkv restore --allow-stale-slots'"
                             .formatted(parent.endSlot(), split));
         }
@@ -331,9 +288,9 @@ public final class ClusterRestore {
                         && earlier.state.cluster().equals(parent.state.cluster())) {
                     return earlier;
                 }
-                Directories.deleteTree(earlier.restored.store());
+                DurableFiles.deleteRecursively(earlier.restored.store());
             } catch (IllegalArgumentException notCovered) {
-                // A change of leader can leave a short gap.
+                // A change of leader can leave a short gap in the backups. Try an earlier time.
             }
         }
         return null;
@@ -348,24 +305,32 @@ public final class ClusterRestore {
     }
 
     /**
-     * A cluster is founded from consecutive numbers; after a split, they no longer determine the
-     * slots.
+     * Renumbers the shards consecutively, as a new cluster requires, and moves them to the target.
+     * Renumbering is safe because each store records its own slots.
      */
-    private List<String> install() throws IOException {
+    private List<Backup.Restored> install() throws IOException {
         while (parts.lastKey() >= parts.size()) {
             parts.put(freeNumber(), parts.pollLastEntry().getValue());
         }
-        List<String> lines = new ArrayList<>();
+        List<Backup.Restored> installed = new ArrayList<>();
         for (Map.Entry<Integer, Part> part : parts.entrySet()) {
             Backup.Restored restored = part.getValue().restored;
-            Path shard = Files.createDirectories(NodeLayout.shard(staging, part.getKey()));
-            Files.move(restored.store(), NodeLayout.store(staging, part.getKey()));
-            Directories.sync(shard);
-            lines.add(BackupText.summary(restored, NodeLayout.store(target, part.getKey())));
+            String number = part.getKey().toString();
+            Path shard = Files.createDirectories(staging.resolve("shards", number));
+            Files.move(restored.store(), shard.resolve("store"));
+            DurableFiles.sync(shard);
+            installed.add(
+                    new Backup.Restored(
+                            target.resolve("shards", number, "store"),
+                            restored.backup(),
+                            restored.sequence(),
+                            restored.time(),
+                            restored.bytes(),
+                            restored.duration()));
         }
-        Directories.sync(staging.resolve("shards"));
+        DurableFiles.sync(staging.resolve("shards"));
         Files.move(staging.resolve("shards"), target.resolve("shards"));
-        Directories.sync(target);
-        return lines;
+        DurableFiles.sync(target);
+        return installed;
     }
 }

@@ -1,0 +1,172 @@
+package dev.logkv.cluster.node;
+
+import dev.logkv.Backup;
+import dev.logkv.ContinuousBackup;
+import dev.logkv.server.ClusterBackups;
+import dev.logkv.server.spi.Topology;
+import java.nio.file.Path;
+import java.security.KeyException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides from their metadata whether the backups of shards add up to one cluster. {@link
+ * ClusterRestore} does the restoring.
+ */
+public final class ShardSurvey implements ClusterBackups {
+    /** For {@link java.util.ServiceLoader}. */
+    public ShardSurvey() {}
+
+    @Override
+    public List<Integer> shardsInUse(Backup repository, @Nullable Instant time) {
+        List<Integer> shards = repository.shards();
+        // A cluster takes precedence over the standalone store that it replaced, although that
+        // store's backups may be newer, or encrypted with a key that has since been removed.
+        boolean isReplaced =
+                shards.contains(0)
+                        && repository.shard(0).cluster().isPresent()
+                        && (time == null || lacksKey(repository))
+                        && lastUse(repository.shard(0), time).isAfter(Instant.MIN);
+        if (shards.isEmpty() || isReplaced || repository.isEmpty()) {
+            return shards;
+        }
+        Instant own = lastUse(repository, time);
+        return shards.stream()
+                        .anyMatch(shard -> lastUse(repository.shard(shard), time).isAfter(own))
+                ? shards
+                : List.of();
+    }
+
+    @Override
+    public boolean needsAnotherKey(Backup repository) {
+        return lacksKey(repository);
+    }
+
+    @Override
+    public List<Period> commonPeriods(Backup repository) {
+        if (repository.shard(0).isEmpty()) {
+            return List.of();
+        }
+        Optional<UUID> cluster = repository.shard(0).cluster();
+        List<Period> common = List.of(new Period(Instant.MIN, Instant.MAX));
+        for (int shard : readableShards(repository)) {
+            Backup source = repository.shard(shard);
+            if (source.cluster().equals(cluster)) {
+                common = intersection(common, source.isEmpty() ? List.of() : source.list().spans());
+            }
+        }
+        return common;
+    }
+
+    @Override
+    public List<String> problems(Backup repository) {
+        List<String> problems = new ArrayList<>();
+        var covered = new BitSet();
+        UUID cluster = null;
+        for (int shard : readableShards(repository)) {
+            Backup source = repository.shard(shard);
+            ContinuousBackup.Leader leader = source.leader().orElse(null);
+            if (leader == null) {
+                continue;
+            }
+            if (cluster == null) {
+                cluster = leader.cluster();
+            }
+            if (leader.shard() != shard) {
+                problems.add(
+                        "%s has the backups of shard %s"
+                                .formatted(source.location(), leader.shard()));
+            } else if (leader.cluster().equals(cluster) && !source.isEmpty()) {
+                covered.set(leader.firstSlot(), leader.lastSlot() + 1);
+            }
+        }
+        if (cluster != null && covered.nextClearBit(0) < Topology.SLOTS) {
+            problems.add(
+                    "no backup of the cluster %s has the slot %s"
+                            .formatted(cluster, covered.nextClearBit(0)));
+        }
+        return problems;
+    }
+
+    @Override
+    public List<Backup.Restored> restore(
+            Backup repository,
+            Path target,
+            @Nullable Instant time,
+            StaleSlots staleSlots,
+            Consumer<String> warnings) {
+        return new ClusterRestore(repository, target, time, staleSlots, warnings).run();
+    }
+
+    /**
+     * Omits the shards that need another key. Shard 0 is always in use, so a wrong key for it must
+     * fail.
+     */
+    private static List<Integer> readableShards(Backup repository) {
+        return repository.shards().stream()
+                .filter(shard -> shard == 0 || !lacksKey(repository.shard(shard)))
+                .toList();
+    }
+
+    /** Returns the latest time that a repository covers, up to a limit. */
+    static Instant lastUse(Backup backup, @Nullable Instant limit) {
+        if (backup.isEmpty()) {
+            return Instant.MIN;
+        }
+        Backup.Listing listing = backup.list();
+        if (listing.spans().isEmpty()) {
+            return Instant.MAX; // all backups are corrupt; a restore must report that
+        }
+        return listing.spans().stream()
+                .filter(span -> limit == null || !span.first().isAfter(limit))
+                .map(span -> limit == null || span.last().isBefore(limit) ? span.last() : limit)
+                .max(Instant::compareTo)
+                .orElse(Instant.MIN);
+    }
+
+    /** Returns the sorted and disjoint periods that are in both lists. */
+    static List<Period> intersection(List<Period> periods, List<Backup.Span> spans) {
+        List<Period> both = new ArrayList<>();
+        for (Period period : periods) {
+            for (Backup.Span span :
+                    spans.stream().sorted(Comparator.comparing(Backup.Span::first)).toList()) {
+                Instant first = Collections.max(List.of(period.first(), span.first()));
+                Instant last = Collections.min(List.of(period.last(), span.last()));
+                if (first.isAfter(last)) {
+                    continue;
+                }
+                if (!both.isEmpty() && !first.isAfter(both.getLast().last())) {
+                    Period earlier = both.removeLast();
+                    both.add(
+                            new Period(
+                                    earlier.first(),
+                                    Collections.max(List.of(earlier.last(), last))));
+                } else {
+                    both.add(new Period(first, last));
+                }
+            }
+        }
+        return both;
+    }
+
+    /** Implements {@link #needsAnotherKey}. */
+    static boolean lacksKey(Backup repository) {
+        try {
+            var _ = repository.leader();
+            return false;
+        } catch (IllegalArgumentException e) {
+            if (e.getCause() instanceof KeyException) {
+                return true;
+            }
+            throw e;
+        }
+    }
+}
