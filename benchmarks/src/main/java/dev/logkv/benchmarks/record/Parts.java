@@ -171,6 +171,17 @@ final class Parts {
                             random keys, and scans 50 entries at a time. The cold figure is its
                             first pass, and the warm one the least of three more."""),
                     new Part(
+                            "quiet",
+                            "Quiet stores",
+                            350,
+                            List.of(LAUNCHER, REDIS, ETCD),
+                            "quiet",
+                            "--warm-up 0 --seconds 1",
+                            """
+                            What a small store costs when it is idle or rarely written: a minute
+                            after 30 seconds of warm-up. The stores of one table run at the same
+                            time. LogKV's servers have a heap of 256 MiB."""),
+                    new Part(
                             "server-rates",
                             "Server: rates",
                             290,
@@ -232,7 +243,7 @@ final class Parts {
                     new Part(
                             "server-large",
                             "Server: more data than memory",
-                            1_260,
+                            910,
                             List.of(LAUNCHER, REDIS_BENCHMARK, MEMORY_LIMIT),
                             "server large --keys 60000000 --value-bytes 500 --memory-limit 3822"
                                     + " --load-seconds 3000 --seconds 10 --rest 90 --restarts 1",
