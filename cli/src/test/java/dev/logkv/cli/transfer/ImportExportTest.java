@@ -4,6 +4,7 @@ import static dev.logkv.build.Needs.Capability.POSIX_ATTRIBUTES;
 import static dev.logkv.build.Needs.Capability.POSIX_PROCESSES;
 import static dev.logkv.build.Needs.Capability.SYMBOLIC_LINKS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.build.Needs;
 import dev.logkv.cli.Cli;
@@ -158,23 +159,20 @@ class ImportExportTest {
     void export_ofARange_holdsNothingElse() {
         importTrades();
 
+        // The bucket has keys before and after this prefix.
         Cli.Result result =
                 Cli.run(
                         "export",
                         store,
-                        "-b",
-                        "trades",
-                        "--prefix",
-                        "xrp-eth/",
-                        "--limit",
-                        "1",
+                        "--bucket=trades",
+                        "--prefix=ada-btc/16",
                         "--reverse",
-                        "--format",
-                        "jsonl");
+                        "--format=jsonl");
 
-        assertThat(result.out().lines()).hasSize(1);
-        assertThat(result.out())
-                .startsWith("{\"key\":\"xrp-eth/1600000003003/700004\",\"value\":\"{");
+        assertThat(result.out().lines().map(line -> line.split("\"", -1)[3]))
+                .containsExactly("ada-btc/1600000004001/700005", "ada-btc/1600000000120/700002");
+        assertThat(Cli.run("export", store, "--bucket=trades", "--limit=1", "--format=jsonl").out())
+                .hasLineCount(1);
     }
 
     @Test
@@ -185,6 +183,25 @@ class ImportExportTest {
 
         assertThat(result.exitCode()).isEqualTo(4);
         assertThat(result.err()).contains("place.csv").doesNotContain("\tat ");
+        assertThat(temp.toFile().list()).containsExactly("store");
+    }
+
+    @Test
+    void outputFile_whoseWriteFailsMidway_keepsItsContent_andLeavesNothingBehind()
+            throws IOException {
+        Path file = Files.writeString(temp.resolve("out.csv"), "old");
+        AtomicFile.Content failing =
+                out -> {
+                    try (out) {
+                        out.write('x');
+                        throw new IOException("disk full");
+                    }
+                };
+
+        assertThatThrownBy(() -> AtomicFile.write(file, failing)).hasMessage("disk full");
+
+        assertThat(file).hasContent("old");
+        assertThat(temp.toFile().list()).containsExactly("out.csv");
     }
 
     @Test

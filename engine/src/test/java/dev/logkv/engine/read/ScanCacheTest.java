@@ -137,16 +137,27 @@ class ScanCacheTest {
             }
         }
         try (LogKV db = LogKV.open(directory)) {
-            assertThatThrownBy(
-                            () -> {
-                                for (int id = 0; id <= corrupt; id++) {
-                                    assertThat(read(db.scan(FIRST), 1)).hasSize(1);
-                                    db.delete(key(id));
-                                }
-                            })
-                    .isInstanceOf(LogKVException.Corruption.class);
+            // A scan without a limit bypasses the cache, and shows where the corrupt block begins.
+            List<byte[]> intact = new ArrayList<>();
+            try (Cursor all = db.scan(Range.all())) {
+                assertThatThrownBy(
+                                () -> {
+                                    while (all.next()) {
+                                        intact.add(all.key());
+                                    }
+                                })
+                        .isInstanceOf(LogKVException.Corruption.class);
+            }
+            assertThat(intact).hasSizeBetween(corrupt - 50, corrupt);
 
-            assertThatThrownBy(() -> read(db.scan(Range.all()), 1))
+            for (byte[] key : intact) {
+                try (Cursor first = db.scan(FIRST)) {
+                    assertThat(first.next()).isTrue();
+                    assertThat(first.key()).isEqualTo(key);
+                }
+                db.delete(key);
+            }
+            assertThatThrownBy(() -> read(db.scan(FIRST), 1))
                     .isInstanceOf(LogKVException.Corruption.class);
         }
     }

@@ -96,11 +96,16 @@ class LossyDiskTest {
 
     @Test
     void change_atTheFault_findsNoPower() throws IOException {
-        LossyDisk disk = disk(LossyDisk.Fault.POWER, 2, 0);
-        disk.beforeChange();
-        assertThatThrownBy(disk::beforeChange).isInstanceOf(IOException.class);
-        assertThatThrownBy(() -> disk.sync(file)).isInstanceOf(IOException.class);
-        assertThat(disk.survivors()).isEmpty();
+        LossyDisk disk = disk(LossyDisk.Fault.POWER, 3, 0);
+        disk.root().put("a", file);
+        disk.sync(disk.root());
+        write("kept", 0);
+        disk.sync(file);
+        write("lost", 0);
+
+        assertThatThrownBy(() -> disk.sync(file)).hasMessage("no power");
+        assertThatThrownBy(disk::beforeChange).hasMessage("no power");
+        assertThat(disk.survivors().get("a")).asString(StandardCharsets.US_ASCII).isEqualTo("kept");
     }
 
     @Test
