@@ -20,13 +20,13 @@ jobs:
       - run: sudo rm -rf "${RUNNER_TOOL_CACHE:?}/Java_Temurin-Hotspot_jdk"
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: 25}
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       # Suites create namespaces and control groups, and install a package.
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" sh -c "./dev install && ./dev $ARGUMENTS"
         env:
           ARGUMENTS: ${{ inputs.arguments }}
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: ${{ inputs.arguments }}
           path: |

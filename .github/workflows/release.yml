@@ -27,10 +27,10 @@ jobs:
       - run: sudo rm -rf "${RUNNER_TOOL_CACHE:?}/Java_Temurin-Hotspot_jdk"
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: 25}
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with: {environment-file: .ci/tools.yml, environment-name: logkv}
       - run: .ci/release.sh "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with: {name: release, path: target/release}
 
   # A job of its own, so that the build and its dependencies see no credentials.
@@ -43,7 +43,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v7
         with: {name: release, path: target/release}
       - run: .ci/publish.sh "$GITHUB_REF_NAME"
         env:

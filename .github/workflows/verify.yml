@@ -26,7 +26,7 @@ jobs:
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: 25, cache: maven}
       - if: runner.os == 'Linux'
-        uses: mamba-org/setup-micromamba@v2 # for .ci/lint
+        uses: mamba-org/setup-micromamba@v3 # for .ci/lint
       - if: runner.os == 'Linux'
         run: .ci/run
       - if: runner.os == 'macOS'
@@ -34,7 +34,7 @@ jobs:
       - if: runner.os == 'Windows'
         run: ./mvnw.cmd -B verify -Pslow
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: reports-${{ matrix.os }}
           path: "**/surefire-reports"
