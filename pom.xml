@@ -750,6 +750,20 @@
                             </execution>
                         </executions>
                     </plugin>
+                </plugins>
+            </build>
+        </profile>
+
+        <!-- The Javadoc, for the site. Publishing sets logkv.url, and thus includes it. -->
+        <profile>
+            <id>javadoc</id>
+            <activation>
+                <property>
+                    <name>logkv.url</name>
+                </property>
+            </activation>
+            <build>
+                <plugins>
                     <plugin>
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-resources-plugin</artifactId>

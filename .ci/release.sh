@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # .ci/release.sh [URL]: builds all artifacts and their checksums into target/release. It runs no tests.
-# With the project's URL, the Maven repository also gets Javadoc jars.
+# The project's URL goes into the libraries' POMs.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 version=$(.ci/version.sh)
@@ -27,7 +27,7 @@ fi
 
 work=$(mktemp -d "${TMPDIR:-/tmp}/logkv-release.XXXXXX")
 trap 'rm -rf "$work"' EXIT
-./mvnw -B -q -DskipTests -Pdistribution ${1:+-Ppublish "-Dlogkv.url=$1"} -Dmaven.install.skip \
+./mvnw -B -q -DskipTests -Pdistribution,javadoc ${1:+-Ppublish "-Dlogkv.url=$1"} -Dmaven.install.skip \
     "-DaltDeploymentRepository=release::file://$work/logkv-$version-maven" clean deploy
 mkdocs build -f site/mkdocs.yml --site-dir "$work/logkv-$version-site"
 

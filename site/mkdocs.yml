@@ -3,7 +3,7 @@ site_name: LogKV
 docs_dir: assets
 site_dir: ../target/site
 watch: [../docs]
-hooks: [pages.py]
+hooks: [pages.py, javadoc.py]
 use_directory_urls: false
 strict: true
 validation:
