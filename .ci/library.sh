@@ -69,9 +69,9 @@ readme() {
 
 mkdir "$work/readme"
 cd "$work/readme"
-readme java >First.java
-expect "program of the README" "User[name=Ada, city=London]" \
-    "$java" -cp "$repository/dev/logkv/logkv/$version/logkv-$version.jar" First.java
+readme java >Hello.java
+expect "program of the README, on JDK 21" 4411 \
+    "$jdk21/bin/java" -cp "$repository/dev/logkv/logkv/$version/logkv-$version.jar" Hello.java
 readme xml | grep -qF "<version>$version</version>" || {
     echo "the version in README.md differs from the one in pom.xml: $version" >&2
     exit 1

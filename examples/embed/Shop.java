@@ -39,12 +39,12 @@ public final class Shop {
             case "rush" -> rush(args[1]);
             case "history" -> history(args[1]);
             case "crash" -> crash();
-            default -> IO.println("deliver ITEM COUNT | rush ITEM | history CUSTOMER | crash");
+            default -> System.out.println("deliver ITEM COUNT | rush ITEM | history CUSTOMER | crash");
         }
     }
 
     void deliver(String item, long count) {
-        IO.println(stock.add(item, count) + " in stock");
+        System.out.println(stock.add(item, count) + " in stock");
     }
 
     boolean buy(Order order) {
@@ -74,12 +74,12 @@ public final class Shop {
                         });
             }
         }
-        IO.println("sold " + sold);
+        System.out.println("sold " + sold);
     }
 
     void history(String customer) {
         var newestTen = orders.query(BY_CUSTOMER).equalTo(customer).reversed().limit(10);
-        newestTen.values().forEach(IO::println);
+        newestTen.values().forEach(System.out::println);
     }
 
     void crash() {

@@ -50,11 +50,11 @@ public final class Inventory {
             case "scan" -> scan(args[1]);
             case "below" -> below(new BigDecimal(args[1]));
             case "tagged" -> tagged(args[1]);
-            case "sell" -> IO.println(sell(args[1]) ? "sold" : "not in stock");
-            case "check" -> IO.println(items.verifyIndexes());
+            case "sell" -> System.out.println(sell(args[1]) ? "sold" : "not in stock");
+            case "check" -> System.out.println(items.verifyIndexes());
             default -> {
-                IO.println("add NAME BARCODE PRICE TAG,TAG | scan BARCODE | below PRICE");
-                IO.println("tagged TAG | sell BARCODE | check");
+                System.out.println("add NAME BARCODE PRICE TAG,TAG | scan BARCODE | below PRICE");
+                System.out.println("tagged TAG | sell BARCODE | check");
             }
         }
     }
@@ -63,21 +63,21 @@ public final class Inventory {
         try {
             items.put(name, new Item(barcode, price, Set.of(tags), 1));
         } catch (DuplicateKey e) {
-            IO.println(e.getMessage());
+            System.out.println(e.getMessage());
         }
     }
 
     void scan(String barcode) {
-        IO.println(items.get(BY_BARCODE, barcode));
+        System.out.println(items.get(BY_BARCODE, barcode));
     }
 
     void below(BigDecimal price) {
         items.query(BY_PRICE).to(price).reversed().limit(10).stream()
-                .forEach(entry -> IO.println(entry.key() + " " + entry.value().price()));
+                .forEach(entry -> System.out.println(entry.key() + " " + entry.value().price()));
     }
 
     void tagged(String tag) {
-        IO.println(items.query(BY_TAG).equalTo(tag).keys().toList());
+        System.out.println(items.query(BY_TAG).equalTo(tag).keys().toList());
     }
 
     boolean sell(String barcode) {

@@ -24,7 +24,7 @@ public final class Release2 {
             var items =
                     db.bucket(
                             "items", KeyCodec.ofString(), ITEMS, List.of(BY_BARCODE, BY_SUPPLIER));
-            IO.println(items.query(BY_SUPPLIER).startsWith(args[0]).values().toList());
+            System.out.println(items.query(BY_SUPPLIER).startsWith(args[0]).values().toList());
         }
     }
 }

@@ -22,7 +22,7 @@ public final class Release3 {
     public static void main(String[] args) {
         try (LogKV db = LogKV.open(Path.of("inventory-data"))) {
             var items = db.bucket("items", KeyCodec.ofString(), ITEMS, List.of(), TO_CENTS);
-            IO.println(items.get(args[0]));
+            System.out.println(items.get(args[0]));
         }
     }
 }

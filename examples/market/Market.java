@@ -70,8 +70,8 @@ public final class Market {
             case "add" -> add(parse(args[1]));
             case "tally" -> tally();
             default -> {
-                IO.println("load FILE | volume SYMBOL FROM TO | id SYMBOL ID");
-                IO.println("highest SYMBOL [POSITION] | add LINE | tally");
+                System.out.println("load FILE | volume SYMBOL FROM TO | id SYMBOL ID");
+                System.out.println("highest SYMBOL [POSITION] | add LINE | tally");
             }
         }
     }
@@ -85,7 +85,7 @@ public final class Market {
     }
 
     static void print(Trade trade) {
-        IO.println(
+        System.out.println(
                 trade == null
                         ? "none"
                         : trade.key().time() + " " + trade.side() + " at " + trade.price());
@@ -95,7 +95,7 @@ public final class Market {
         try (Stream<String> lines = Files.lines(file)) {
             Stream<Trade> parsed = lines.skip(1).map(Market::parse);
             long count = trades.load(parsed.map(trade -> new TypedEntry<>(trade.key(), trade)));
-            IO.println(count + " trades");
+            System.out.println(count + " trades");
         }
     }
 
@@ -106,14 +106,14 @@ public final class Market {
     void volume(String symbol, Instant from, Instant to) {
         Stream<Trade> period =
                 trades.query().fromPrefix(symbol, from).toPrefix(symbol, to).values();
-        IO.println(period.map(Trade::amount).reduce(BigDecimal.ZERO, BigDecimal::add));
+        System.out.println(period.map(Trade::amount).reduce(BigDecimal.ZERO, BigDecimal::add));
     }
 
     void highest(String symbol, String position) {
         Query.Page<Key, Trade> page =
                 trades.query(BY_PRICE).prefix(symbol).reversed().after(position).page(2);
         page.entries().forEach(entry -> print(entry.value()));
-        IO.println(page.next() == null ? "end" : page.next());
+        System.out.println(page.next() == null ? "end" : page.next());
     }
 
     void tally() {
@@ -128,6 +128,6 @@ public final class Market {
             }
             feed.acknowledge();
         }
-        counts.query().stream().forEach(count -> IO.println(count.key() + " " + count.value()));
+        counts.query().stream().forEach(count -> System.out.println(count.key() + " " + count.value()));
     }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Immutable and thread-safe.
  *
  * <pre>{@code
- * items.query(byPrice).from(ten).to(twenty).values().forEach(IO::println);
+ * items.query(byPrice).from(ten).to(twenty).values().forEach(System.out::println);
  * orders.query().prefix("ada").reversed().limit(10).stream().toList();
  * }</pre>
  *

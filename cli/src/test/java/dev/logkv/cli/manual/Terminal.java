@@ -51,7 +51,7 @@ final class Terminal implements AutoCloseable {
         install(
                 "javac",
                 quoted(jdk + "/javac")
-                        + " -J-XX:TieredStopAtLevel=1 -Xlint:all,-path,-classfile -Werror");
+                        + " -J-XX:TieredStopAtLevel=1 --release 21 -Xlint:all,-path,-classfile -Werror");
         if (realRedis) {
             install(
                     "redis-cli",
