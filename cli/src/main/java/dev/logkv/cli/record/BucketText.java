@@ -19,30 +19,54 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts the keys, bounds and values that a user writes to the bytes of one bucket. Text is
- * parsed by the bucket's recorded codecs, or is stored as it is if there are none. The codecs are
- * read on first use, so raw access does not depend on them.
+ * Converts the keys, range bounds and values that a user gives the CLI to the bytes that one bucket
+ * stores.
  *
- * <p>Text that does not fit causes an {@link IllegalArgumentException}, and codecs that cannot be
- * used a {@link Unusable}. Not thread-safe.
+ * <p>A <em>typed</em> bucket has a description of its application's codecs recorded in the store.
+ * Input for a typed bucket is parsed and then encoded as those codecs would encode it: with {@code
+ * int} keys, the text {@code 5} becomes {@code 80 00 00 05}. Such input is called <em>typed
+ * text</em>. <em>Raw</em> input is already in its stored form, and is used unchanged, as is all
+ * input for an untyped bucket. The codecs are loaded on first use, so explicitly raw input works
+ * even if they are unreadable.
+ *
+ * <p>Methods throw {@link IllegalArgumentException} for text that does not fit the bucket's types,
+ * and {@link Unusable} if the recorded codecs cannot be used. Not thread-safe.
  */
 public final class BucketText {
 
-    /** Where a field comes from. That decides if it could be either typed text or stored bytes. */
+    /**
+     * The origin of an input field, which decides whether the field is read as typed text, as raw
+     * bytes, or as whichever fits.
+     */
     public enum Source {
-        /** Stored bytes, as hexadecimal digits give them. */
+        /** Raw bytes, such as those decoded from hexadecimal input. They are never parsed. */
         BYTES,
-        /** An argument, or a string of a batch. */
+        /** A command-line argument, or a scalar in a batch file. It may be typed text or raw. */
         TEXT,
-        /** Text that is known to be typed, so that bytes in it are hexadecimal. */
+        /**
+         * Text that is known to be typed, as with {@code --json}. Byte arrays in it are written in
+         * hexadecimal.
+         */
         TYPED,
-        /** Like {@link #TYPED}, but a string may still have its quotes. */
+        /**
+         * Typed text that may be a JSON literal. Unlike with {@link #TYPED}, quotes around a value
+         * of type string are JSON syntax, not content.
+         */
         JSON,
-        /** A cell of a table, a row as a JSON object of strings, or a JSON number. */
+        /**
+         * A CSV cell, a CSV row as a JSON object of strings, or a JSON number or boolean. It is
+         * parsed leniently: a quoted number is accepted as a number.
+         */
         CELL,
-        /** A JSON string, which {@code export} may have written with or without {@code --json}. */
+        /**
+         * A JSON string in an import file. It may be typed text from {@code export --json}, or raw
+         * bytes from a plain {@code export}.
+         */
         STRING,
-        /** A JSON string beside a hexadecimal member, as only a raw export writes it. */
+        /**
+         * A JSON string for an entry's key or value, where the other of the two is given in
+         * hexadecimal. Only a raw export writes that mix, so the string may be raw bytes.
+         */
         BESIDE_BYTES;
 
         private boolean isTyped() {
@@ -63,7 +87,7 @@ public final class BucketText {
         }
     }
 
-    /** The bucket has codecs, but no text can be converted by them. */
+    /** Thrown if the bucket's recorded codecs are unreadable, or too incomplete to encode text. */
     public static final class Unusable extends RuntimeException {
 
         private static final long serialVersionUID = 1L;
@@ -73,10 +97,10 @@ public final class BucketText {
         }
     }
 
-    /** Takes all text as bytes. */
+    /** A converter without codecs, which returns the bytes of every field unchanged. */
     public static final BucketText RAW = new BucketText(null, "", "");
 
-    /** Limits a message that repeats a part of the input. */
+    /** The maximum length of the part of an error message that may quote the user's input. */
     private static final int PROBLEM_CHARS_MAX = 400;
 
     private static final Pattern HEX_DIGITS = Pattern.compile("(?:\\p{XDigit}{2})++");
@@ -85,14 +109,21 @@ public final class BucketText {
     private final String bucket;
     private final String rawForm;
     private @Nullable StoredCodecs codecs;
+
+    /** True once {@link #codecs} needs no more loading, even if it is still null. */
     private boolean isRead;
+
     private boolean hasCreatedIncomplete;
+
+    /** Looks up the value that a put of a key would overwrite, or null if the key is absent. */
     private Function<byte[], byte @Nullable []> overwritten = this::stored;
 
     /**
-     * Creates the conversion for a bucket.
+     * Creates a converter for a bucket.
      *
-     * @param rawForm the option that errors suggest for raw bytes
+     * @param db the store, or null to treat all input as raw
+     * @param rawForm the option that error messages suggest for passing raw bytes, such as {@code
+     *     --hex}
      */
     public BucketText(@Nullable LogKV db, String bucket, String rawForm) {
         this.db = db;
@@ -100,13 +131,16 @@ public final class BucketText {
         this.rawForm = rawForm;
     }
 
-    /** Sets the lookup of the values that {@link #merged} reads. The default reads the bucket. */
+    /**
+     * Sets the function by which {@link #merged} looks up a key's current value, and returns this
+     * converter. By default, the value is read from the bucket.
+     */
     public BucketText mergingWith(Function<byte[], byte @Nullable []> lookup) {
         overwritten = lookup;
         return this;
     }
 
-    /** Returns the bucket's recorded codecs, or null. */
+    /** Returns the bucket's recorded codecs, or null if the bucket is untyped. */
     public @Nullable StoredCodecs codecs() {
         if (!isRead && db != null) {
             try {
@@ -120,15 +154,17 @@ public final class BucketText {
     }
 
     /**
-     * Returns a key.
+     * Converts a field to an encoded key.
      *
-     * @param isNew whether it will be stored. Otherwise it may have a former enum constant
+     * @param isNew true if the key will be written, which requires its enum constants to be
+     *     currently declared; false for a lookup, which may name a constant that was removed
      */
     public byte[] key(Field field, boolean isNew) {
         try {
             return convert(field, true, (type, tree) -> type.encode(tree, isNew));
         } catch (IllegalArgumentException e) {
-            // A key that a scan prints without \x differs from a mistake only in that it exists.
+            // The text may be a raw key copied from a scan's output. Without \x escapes, a raw key
+            // looks like a typo, so accept it only if the bucket contains that key.
             byte[] key = field.source == Source.TEXT ? KeyText.unescape(field.bytes) : null;
             Bucket entries = db == null ? null : db.findBucket(bucket);
             if (key == null
@@ -141,31 +177,48 @@ public final class BucketText {
         }
     }
 
-    /** Returns a value; see {@link #key}. */
+    /**
+     * Converts a field to an encoded value, without merging it with the stored value.
+     *
+     * @param isNew whether the value will be written, which requires its enum constants to be
+     *     currently declared
+     */
     public byte[] value(Field field, boolean isNew) {
         return convert(field, false, (type, tree) -> type.encode(tree, isNew));
     }
 
-    /** Returns the value to put under a key. A typed record keeps the components that it omits. */
+    /**
+     * Converts a field to the encoded value to put under a key. If the value is a typed record,
+     * components that the field omits are copied from the key's current value.
+     */
     public byte[] merged(byte[] key, Field field) {
         return convert(field, false, (type, tree) -> type.merge(tree, () -> toComplete(key)));
     }
 
-    /** Returns the stored record from which an incomplete value takes its other components. */
+    /**
+     * Returns the key's current value, which supplies the components that the input omits. If the
+     * key is absent, returns null and notes that the new record stays incomplete.
+     */
     private byte @Nullable [] toComplete(byte[] key) {
         byte[] stored = overwritten.apply(key);
         hasCreatedIncomplete |= stored == null;
         return stored;
     }
 
-    /** Returns whether {@link #merged} has left a value incomplete since the last call. */
+    /**
+     * Returns whether {@link #merged} has created an incomplete record since the last call: the
+     * input omitted components, and the key had no value to copy them from.
+     */
     public boolean takeIncomplete() {
         boolean was = hasCreatedIncomplete;
         hasCreatedIncomplete = false;
         return was;
     }
 
-    /** Warns if {@link #merged} has found no record to complete a value, as for a mistyped key. */
+    /**
+     * Prints a warning if {@link #takeIncomplete} is true. A partial update of an absent key may
+     * mean that the key was mistyped.
+     */
     public void warnIfIncomplete(Streams streams) {
         if (takeIncomplete()) {
             streams.say(
@@ -193,7 +246,10 @@ public final class BucketText {
         return db == null ? null : db.bucket(bucket).get(key);
     }
 
-    /** Returns the range of the keys that match all bounds. */
+    /**
+     * Returns the range of keys that have the prefix and lie between the bounds. A null argument
+     * sets no restriction.
+     */
     public Range range(@Nullable Field prefix, @Nullable Field from, @Nullable Field to) {
         byte[] lower = bound(from);
         byte[] upper = bound(to);
@@ -203,7 +259,10 @@ public final class BucketText {
         return KeyBounds.range(bound(prefix), lower, upper);
     }
 
-    /** Returns a bound of an index, or null for no text. */
+    /**
+     * Encodes typed text as a range bound or prefix for a secondary index. Returns null if the text
+     * is null.
+     */
     public static byte @Nullable [] indexBound(
             IndexReader index, @Nullable String text, boolean isPrefix) {
         try {
@@ -229,8 +288,9 @@ public final class BucketText {
     }
 
     /**
-     * An empty bound stays empty, so that an unset shell variable is noticed with any codec. A
-     * binary one comes from a change feed, and need not be a whole key.
+     * Returns whether a bound bypasses the key codec. An empty bound does, so that later checks can
+     * detect an unset shell variable whatever the codec. Binary text does too, because it comes
+     * from a change feed's output and may be only part of a key.
      */
     private static boolean isRaw(@Nullable Field bound) {
         return bound == null
@@ -239,7 +299,11 @@ public final class BucketText {
                 || (bound.source == Source.TEXT && isBinary(bound.bytes));
     }
 
-    /** Returns whether a stored value equals the expected one, whichever release wrote it. */
+    /**
+     * Returns whether a stored value equals the expected value. If the bytes differ, a typed value
+     * is re-encoded and compared again, because another release of the application may have encoded
+     * the same value differently.
+     */
     public boolean matches(byte @Nullable [] stored, Field expected) {
         byte[] bytes = value(expected, false);
         if (Arrays.equals(stored, bytes)) {
@@ -252,11 +316,15 @@ public final class BucketText {
             return Arrays.equals(
                     codecs.values().encode(codecs.values().decode(stored), false), bytes);
         } catch (IllegalArgumentException | IllegalStateException e) {
-            return false; // unlike the expected value, it does not fit the codec
+            // The stored value does not fit the codec but the expected value does, so they differ.
+            return false;
         }
     }
 
-    /** Returns a key as a plain scan prints it, but escaped if that text would mean another key. */
+    /**
+     * Formats a key as a raw scan prints it. If that text, given as input, would be parsed as a
+     * different key, every byte is escaped in hexadecimal instead.
+     */
     public String show(byte[] key) {
         String shown = KeyText.show(key, false);
         StoredCodecs.Type type = shown.contains("\\x") ? null : keysForOutput();
@@ -272,7 +340,12 @@ public final class BucketText {
         }
     }
 
-    /** Returns whether an import would restore an entry whose UTF-8 parts are written as text. */
+    /**
+     * Returns whether an import would restore an entry's exact bytes, if the export writes the key
+     * and the value as text wherever they are valid UTF-8.
+     *
+     * @param source how the import will classify that text
+     */
     public boolean isImportable(byte[] key, byte[] value, Source source) {
         if (keysForOutput() == null) {
             return true;
@@ -288,34 +361,48 @@ public final class BucketText {
         }
     }
 
-    /** Returns whether stored bytes, written as text, would be parsed as another key or value. */
+    /**
+     * Returns whether a stored key or value, if printed as text and read back, would silently be
+     * converted to different bytes.
+     */
     public boolean isMisread(byte[] stored, boolean isKey) {
         try {
             var field = new Field(Source.TEXT, stored);
             return keysForOutput() != null
                     && !Arrays.equals(isKey ? key(field, false) : value(field, false), stored);
         } catch (IllegalArgumentException | Unusable e) {
-            return false; // refused, not misread
+            // Reading the text back fails with an error, so it is not silently misread.
+            return false;
         }
     }
 
-    /** Returns whether the bucket's codecs, if it has any, can read an entry. */
+    /**
+     * Returns whether the bucket's codecs can decode an entry; true if there are no usable codecs.
+     */
     public boolean reads(byte[] key, byte[] value) {
         return keysForOutput() == null
                 || codecs == null
                 || (codecs.keys().reads(key) && codecs.values().reads(value));
     }
 
+    /**
+     * Returns the type of the keys, or null if the bucket is untyped or its codecs are unusable.
+     */
     private StoredCodecs.@Nullable Type keysForOutput() {
         try {
             StoredCodecs known = codecs();
             return known == null ? null : known.keys();
         } catch (Unusable | LogKVException.Corruption e) {
-            isRead = true; // raw output goes on without codecs
+            // Treat the bucket as untyped from now on, so that raw output still works.
+            isRead = true;
             return null;
         }
     }
 
+    /**
+     * Returns the stored form of a field: raw input unchanged, or typed text parsed and passed to
+     * {@code encoder}.
+     */
     private byte[] convert(
             Field field, boolean isKey, BiFunction<StoredCodecs.Type, Object, byte[]> encoder) {
         StoredCodecs known = field.source == Source.BYTES ? null : codecs();
@@ -347,7 +434,13 @@ public final class BucketText {
         }
     }
 
-    /** Returns the bytes of a field that is not typed text, or null. */
+    /**
+     * Returns the stored form of a field that is recognized as raw input, or null if the field must
+     * be parsed as typed text.
+     *
+     * @throws IllegalArgumentException if the field is ambiguous, or needs the application's custom
+     *     codec
+     */
     private static byte @Nullable [] storedBytes(
             Field field, StoredCodecs.Type type, boolean isKey) {
         if (type.kind().equals("string") || field.source.isTyped()) {
@@ -372,10 +465,12 @@ public final class BucketText {
             throw new IllegalArgumentException(
                     "it could be text or hexadecimal; --json reads it as hexadecimal");
         }
-        type.decode(field.bytes); // a custom codec may have a fixed length
+        // Decode only to validate, because a custom codec may require a fixed length.
+        type.decode(field.bytes);
         return field.bytes;
     }
 
+    /** Parses a field as JSON or as a plain scalar, and encodes the result. */
     private static byte[] parse(
             Field field,
             StoredCodecs.Type type,
@@ -395,7 +490,9 @@ public final class BucketText {
                     field.source == Source.CELL ? type.lenient() : type,
                     isJson ? Json.tree(text) : plain);
         } catch (IllegalArgumentException e) {
-            // A raw export has bytes as text. Any mistake of the right length looks like a scalar.
+            // The field is not valid typed text, but may be stored bytes that a raw export wrote as
+            // text. For scalars and composite keys, only BESIDE_BYTES allows this fallback, because
+            // a typo of the right length would decode too: any four characters are a valid int.
             boolean mayBeRaw =
                     field.source == Source.BESIDE_BYTES
                             || (!field.source.isTyped()
@@ -409,6 +506,10 @@ public final class BucketText {
         }
     }
 
+    /**
+     * Returns whether bytes are invalid UTF-8, or contain an ASCII control character other than a
+     * tab or line break.
+     */
     private static boolean isBinary(byte[] bytes) {
         for (byte b : bytes) {
             if (b == 0x7f || (b >= 0 && b < ' ' && b != '\t' && b != '\n' && b != '\r')) {

@@ -11,18 +11,19 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Reads records from CSV with any separator. Blank rows and titles above the header are skipped.
+ * Reads records from CSV with any separator. Blank rows, and title lines above the header, are
+ * skipped.
  *
- * <p>With key columns, the key is their joined values, and the value is the whole row as a JSON
- * object of strings. Without them, the columns must be {@code key,value}, in any spelling of {@link
- * BytesName}.
+ * <p>If the user names key columns, the key is their joined values, and the value is the whole row
+ * as a JSON object of strings. Otherwise the columns must be {@code key,value}, or their
+ * hexadecimal variants such as {@code key_hex}; see {@link BytesName}.
  */
 public final class CsvRecords implements RecordReader {
 
     static final List<String> TEXT_HEADER = List.of("key", "value");
     static final List<String> HEX_HEADER = List.of("key_hex", "value_hex");
 
-    /** The headers of files whose rows are a key and a value. */
+    /** The accepted headers if no key columns are named: a key column, then a value column. */
     private static final List<List<String>> PAIR_HEADERS =
             BytesName.spellings(JsonlRecords.KEY).stream()
                     .flatMap(
@@ -35,7 +36,10 @@ public final class CsvRecords implements RecordReader {
     private final QuoteCheck quotes;
     private final CsvRows rows;
     private final KeyRule rule;
+
+    /** Whether rows with too few fields are padded instead of rejected. */
     private final boolean hasShortRows;
+
     private final CsvHeader header;
     private final String headerPlace;
     private final List<String> columns;
@@ -47,13 +51,13 @@ public final class CsvRecords implements RecordReader {
     private byte[] key = {};
     private byte[] value = {};
 
-    /** Reads the header, and takes the values of these columns as the key. */
+    /** Creates a reader with default options that builds keys from the named columns. */
     CsvRecords(InputStream in, List<String> keyColumns) throws IOException, BadRecordException {
         this(in, KeyRule.of(keyColumns), ReadOptions.NONE);
     }
 
     /**
-     * Reads the header.
+     * Creates a reader, and reads the file's header.
      *
      * @param in UTF-8 text
      * @param rule how keys are built
@@ -115,7 +119,10 @@ public final class CsvRecords implements RecordReader {
         return CsvHeader.of(fields, rows.line()).requiring(rule.columns());
     }
 
-    /** Numbers the columns of the first row, without consuming it. */
+    /**
+     * Returns a header with numbered columns, for a file that has no header. The first row gives
+     * the column count, and is not consumed.
+     */
     private CsvHeader countColumns() throws IOException, BadRecordException {
         CsvRow row = rows.peek();
         return CsvHeader.numbered(row == null ? 0 : row.size());
@@ -136,7 +143,8 @@ public final class CsvRecords implements RecordReader {
         try {
             if (keyColumns.length > 0) {
                 key = rule.convert(key(row), text);
-                // The padding of a short row must not clear the components of a stored record.
+                // When merging a short row into a stored record, leave out the empty cells that pad
+                // the row, because they would clear the record's components.
                 byte[] object =
                         width < columns.size() && text.merges(key)
                                 ? Columns.encode(columns.subList(0, width), fields(row))
@@ -158,7 +166,12 @@ public final class CsvRecords implements RecordReader {
         this.text = text;
     }
 
-    /** A row that is wider than the header has a stray separator, even if it ends in blanks. */
+    /**
+     * Trims a row's surplus empty fields, pads a short row if that is allowed, and rejects the row
+     * if its width is still wrong. Values in the header's trailing unnamed columns are accepted
+     * only if the untrimmed row is no wider than the header, because a wider row suggests a stray
+     * separator.
+     */
     private void checkWidth(CsvRow row) throws BadRecordException {
         boolean mayHaveUnnamed = keyColumns.length > 0 && row.size() <= header.names().size();
         row.shorten(columns.size());
@@ -196,7 +209,10 @@ public final class CsvRecords implements RecordReader {
         return Columns.encode(names, fields);
     }
 
-    /** Whether the row is a blank line, or has separators only and is not a key with its value. */
+    /**
+     * Returns whether to skip a row as blank. A row of only separators is skipped if there are key
+     * columns; in a {@code key,value} file it counts as an entry.
+     */
     private boolean isNothing(CsvRow row) {
         return (keyColumns.length > 0 || (row.size() == 1 && columns.size() > 1)) && row.isBlank();
     }
@@ -238,7 +254,7 @@ public final class CsvRecords implements RecordReader {
     }
 
     /**
-     * Returns the fields of the current row by the names of their columns.
+     * Returns the current row's fields in the named columns.
      *
      * @throws IllegalArgumentException if there is no such column
      */

@@ -12,14 +12,17 @@ import org.jspecify.annotations.Nullable;
 /** Looks up the expiry of an entry that a command is about to overwrite. */
 public final class Expiries {
 
-    /** Longer values may exceed the heap, so a cursor reads their expiry without copying them. */
+    /**
+     * The size of the largest value that is copied to the heap to get its expiry. A larger value
+     * might not fit, so its expiry is read with a cursor, which does not copy the value.
+     */
     private static final int COPIED_BYTES_MAX = 1 << 16;
 
     private Expiries() {}
 
     /**
-     * Returns the expiry of an entry, or null if there is none. A corrupt entry has none, because
-     * overwriting it is a way to repair it.
+     * Returns the expiry of an entry, or null if the entry is absent or never expires. Also returns
+     * null for a corrupt entry, so that the caller can repair the entry by overwriting it.
      */
     public static @Nullable Instant of(Bucket bucket, byte[] key) {
         try {

@@ -19,11 +19,15 @@ import tools.jackson.core.JsonToken;
 /**
  * Reads records from UTF-8 JSON objects: one per line, array elements, or multi-line objects.
  *
- * <p>With key members, the key is their joined values, and the value is the whole object. Without
- * them, each object is {@code {"key":"...","value":"..."}}, as text or, under the names of {@link
- * BytesName}, in hexadecimal. For a typed bucket, they are any JSON, and there may be an {@code
- * expiry}, and {@code "merge":false} for a value that keeps no stored component. Other members are
- * dropped with a warning.
+ * <p>If the user names key members, the key is their joined values, and the value is the whole
+ * object. Otherwise each object must be {@code {"key":"...","value":"..."}}, or use hexadecimal
+ * members such as {@code key_hex} (see {@link BytesName}); other members are dropped with a
+ * warning.
+ *
+ * <p>For a typed bucket (a bucket with recorded codecs), {@code key} and {@code value} may be any
+ * JSON, and two more members are read. {@code expiry} sets the entry's expiry. {@code
+ * "merge":false} replaces the stored record entirely, instead of keeping the components that the
+ * value omits.
  */
 public final class JsonlRecords implements RecordReader {
 
@@ -32,7 +36,10 @@ public final class JsonlRecords implements RecordReader {
     private static final String EXPIRY = "expiry";
     private static final String MERGE = "merge";
 
-    /** Bounds the memory for a file whose members are all named differently. */
+    /**
+     * The maximum number of dropped member names that are kept for the warning. It bounds memory
+     * use if every object has different names.
+     */
     private static final int DROPPED_NAMES_MAX = 10;
 
     private static final List<String> KEY_NAMES = BytesName.spellings(KEY);
@@ -43,32 +50,38 @@ public final class JsonlRecords implements RecordReader {
 
     private final Set<String> droppedNames = new LinkedHashSet<>();
     private long recordsWithDropped;
+
+    /** The number of existing records that were overwritten with {@code "merge":false}. */
     private long replacedEntirely;
 
     private final JsonLines lines;
     private final KeyRule rule;
     private BucketText text = BucketText.RAW;
+
+    /** How JSON strings are converted: always as typed text, or possibly as raw bytes. */
     private Source strings = Source.STRING;
 
     /** The members of the current object that are not strings. */
     private final Set<String> unquoted = new HashSet<>();
 
+    /** Whether a JSON number or boolean was stored as text, because the bucket has no codecs. */
     private boolean hasLostTypes;
+
     private @Nullable Instant expiry;
     private byte[] key = {};
     private byte[] value = {};
 
-    /** Begins at the first line, with the values of these members as the key. */
+    /** Creates a reader for one object per line, which builds keys from the named members. */
     JsonlRecords(InputStream in, List<String> keyMembers) throws IOException {
         this(in, KeyRule.of(keyMembers), true);
     }
 
     /**
-     * Begins at the first line.
+     * Creates a reader that is positioned before the first object.
      *
-     * @param rule how keys are made
-     * @param isLines whether each line is an object, so that the next line can be read after a bad
-     *     one
+     * @param rule how keys are built
+     * @param isLines whether each line holds one object, which lets reading continue after a
+     *     malformed line
      */
     public JsonlRecords(InputStream in, KeyRule rule, boolean isLines) throws IOException {
         lines = isLines ? new JsonLines(in) : new JsonObjects(in);
@@ -124,7 +137,10 @@ public final class JsonlRecords implements RecordReader {
         noteDropped();
     }
 
-    /** Returns the scalar members as text, and those that a typed bucket can take as JSON. */
+    /**
+     * Returns the text of the current object's non-null scalar members, by name. Nested objects and
+     * arrays are included, as JSON, only when reading key-value pairs for a typed bucket.
+     */
     private Map<String, String> members() throws BadRecordException {
         var members = new LinkedHashMap<String, String>();
         boolean isPair = rule.columns().isEmpty();
@@ -167,6 +183,11 @@ public final class JsonlRecords implements RecordReader {
         return rule.key(lines::place, parts);
     }
 
+    /**
+     * Returns the key or the value of the current object, and marks its member as used.
+     *
+     * @param spellings the accepted member names: the name for text, then the names for hexadecimal
+     */
     private Field take(List<String> spellings, Map<String, String> members, Source source)
             throws BadRecordException {
         String name = spellings.getFirst();

@@ -17,9 +17,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the entries that the puts of an input file overwrite, and keeps or counts their expiries.
- * The overwritten entry may come from an earlier line that is not in the store yet, so the caller
- * reports each operation and each commit. Not thread-safe.
+ * Finds the entries that the puts of an input file overwrite. A put needs the old entry to keep the
+ * record components that the input omits, and to either keep the old expiry or count it as dropped.
+ *
+ * <p>The old entry may come from an earlier input line whose batch is not in the store yet. This
+ * class therefore tracks the uncommitted batch, and the caller must report each operation and each
+ * commit. Not thread-safe.
  */
 public final class Overwrites {
 
@@ -28,26 +31,30 @@ public final class Overwrites {
     private final Map<String, Target> targets = new HashMap<>();
 
     private boolean ignoresEarlierLines;
+
+    /** The number of committed puts that removed the expiry of the entry they overwrote. */
     private long dropped;
+
     private long droppedInBatch;
 
     /**
-     * Starts with an empty batch.
+     * Creates a tracker with an empty batch.
      *
-     * @param keepsExpiry whether a put without an expiry takes that of the overwritten entry
+     * @param keepsExpiry whether a put without an expiry inherits the overwritten entry's expiry
      */
     public Overwrites(LogKV db, boolean keepsExpiry) {
         this.db = db;
         this.keepsExpiry = keepsExpiry;
     }
 
-    /** Returns the state of a bucket, which need not exist. */
+    /** Returns the tracked state of a bucket. The bucket need not exist yet. */
     public Target in(String bucket) {
         return targets.computeIfAbsent(bucket, Target::new);
     }
 
     /**
-     * Makes each put overwrite the stored entry, for a bulk load, which cannot read its own lines.
+     * Stops tracking puts, so that each put sees only the entry in the store, not earlier input
+     * lines. A bulk load needs this, because it cannot read its own writes.
      */
     public void ignoreEarlierLines() {
         ignoresEarlierLines = true;
@@ -63,7 +70,7 @@ public final class Overwrites {
         droppedInBatch = 0;
     }
 
-    /** Warns if the committed batches have dropped expiries. */
+    /** Prints a warning if committed puts have removed the expiry of entries they overwrote. */
     public void report(Streams streams) {
         if (dropped > 0) {
             streams.say(
@@ -78,17 +85,24 @@ public final class Overwrites {
         private final String name;
         private final boolean hasRecords;
 
-        /** The entries of the batch that a later put can depend on. Null marks an absent key. */
+        /**
+         * The entries that the current batch has written or looked up, and that a later put may
+         * need. A null value marks a deleted or absent key.
+         */
         private final TreeMap<byte[], @Nullable Entry> pending =
                 new TreeMap<>(Arrays::compareUnsigned);
 
         /**
-         * The bounds of the batch's range deletions: whether the keys from each one on are deleted.
+         * The key ranges that the current batch deletes. Each boundary key maps to whether the keys
+         * from that boundary up to the next boundary are deleted.
          */
         private final TreeMap<byte[], Boolean> deletedRanges =
                 new TreeMap<>(Arrays::compareUnsigned);
 
-        /** False while no entry can have an expiry, which saves a first import its lookups. */
+        /**
+         * Whether any entry may have an expiry. It is false if the bucket started empty and no put
+         * has set an expiry, so that an import into a new bucket skips the expiry lookups.
+         */
         private boolean mayExpire;
 
         private Target(String name) {
@@ -106,7 +120,7 @@ public final class Overwrites {
         public byte @Nullable [] value(byte[] key) {
             Bucket bucket = bucketUnlessChanged(key);
             if (bucket != null) {
-                // Remember the entry, so that the put finds its expiry even if that has passed.
+                // Cache the entry, so that put() still finds its expiry if it expires in between.
                 pending.put(key, bucket.entry(key));
             }
             Entry entry = pending.get(key);
@@ -134,7 +148,8 @@ public final class Overwrites {
                 }
                 case Change.Delete delete -> pending.put(delete.key(), null);
                 case Change.DeleteRange delete -> deleteRange(delete.range());
-                case Change.DropBucket _ -> {} // alone in its batch
+                // Nothing to track: a drop is the only operation in its batch.
+                case Change.DropBucket _ -> {}
             }
             return change;
         }
@@ -168,8 +183,8 @@ public final class Overwrites {
         }
 
         /**
-         * Returns the bucket to read a key from, or null if there is none or the batch has changed
-         * the key.
+         * Returns the bucket to read a key from. Returns null if the bucket does not exist, or if
+         * the key's state is already known from the current batch.
          */
         private @Nullable Bucket bucketUnlessChanged(byte[] key) {
             if (pending.containsKey(key) || isInDeletedRange(key)) {

@@ -6,7 +6,8 @@ import java.nio.ByteBuffer;
 
 /**
  * The order-preserving codec for {@link BigInteger}: a length, followed by the shortest two's
- * complement form. The length is negated for negative numbers, so that longer ones sort first.
+ * complement form. The length is negated for negative numbers, so that greater magnitudes sort
+ * first.
  */
 final class BigIntegerCodec implements KeyCodec<BigInteger> {
 

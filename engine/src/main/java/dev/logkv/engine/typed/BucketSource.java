@@ -60,8 +60,8 @@ public class BucketSource implements MapSource {
     }
 
     /**
-     * Returns whether the expiry overloads are needed. A user's {@link Bucket} may not implement
-     * them.
+     * Returns whether writes must call the {@link Bucket} overloads that take an expiry. They are
+     * avoided if possible, because a user's implementation may not support them.
      */
     private boolean expires() {
         return !expiry.equals(Expiry.never());

@@ -18,11 +18,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value codecs for sets, maps and arrays: a {@link Frame} per element, or two per map entry.
- * Those of sets and maps are sorted by their bytes, so that equal values have equal encodings.
+ * The value codecs for sets, maps and arrays. Each element is written as a {@link Frame} (a length
+ * and the encoded bytes), and each map entry as two frames. Set elements and map entries are sorted
+ * by their encoded bytes, so that equal collections have equal encodings.
  *
- * @param kind the name of the collection in a {@link Schema}
- * @param frames the frame of the elements, or those of the keys and the values
+ * @param kind the collection's kind in a {@link Schema}: list (for an array), set or map
+ * @param frames the element frame; for a map, the key frame and then the value frame
  */
 public record CollectionCodec<T>(
         String kind, List<Frame> frames, Function<T, byte[]> writer, Function<byte[], T> reader)
@@ -50,7 +51,9 @@ public record CollectionCodec<T>(
     static Codec<?> ofEnumSet(Class<?> type, Frame element) {
         return new CollectionCodec<Set<Object>>(
                 Schema.SET,
-                List.of(element.declaredAs(int.class)), // like a primitive, it is never null
+                // Declaring the element as a primitive makes the schema forbid null, as EnumSet
+                // does.
+                List.of(element.declaredAs(int.class)),
                 set -> sorted(set.stream(), element::write),
                 bytes -> {
                     List<@Nullable Object> elements = new ListCodec(element).decode(bytes);
@@ -72,7 +75,8 @@ public record CollectionCodec<T>(
                 bytes -> Collections.unmodifiableSet(new LinkedHashSet<>(list.decode(bytes))));
     }
 
-    @SuppressWarnings("NullAway") // it infers entries without nulls for the lambda
+    // NullAway wrongly infers non-null keys and values for the lambda's entries.
+    @SuppressWarnings("NullAway")
     static Codec<?> ofMap(Frame key, Frame value) {
         return new CollectionCodec<Map<@Nullable Object, @Nullable Object>>(
                 Schema.MAP,
@@ -118,6 +122,7 @@ public record CollectionCodec<T>(
                 });
     }
 
+    /** Encodes each element, and concatenates the encodings in unsigned byte order. */
     private static <E extends @Nullable Object> byte[] sorted(
             Stream<E> elements, BiConsumer<E, ByteArrayOutputStream> write) {
         var target = new ByteArrayOutputStream();

@@ -41,7 +41,10 @@ final class ComponentCodecs {
         given.forEach((type, codec) -> known.put(Types.rawWrapper(type), codec));
     }
 
-    /** Registers a record's codec, unless the caller supplied a custom one for it. */
+    /**
+     * Registers the codec of a record or sealed interface, unless the type already has a codec,
+     * such as a custom codec from the caller.
+     */
     void add(Class<?> type, Codec<?> codec) {
         known.putIfAbsent(type, codec);
     }
@@ -52,9 +55,11 @@ final class ComponentCodecs {
     }
 
     /**
-     * Returns a frame for each component of a record.
+     * Returns a {@link Frame}, which reads and writes a length-prefixed value, for each component
+     * of a record.
      *
-     * @param byName the caller's codecs for single components
+     * @param byName custom codecs by component name, which override the codec of the component's
+     *     type
      */
     List<Frame> frames(RecordShape<?> shape, Map<String, Codec<?>> byName) {
         shape.checkNames(byName.keySet());

@@ -15,15 +15,25 @@ import java.util.Arrays;
  */
 final class DecimalCodec implements KeyCodec<BigDecimal> {
 
-    /** The sign byte of zero, which nothing follows. On disk: never change these values. */
+    /**
+     * The sign byte of zero, which is also its entire encoding. Negative numbers start with {@code
+     * ZERO - 1}, and positive numbers with {@code ZERO + 1}. Stored on disk: never change it.
+     */
     private static final int ZERO = 0x80;
 
+    /**
+     * The terminator of the digits, which sorts before every digit. Stored on disk: never change
+     * it.
+     */
     private static final byte END = '.';
 
-    /** The sign and the exponent. */
+    /** The length of the sign byte plus the exponent. */
     private static final int HEADER_BYTES = 1 + Integer.BYTES;
 
-    /** An integer with more trailing zeros keeps its exponent, so that decoding stays cheap. */
+    /**
+     * The maximum number of trailing zeros that decoding expands, returning 1000 instead of 1E+3.
+     * An integer with more zeros keeps a negative scale, because expanding it would be expensive.
+     */
     private static final int PLAIN_ZEROS_MAX = 64;
 
     @Override
@@ -78,6 +88,7 @@ final class DecimalCodec implements KeyCodec<BigDecimal> {
         return scale < 0 && scale >= -PLAIN_ZEROS_MAX ? value.setScale(0) : value;
     }
 
+    /** Inverts all bytes but the sign byte in place, and returns the array. */
     private static byte[] invert(byte[] bytes) {
         for (int i = 1; i < bytes.length; i++) {
             bytes[i] = (byte) ~bytes[i];

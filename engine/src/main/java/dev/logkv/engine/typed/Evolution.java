@@ -4,12 +4,24 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the changes of a schema that would misread stored bytes without an error. Whether the bytes
- * can be decoded at all is left to the codec, which sees the records that are really stored.
+ * Detects schema changes that would make a codec silently misread stored data.
+ *
+ * <p>The <em>declared</em> schema describes the codec that the application uses now, and the
+ * <em>stored</em> schema a codec that wrote the data. Some differences cause no decoding error: if
+ * two {@code int} components of a positional record are swapped, old values decode with their
+ * numbers exchanged. This class walks both schemas together, and reports changed types, moved
+ * components, and reused names or positions.
+ *
+ * <p>Changes that the codec itself detects, such as a different type tag in a named record, are
+ * left to the codec. They matter only if an affected record is actually stored.
  */
 public final class Evolution {
 
-    /** The pairs of kinds whose encodings differ in length, so that {@link Resolution} tells. */
+    /**
+     * The type changes that are allowed in values, as pairs of a declared and a stored kind. The
+     * two encodings differ in length, so they cannot be confused: {@link Resolution} widens the
+     * shorter number, and narrowing fails to decode.
+     */
     private static final Set<String> WIDENED =
             Set.of("int long", "long int", "float double", "double float");
 
@@ -21,24 +33,37 @@ public final class Evolution {
         this.isRollback = isRollback;
     }
 
-    /** Returns why a key codec does not fit the stored keys, with the remedy, or null. */
+    /**
+     * Checks a key schema against the schema of the stored keys. Returns a message with the
+     * incompatibility and its remedy, or null if the schemas are compatible.
+     */
     public static @Nullable String ofKeys(Schema declared, Schema stored) {
         return new Evolution(true, false).problem("the key", declared, stored);
     }
 
     /**
-     * Returns why a codec would misread stored values, with the remedy, or null.
+     * Checks whether a codec with the declared schema would misread stored values. Returns a
+     * message with the problem and its remedy, or null if there is no problem.
      *
-     * @param stored a schema that may be stored, or the {@linkplain Schema#union union} of all
-     * @param isRollback whether the declared schema may take back a name or a position that a later
-     *     one has given up
+     * @param stored a schema that stored values may have, or the {@linkplain Schema#union union} of
+     *     all those schemas
+     * @param isRollback whether to allow names and positions that a later schema has removed or
+     *     renamed, as is needed when the application returns to an earlier schema
      */
     public static @Nullable String ofValues(Schema declared, Schema stored, boolean isRollback) {
         return new Evolution(false, isRollback).problem("the value", declared, stored);
     }
 
+    /**
+     * Compares two schemas recursively, and returns the first incompatibility, or null.
+     *
+     * @param place the location within the key or value, for the message
+     * @param own the declared schema
+     */
     private @Nullable String problem(String place, Schema own, Schema stored) {
-        if (!isKey && own.kind().equals(Schema.KEY)) { // its parts have no lengths
+        // Apply the rules for keys to a composite key inside a value too. Its parts have no length
+        // prefixes, so a widened number could not be detected.
+        if (!isKey && own.kind().equals(Schema.KEY)) {
             return new Evolution(true, isRollback).problem(place, own, stored);
         }
         if (!isKey && WIDENED.contains(own.kind() + " " + stored.kind())) {
@@ -62,6 +87,10 @@ public final class Evolution {
         return null;
     }
 
+    /**
+     * Checks a stored part of a named record or sealed interface against the declared part with the
+     * same name. Returns the incompatibility, or null.
+     */
     private @Nullable String byName(String place, Schema record, Schema stored) {
         Schema own = record.part(stored.label());
         if (own == null) {
@@ -92,6 +121,10 @@ public final class Evolution {
         return isRemoved || tagsDiffer ? null : problem(place, own, stored);
     }
 
+    /**
+     * Checks a stored part against the declared part at the same position. Returns the
+     * incompatibility, or null.
+     */
     private @Nullable String byPosition(String place, Schema record, Schema stored, int position) {
         Schema own = position < record.parts().size() ? record.parts().get(position) : null;
         if (own == null || !own.label().equals(stored.label())) {

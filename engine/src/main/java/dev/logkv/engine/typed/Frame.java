@@ -9,9 +9,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The length-prefixed encoding of a record component or a list element: the length plus one as a
- * varint, followed by the encoded bytes. A single zero byte encodes null or an empty {@code
- * Optional}.
+ * Reads and writes a record component or a collection element as a <em>frame</em>: the length plus
+ * one as a varint, followed by the encoded bytes. A single zero byte encodes null or an empty
+ * {@code Optional}.
  *
  * @param isOptional whether the value is an {@code Optional}, whose content {@code codec} encodes
  * @param isPrimitive whether the declared type rejects null
@@ -26,7 +26,10 @@ record Frame(Codec<Object> codec, boolean isOptional, boolean isPrimitive) {
         return new Frame((Codec<Object>) codec, isOptional, false);
     }
 
-    /** Returns this frame for a declared type. */
+    /**
+     * Returns a copy of this frame whose {@code isPrimitive} tells whether the given type is
+     * primitive.
+     */
     Frame declaredAs(Type type) {
         return new Frame(codec, isOptional, type instanceof Class<?> plain && plain.isPrimitive());
     }

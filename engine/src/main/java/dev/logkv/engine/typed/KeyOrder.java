@@ -11,18 +11,30 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the bounds of ranges of keys. A bound compares times with an offset or a zone by their
- * instants. Stored keys sort by the zone too, so its bytes end before its first zone. Thread-safe.
+ * Encodes and checks the bounds of range queries over typed keys. Thread-safe.
+ *
+ * <p>Usually a bound is just an encoded key or key prefix. {@code OffsetDateTime} and {@code
+ * ZonedDateTime} are the exception. They are stored as an instant followed by a <em>zone</em> (the
+ * offset or zone id), but a query must compare only the instant: 12:00+01:00 and 11:00Z are the
+ * same bound. A bound's bytes are therefore cut off before the first zone. If the bound has more
+ * components after that zone, the keys at that instant must be checked individually with {@link
+ * #compare}.
+ *
+ * <p>To locate the zone inside nested, escaped or reversed parts, the bound is encoded twice with
+ * its zones <em>masked</em>, that is, replaced by a filler byte. The two encodings use different
+ * fillers, so they first differ where the first zone starts.
  */
 public final class KeyOrder<T> {
 
     /**
-     * A bound.
+     * An encoded lower or upper bound of a key range.
      *
-     * @param bytes its encoding, up to its first zone
-     * @param hasZone whether the bytes end at a zone, and so are a prefix of the keys at the bound
-     * @param inexact null unless parts follow that zone. Keys that start with the bytes must then
-     *     be {@linkplain #compare compared} with it
+     * @param bytes the encoded bound, cut off before its first time zone or offset, if it has any
+     * @param hasZone whether {@code bytes} was cut off, and so is a prefix of the keys that equal
+     *     the bound
+     * @param inexact the whole bound with its zones masked, if components follow the first zone;
+     *     otherwise null. If present, keys that start with {@code bytes} must be checked against it
+     *     with {@link KeyOrder#compare}
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Bound(byte[] bytes, boolean hasZone, byte @Nullable [] inexact) {}
@@ -30,7 +42,10 @@ public final class KeyOrder<T> {
     private final KeyCodec<T> codec;
     private final Schema schema;
 
-    /** Two codecs whose encodings differ at each zone, and nowhere else; none without zones. */
+    /**
+     * Two variants of the codec that replace each time zone with different filler bytes. Empty if
+     * the key type has no zones.
+     */
     private final List<KeyCodec<T>> masks;
 
     public KeyOrder(KeyCodec<T> codec) {
@@ -47,16 +62,23 @@ public final class KeyOrder<T> {
         return schema;
     }
 
-    /** Returns the bound at a key. */
+    /** Encodes a complete key as a bound. */
     public Bound atKey(T key) {
         return bound(Integer.MAX_VALUE, each -> each.encode(key));
     }
 
-    /** Returns the bound at the leading components of a composite key. */
+    /** Encodes the leading components of a composite key as a bound. */
     public Bound atPrefix(@Nullable Object... components) {
         return bound(components.length, each -> prefix(each, components));
     }
 
+    /**
+     * Builds a bound, and cuts it off before its first zone.
+     *
+     * @param components how many leading key components the bound covers
+     * @param encoder encodes the bound with a given codec, either the real codec or a masked
+     *     variant
+     */
     private Bound bound(int components, Function<KeyCodec<T>, byte[]> encoder) {
         byte[] exact = encoder.apply(codec);
         byte[] masked = masks.isEmpty() ? exact : encoder.apply(masks.getFirst());
@@ -72,7 +94,11 @@ public final class KeyOrder<T> {
         return new Bound(Arrays.copyOf(masked, zoneAt), true, fromZone > 1 ? masked : null);
     }
 
-    /** Compares a stored key with {@link Bound#inexact}. It is 0 if it has all its components. */
+    /**
+     * Compares a stored key with a bound's {@link Bound#inexact} bytes, ignoring time zones.
+     * Returns 0 if the key starts with all of the bound's components, a negative number if the key
+     * sorts before the bound, and a positive number otherwise.
+     */
     public int compare(byte[] key, byte[] inexact) {
         byte[] masked = masks.getFirst().encode(codec.decode(key));
         int length = Math.min(masked.length, inexact.length);
@@ -80,8 +106,9 @@ public final class KeyOrder<T> {
     }
 
     /**
-     * Refuses a lower bound above the upper one if they differ in a reversed part, because such a
-     * range is a period with its ends in the wrong places.
+     * Rejects a range whose lower bound sorts after its upper bound, if the bounds first differ in
+     * a descending key part. The caller has then probably given them in ascending order, such as
+     * the earlier time first, and would silently get an empty result.
      */
     public void checkRange(Bound lower, Bound upper) {
         int at = Arrays.mismatch(lower.bytes, upper.bytes);
@@ -95,7 +122,10 @@ public final class KeyOrder<T> {
         }
     }
 
-    /** Returns whether a byte of a key belongs to a part in descending order. */
+    /**
+     * Returns whether the byte at an offset of a key belongs to a top-level part that is
+     * descending, or that contains a descending part.
+     */
     private static boolean isReversedAt(KeyCodec<?> codec, byte[] key, int offset) {
         if (codec instanceof MappedCodec<?, ?> mapped) {
             return isReversedAt(mapped.stored(), key, offset);
@@ -112,7 +142,7 @@ public final class KeyOrder<T> {
         return Schemas.of(codec).hasReversedPart();
     }
 
-    /** Returns the bytes that exactly the keys with these leading components start with. */
+    /** Returns the byte prefix that selects exactly the keys with the given leading components. */
     public byte[] prefix(@Nullable Object... components) {
         return prefix(codec, components);
     }
@@ -124,13 +154,16 @@ public final class KeyOrder<T> {
         throw new IllegalArgumentException("only composite keys have components");
     }
 
-    /** Like {@link #prefix}, but the last component is only the start of a text. */
+    /**
+     * Returns the byte prefix for a {@code startsWith} query. The last component is a string that
+     * the key's component must start with; the components before it must match exactly.
+     */
     @SuppressWarnings("unchecked") // the codec rejects a value of the wrong type
     public byte[] startOfText(@Nullable Object... components) {
         int last = components.length - 1;
         List<Schema> leaves =
                 parts().skip(Math.max(0, last)).limit(1).flatMap(KeyOrder::leaves).toList();
-        // A mapped text is refused, since the mapping may not keep the start.
+        // Require a plain string codec: a mapping function may not preserve prefixes.
         if (last < 0
                 || !(components[last] instanceof String start)
                 || leaves.size() != 1
@@ -147,6 +180,8 @@ public final class KeyOrder<T> {
                             ? tuple.prefix(all)
                             : Types.encode(codec, (T) (start + next));
                 };
+        // Encode two different continuations of the string. Their common prefix is the encoded
+        // string without its terminator.
         byte[] one = continued.apply("a");
         return Arrays.copyOf(one, Arrays.mismatch(one, continued.apply("b")));
     }
@@ -165,7 +200,10 @@ public final class KeyOrder<T> {
         return leaf.kind().equals("offsetDateTime") || leaf.kind().equals("zonedDateTime");
     }
 
-    /** Returns a codec that only encodes, and writes a filler in place of each zone. */
+    /**
+     * Returns an encode-only variant of a codec that writes filler bytes in place of each time zone
+     * or offset.
+     */
     private static <T> KeyCodec<T> masked(KeyCodec<T> codec, byte filler) {
         return switch (codec) {
             case KeyTuple<T> tuple -> tuple.withParts(part -> masked(part, filler));
@@ -181,6 +219,9 @@ public final class KeyOrder<T> {
         return mapped.over(masked(mapped.stored(), filler));
     }
 
+    /**
+     * An encode-only codec that writes a time's instant, and four filler bytes instead of its zone.
+     */
     private record Mask<T>(int fixedBytes, byte filler) implements KeyCodec<T> {
         @Override
         public byte[] encode(T time) {

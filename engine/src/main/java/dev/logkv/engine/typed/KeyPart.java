@@ -14,9 +14,10 @@ import java.nio.ByteBuffer;
  */
 final class KeyPart {
 
-    /** On disk: never change these values. */
+    /** The terminator of a variable-length part. Stored on disk: never change it. */
     private static final int END = 0;
 
+    /** The first byte of an escape sequence. Stored on disk: never change it. */
     private static final int ESCAPE = 1;
 
     private KeyPart() {}
@@ -42,7 +43,10 @@ final class KeyPart {
         return codec.decode(bytes); // rejects a truncated part
     }
 
-    /** Returns the offset after the part that starts at an offset. The part may be incomplete. */
+    /**
+     * Returns the offset just past the part that begins at {@code start}. If the part is truncated,
+     * the result exceeds the key's length.
+     */
     static int end(KeyCodec<?> codec, byte[] key, int start) {
         int end = start;
         while (codec.fixedBytes() == 0 && end < key.length && key[end] != END) {

@@ -21,7 +21,7 @@ public final class KeyTuple<T> implements TupleCodec<T> {
 
     private final List<KeyCodec<Object>> parts;
 
-    /** The names of the parts; none for a list. */
+    /** The component names if keys are records; empty if keys are lists. */
     private final List<String> names;
 
     private final Function<T, @Nullable Object[]> split;
@@ -73,7 +73,10 @@ public final class KeyTuple<T> implements TupleCodec<T> {
                 shape, parts.isEmpty() ? byType(lookup, shape, Set.of(type), Map.of()) : parts);
     }
 
-    /** Returns a codec for a record, with the given codecs for the components that they name. */
+    /**
+     * Returns a codec for a record. Components named in {@code byName} use the codec given there,
+     * and the rest use the built-in codec of their type.
+     */
     public static <T extends Record> TupleCodec<T> ofRecord(
             MethodHandles.Lookup lookup, Class<T> type, Map<String, KeyCodec<?>> byName) {
         RecordShape<T> shape = RecordShape.of(lookup, type);
@@ -87,10 +90,10 @@ public final class KeyTuple<T> implements TupleCodec<T> {
     }
 
     /**
-     * Returns the built-in codecs for the component types.
+     * Returns a codec for each component of a record, by default the built-in codec of its type.
      *
      * @param enclosing the record and the records that contain it, to detect recursive types
-     * @param byName the caller's codecs for single components
+     * @param byName custom codecs by component name, which override the built-in codecs
      */
     private static List<KeyCodec<?>> byType(
             MethodHandles.Lookup lookup,
@@ -212,7 +215,9 @@ public final class KeyTuple<T> implements TupleCodec<T> {
         return withParts(KeyCodec::reversed);
     }
 
-    /** Returns a codec for the same type, with another encoding of each part. */
+    /**
+     * Returns a copy of this codec in which {@code change} has been applied to each part's codec.
+     */
     TupleCodec<T> withParts(UnaryOperator<KeyCodec<Object>> change) {
         return new KeyTuple<>(parts.stream().map(change).toList(), names, split, join);
     }

@@ -20,8 +20,8 @@ final class Malformed {
     }
 
     /**
-     * Returns the same exception for a buffer. It shows the bytes from index 0, whatever the
-     * position.
+     * Returns an exception that states the expected encoding and shows a buffer's bytes, from index
+     * 0 to the limit regardless of the position.
      */
     static IllegalArgumentException bytes(String expected, ByteBuffer found) {
         byte[] all = new byte[found.limit()];

@@ -114,7 +114,10 @@ final class MapBucket<K, V> {
         }
     }
 
-    /** Replaces a value with a function's result and returns it. Null means absent. */
+    /**
+     * Replaces a key's value with a function's result, and returns the result. The function
+     * receives null for an absent key, and returns null to remove the key.
+     */
     @Nullable V compute(byte[] key, UnaryOperator<@Nullable V> function) {
         AtomicReference<@Nullable V> last = new AtomicReference<>();
         bucket.compute(

@@ -18,7 +18,7 @@ final class MapEntries<K, V> extends MapSet<Map.Entry<K, V>> {
         this.map = map;
     }
 
-    /** {@inheritDoc} It reports no size, because counting would need a scan. */
+    /** {@inheritDoc} The spliterator reports no size, because counting would need a scan. */
     @Override
     public Spliterator<Map.Entry<K, V>> spliterator() {
         return Spliterators.spliteratorUnknownSize(

@@ -23,7 +23,7 @@ final class MapKeys<K> extends MapSet<K> implements NavigableSet<K> {
         this.map = map;
     }
 
-    /** {@inheritDoc} It reports no size, because counting would need a scan. */
+    /** {@inheritDoc} The spliterator reports no size, because counting would need a scan. */
     @Override
     public Spliterator<K> spliterator() {
         Iterator<K> keys = iterator();

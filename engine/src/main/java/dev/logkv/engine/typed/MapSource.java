@@ -25,16 +25,16 @@ public interface MapSource {
     byte @Nullable [] compute(byte[] key, UnaryOperator<byte @Nullable []> function);
 
     /**
-     * Removes an entry that was read as the first of a range. Returns false if it has changed
-     * since.
+     * Removes an entry that the caller has read as the first entry of a range. Returns false, and
+     * removes nothing, if the entry has changed since that read.
      */
     default boolean removeFirst(Range range, byte[] key, byte[] value) {
         return compareAndSet(key, value, null);
     }
 
     /**
-     * Repeats an attempt until it succeeds. An attempt fails when another thread writes to the
-     * range.
+     * Runs an optimistic update of a range until it returns true. The attempt returns false if it
+     * conflicts with another thread's write to the range.
      */
     default void retry(Range range, BooleanSupplier attempt) {
         while (!attempt.getAsBoolean()) {

@@ -24,7 +24,7 @@ final class MapValues<V> extends AbstractCollection<V> {
         return iterators.get();
     }
 
-    /** {@inheritDoc} It reports no size, because counting would need a scan. */
+    /** {@inheritDoc} The spliterator reports no size, because counting would need a scan. */
     @Override
     public Spliterator<V> spliterator() {
         return Spliterators.spliteratorUnknownSize(

@@ -34,12 +34,17 @@ public final class MappedCodec<T, U> implements KeyCodec<U> {
         this.encode = requireNonNull(encode);
     }
 
-    /** Returns the sorted names of an enum's constants, or nothing for the program's functions. */
+    /**
+     * Returns the sorted constant names if this is an enum's codec, or an empty list if the
+     * application supplied the conversion functions.
+     */
     List<String> constants() {
         return constants;
     }
 
-    /** Returns this codec with another encoding of the stored type. */
+    /**
+     * Returns a codec with the same conversion functions that delegates to {@code other} instead.
+     */
     KeyCodec<U> over(KeyCodec<T> other) {
         return new MappedCodec<>(other, decode, encode, constants);
     }

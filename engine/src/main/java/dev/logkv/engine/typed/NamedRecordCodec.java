@@ -29,20 +29,21 @@ import org.jspecify.annotations.Nullable;
 public final class NamedRecordCodec<T extends Record> implements Codec<T> {
 
     /**
-     * The first byte, on disk. A {@link RecordCodec} value starts with its component count, at most
-     * 254.
+     * The first byte of every encoded value. It distinguishes this format from that of {@link
+     * RecordCodec}, whose first byte is a component count of at most 254.
      */
     static final int MARKER = 0xff;
 
-    /** On disk: never renumber. */
+    /** The format version, which is the second byte of every encoded value. Never renumber it. */
     static final int VERSION = 1;
 
-    /** Marker, version and number of components. */
+    /** The header's length: one byte each for the marker, the version and the component count. */
     private static final int HEADER_BYTES = 3;
 
-    /** The index that marks a removed component. */
+    /** The placeholder component index of a name that is listed in {@link RemovedComponents}. */
     static final int REMOVED = -1;
 
+    /** Reads and writes a name or a type tag as a length-prefixed string. */
     static final Frame TEXT = Frame.of(Scalars.STRING, false);
 
     private final RecordShape<T> shape;
@@ -52,7 +53,7 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
     /** The indexes of the components, sorted by name. */
     private final int[] order;
 
-    /** For each component, the frames of its name and its tag. */
+    /** For each component, the encoded name and type tag that precede its value. */
     private final byte[][] headings;
 
     /** Maps each current, former and removed name to its component index. */
@@ -93,7 +94,7 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
         return new NamedRecordCodec<>(lookup, type, components(lookup, byType), byName);
     }
 
-    /** Returns a resolver that stores nested records as named records. */
+    /** Returns a resolver of component codecs that uses this format for nested records too. */
     static ComponentCodecs components(MethodHandles.Lookup lookup, Map<Class<?>, Codec<?>> given) {
         return new ComponentCodecs(
                 lookup,
@@ -117,7 +118,10 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
         return tags.get(index);
     }
 
-    /** Returns the index of the component with a stored name, {@link #REMOVED}, or null. */
+    /**
+     * Returns the index of the component with a current or former name. Returns {@link #REMOVED} if
+     * the name is declared as removed, and null if it is unknown.
+     */
     @Nullable Integer find(String name) {
         return indexes.get(name);
     }
@@ -145,7 +149,11 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
         }
     }
 
-    /** Kotlin annotates the field of a component, and Java both. */
+    /**
+     * Returns a component's {@link FormerNames} annotation, or null. The backing field is checked
+     * first, because Kotlin puts the annotation only there, whereas Java also puts it on the
+     * component.
+     */
     private static @Nullable FormerNames formerNames(RecordComponent component) {
         for (Field field : component.getDeclaringRecord().getDeclaredFields()) {
             if (field.getName().equals(component.getName())
@@ -153,7 +161,8 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
                 return field.getAnnotation(FormerNames.class);
             }
         }
-        return component.getAnnotation(FormerNames.class); // compiled with an earlier release
+        // In a class compiled against an earlier LogKV release, only the component is annotated.
+        return component.getAnnotation(FormerNames.class);
     }
 
     private void declare(int index, String... names) {
@@ -204,7 +213,8 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
         var parts = new @Nullable Object[frames.size()];
         boolean[] isStored = new boolean[parts.length];
         for (int i = 0; i < count; i++) {
-            // A value of this release has the components in this order, so no name is decoded.
+            // Fast path: a value written with the current record declaration has the expected name
+            // and tag next, so compare their bytes instead of decoding them.
             boolean isExpected = i < order.length && skips(source, bytes, headings[order[i]]);
             int index = isExpected ? order[i] : indexOf(readText(source));
             String tag = isExpected ? tags.get(index) : readText(source);
@@ -229,8 +239,9 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
     }
 
     /**
-     * Passes the expected bytes if they are next in a buffer that wraps an array, and returns
-     * whether they were.
+     * Advances the buffer past the expected bytes if they come next, and returns whether it did.
+     *
+     * @param all the array that {@code source} wraps
      */
     private static boolean skips(ByteBuffer source, byte[] all, byte[] expected) {
         int from = source.position();
@@ -275,7 +286,12 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
         return index;
     }
 
-    /** Returns the error for a value that has unknown components, and lacks declared ones. */
+    /**
+     * Returns the exception for a stored value that both has unknown components and lacks declared
+     * components, which suggests a rename without {@link FormerNames}.
+     *
+     * @param stored the component names in the stored value
+     */
     IllegalArgumentException possiblyRenamed(List<String> stored) {
         List<String> unknown = stored.stream().filter(name -> find(name) == null).toList();
         var missing = new ArrayList<>(names());

@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record NullableCodec<T>(KeyCodec<T> present) implements KeyCodec<T> {
 
-    /** The least byte that a {@link KeyPart} does not escape. On disk: never change it. */
+    /**
+     * The byte that precedes a non-null value. It is the lowest byte that {@link KeyPart} need not
+     * escape. Stored on disk: never change it.
+     */
     private static final byte MARKER = 2;
 
     static boolean acceptsNull(KeyCodec<?> codec) {
@@ -31,7 +34,8 @@ public record NullableCodec<T>(KeyCodec<T> present) implements KeyCodec<T> {
     }
 
     @Override
-    @SuppressWarnings("NullAway") // only a composite key passes the null on
+    // The result may be null, which is meant only for a component of a composite key.
+    @SuppressWarnings("NullAway")
     public T decode(byte[] bytes) {
         if (bytes.length > 0 && bytes[0] != MARKER) {
             throw Malformed.bytes("nothing for null, or 02 and a value", bytes);

@@ -17,13 +17,16 @@ import org.jspecify.annotations.Nullable;
 final class PagedIterator<E> implements Iterator<E> {
 
     /**
-     * Entries in the first page. The size then doubles, because a long scan is likely to continue.
+     * The number of entries in the first page. Each later page is twice as large, up to a limit,
+     * because a long scan is likely to continue.
      */
     private static final int FIRST_PAGE_ENTRIES = 8;
 
     private static final int PAGE_ENTRIES_MAX = 1024;
 
-    /** A page ends with the entry that brings it to this size. */
+    /**
+     * The soft limit of a page's size in bytes. The entry that reaches the limit is still included.
+     */
     private static final long PAGE_BYTES = 256 << 10;
 
     private final MapSource bucket;
@@ -90,8 +93,8 @@ final class PagedIterator<E> implements Iterator<E> {
     }
 
     /**
-     * {@inheritDoc} An element that includes a value is removed only if that value is unchanged, so
-     * a filter never removes a value that it has not seen.
+     * {@inheritDoc} An iterator over values or entries removes the entry only if its value is
+     * unchanged, so {@code removeIf} never removes a value that its predicate has not seen.
      */
     @Override
     public void remove() {

@@ -14,8 +14,8 @@ final class RangeCut {
     private RangeCut() {}
 
     /**
-     * Returns the rest of a range from a key onward, in its direction. If the key precedes the
-     * start of the range, that is the entire range.
+     * Returns the part of a range from a key onward, in the range's direction. Returns the entire
+     * range if the key precedes its start.
      */
     static Range onward(Range range, byte[] key, boolean inclusive) {
         byte[] bound = bound(range, key, inclusive);
@@ -26,7 +26,8 @@ final class RangeCut {
     }
 
     /**
-     * Returns the part of a range from a key onward, in its direction.
+     * Returns the range of a tail map: the part of a range from a key onward, in the range's
+     * direction.
      *
      * @throws IllegalArgumentException if the part would start or end outside the range
      */
@@ -42,7 +43,10 @@ final class RangeCut {
         return onward(range, key, inclusive);
     }
 
-    /** Returns the part of a range up to a key, like {@link #tail}. */
+    /**
+     * Returns the range of a head map: the part of a range up to a key. The key is checked as in
+     * {@link #tail}.
+     */
     static Range head(Range range, byte[] key, boolean inclusive) {
         return tail(range.reversed(), key, inclusive).reversed();
     }
@@ -60,7 +64,8 @@ final class RangeCut {
     }
 
     /**
-     * Converts a start key to a range bound, which is inclusive if lower and exclusive if upper.
+     * Converts the key at which iteration starts to a bound: an inclusive lower bound for an
+     * ascending range, or an exclusive upper bound for a descending range.
      */
     private static byte[] bound(Range range, byte[] key, boolean inclusive) {
         return inclusive == range.isReversed() ? next(key) : key;

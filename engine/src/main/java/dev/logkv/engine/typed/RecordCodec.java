@@ -17,7 +17,10 @@ public final class RecordCodec<T extends Record> implements Codec<T> {
     private final RecordShape<T> shape;
     private final List<Frame> frames;
 
-    /** Registers the codec before resolving its components, because a record may contain itself. */
+    /**
+     * Creates the codec. It is registered in {@code codecs} before its components are resolved,
+     * because a record may contain itself.
+     */
     private RecordCodec(
             MethodHandles.Lookup lookup,
             Class<T> type,

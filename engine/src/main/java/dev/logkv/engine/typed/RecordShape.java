@@ -54,7 +54,9 @@ final class RecordShape<T extends Record> {
             }
             MethodHandle constructor =
                     lookup.findConstructor(type, MethodType.methodType(void.class, types))
-                            .asFixedArity() // or varargs would wrap the array in another
+                            // Without fixed arity, a varargs constructor would wrap its array
+                            // argument in a second array.
+                            .asFixedArity()
                             .asSpreader(Object[].class, types.size())
                             .asType(MethodType.methodType(Record.class, Object[].class));
             return new RecordShape<>(
@@ -81,7 +83,7 @@ final class RecordShape<T extends Record> {
         return components.stream().map(Component::name).toList();
     }
 
-    /** Rejects names that are not those of components. */
+    /** Throws {@link IllegalArgumentException} unless every name belongs to a component. */
     void checkNames(Set<String> names) {
         for (String name : names) {
             if (!names().contains(name)) {

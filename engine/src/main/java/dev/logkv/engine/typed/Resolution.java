@@ -13,27 +13,41 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a codec read and update the values that another release of its program has written. It
- * rewrites their bytes, so the codecs themselves stay strict. Malformed bytes cause an {@link
- * IllegalArgumentException}. Not thread-safe; an instance serves one value.
+ * Schema resolution: lets a codec read and update values that an older or newer release of the
+ * application has written.
  *
- * <p>A component is <em>unknown</em> if the codec has no name or position for it. A named record
- * may have unknown components only if it has all the declared ones. Otherwise one of them may have
- * been renamed, so the value is rejected.
+ * <p>The codecs are strict. They reject a stored {@code int} where a {@code long} is declared, and
+ * any <em>unknown</em> component, meaning a stored component for which the codec has no name or
+ * position. This class rewrites the bytes instead of relaxing the codecs. Before decoding, {@link
+ * #known} strips unknown components and widens numbers. After encoding, {@link #keep} copies the
+ * unknown components into the new value. For example, a release that declares {@code User(name)}
+ * can update a stored {@code User(name, email)} without losing the email.
+ *
+ * <p>A named record that has unknown components and also lacks declared components is rejected,
+ * because an unknown component may then be a declared component under another name.
+ *
+ * <p>Malformed bytes cause an {@link IllegalArgumentException}. Not thread-safe; use a new instance
+ * for each value.
  */
 public final class Resolution {
 
     private boolean hasUnknown;
 
-    /** An unknown component that is not null, so that its loss would matter; or null. */
+    /**
+     * The name, for error messages, of a stripped component whose value was not null. Null if
+     * stripping has lost no data.
+     */
     private @Nullable String unknownValue;
 
-    /** Returns whether {@link #known} has left out a component. */
+    /** Returns whether {@link #known} has stripped an unknown component. */
     public boolean hasUnknown() {
         return hasUnknown;
     }
 
-    /** Returns a stored value without its unknown components, and with its numbers widened. */
+    /**
+     * Rewrites a stored value so that the codec can decode it: strips unknown components at every
+     * depth, and widens numbers to their declared types.
+     */
     public byte[] known(Codec<?> codec, byte[] stored) {
         if (codec instanceof NamedRecordCodec<?> record) {
             return knownByName(record, stored);
@@ -66,6 +80,7 @@ public final class Resolution {
         return stored == null ? null : known(frame.codec(), stored);
     }
 
+    /** Records that an unknown component was stripped. */
     private void leaveOut(String name, byte @Nullable [] value) {
         hasUnknown = true;
         unknownValue = value == null ? unknownValue : name;
@@ -98,7 +113,11 @@ public final class Resolution {
         return joinByName(stored, known);
     }
 
-    /** Returns the bytes of a long for those of an int, and of a double for those of a float. */
+    /**
+     * Re-encodes a stored int as a long, or a stored float as a double, if the declared codec has
+     * the wider type. The narrower type is recognized by its length. Other values are returned
+     * unchanged.
+     */
     static byte[] widened(Codec<?> declared, byte[] stored) {
         if (declared instanceof MappedCodec<?, ?> mapped) {
             return widened(mapped.stored(), stored);
@@ -112,9 +131,12 @@ public final class Resolution {
     }
 
     /**
-     * Returns a new value with the unknown components of the stored one that it replaces.
+     * Returns the encoded value {@code next}, with the unknown components of {@code stored} copied
+     * into it.
      *
-     * @throws IllegalStateException if it may have changed an element that has such components
+     * @param stored the encoded value that {@code next} overwrites
+     * @throws IllegalStateException if the write may have edited a collection element that has a
+     *     non-null unknown component, which would then be lost
      */
     public static byte[] keep(Codec<?> codec, byte[] stored, byte[] next) {
         if (codec instanceof NamedRecordCodec<?> record) {
@@ -176,8 +198,13 @@ public final class Resolution {
     }
 
     /**
-     * An element has no identity but its content, and a map's entry has its key. A stored one that
-     * is not among the new ones was removed, unless one of those may be its changed version.
+     * Copies unknown components from the elements of a stored collection to the matching elements
+     * of the new collection, and returns the result.
+     *
+     * <p>Elements are matched by the content that the codec knows, and map entries by key, so an
+     * edited element has no match. An unmatched old element counts as removed, unless the write
+     * also adds an element, which may be an edit of it. In that case the write is rejected if the
+     * old element has a non-null unknown component.
      */
     private static byte[] keepInElements(
             List<Frame> frames, boolean isList, byte[] stored, byte[] next) {
@@ -187,6 +214,7 @@ public final class Resolution {
         Map<@Nullable ByteBuffer, List<Integer>> unmatched = new HashMap<>();
         var withUnknown = new BitSet();
         var atRisk = new HashMap<Integer, String>();
+        // Index the old elements by the bytes that this codec would write for them.
         for (int at = 0; at + width <= old.size(); at += width) {
             var resolution = new Resolution();
             byte[] known = resolution.known(first, old.get(at));
@@ -212,7 +240,8 @@ public final class Resolution {
                 hasNew = true;
                 elements.add(join(parts.subList(at, at + width)));
             }
-            // One element of a set stands for all that differ only in unknown components.
+            // Old set elements or map keys that differ only in unknown components decode to a
+            // single element, so keep all matches. A list element consumes only one match.
             for (int left = isList ? Math.min(1, same.size()) : same.size(); left > 0; left--) {
                 int from = same.removeFirst();
                 List<byte @Nullable []> element = new ArrayList<>();
@@ -238,7 +267,10 @@ public final class Resolution {
         return target.toByteArray();
     }
 
-    /** Returns the frames of a positional record or a collection, and none for other codecs. */
+    /**
+     * Returns the frames that encode a positional record's components or a collection's elements.
+     * Returns an empty list for any other codec.
+     */
     private static List<Frame> framesOf(Codec<?> codec) {
         return switch (codec) {
             case RecordCodec<?> record -> record.frames();
@@ -252,6 +284,7 @@ public final class Resolution {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Named(String name, String tag, byte @Nullable [] value) {}
 
+    /** Splits an encoded named record into its components. */
     private static List<Named> byName(byte[] bytes) {
         ByteBuffer source = ByteBuffer.wrap(bytes);
         var parts = new ArrayList<Named>();
@@ -269,6 +302,9 @@ public final class Resolution {
         return parts;
     }
 
+    /**
+     * Encodes components as a named record, with the marker and format version of {@code original}.
+     */
     private static byte[] joinByName(byte[] original, List<Named> parts) {
         List<byte @Nullable []> frames = new ArrayList<>();
         for (Named part : parts) {
@@ -279,6 +315,7 @@ public final class Resolution {
         return join(frames, original[0], original[1], parts.size());
     }
 
+    /** Splits an encoded positional record into the bytes of its components. */
     private static List<byte @Nullable []> byPosition(byte[] bytes) {
         List<byte @Nullable []> parts = split(bytes, Math.min(1, bytes.length));
         if (bytes.length == 0 || (bytes[0] & 0xff) != parts.size()) {
@@ -287,6 +324,9 @@ public final class Resolution {
         return parts;
     }
 
+    /**
+     * Returns the contents of the length-prefixed frames from an offset to the end of the array.
+     */
     private static List<byte @Nullable []> split(byte[] bytes, int from) {
         ByteBuffer source = ByteBuffer.wrap(bytes).position(from);
         List<byte @Nullable []> frames = new ArrayList<>();
@@ -296,6 +336,7 @@ public final class Resolution {
         return frames;
     }
 
+    /** Returns the header bytes, followed by each array as a length-prefixed frame. */
     private static byte[] join(List<byte @Nullable []> frames, int... header) {
         var target = new ByteArrayOutputStream();
         Arrays.stream(header).forEach(target::write);
@@ -309,7 +350,7 @@ public final class Resolution {
         return rest;
     }
 
-    /** Returns the first bytes of a value, followed by others. */
+    /** Returns the first {@code headBytes} bytes of {@code value}, followed by {@code rest}. */
     private static byte[] headed(byte[] value, int headBytes, byte[] rest) {
         return ByteBuffer.allocate(headBytes + rest.length)
                 .put(value, 0, headBytes)

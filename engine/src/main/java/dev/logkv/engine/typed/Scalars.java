@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The built-in codecs for scalar types. Keys are compared as unsigned bytes, so the key codecs
- * invert the sign bit of numbers. On disk: never change an encoding.
+ * invert the sign bit of numbers. The encodings are stored on disk and must never change.
  */
 public final class Scalars {
 
@@ -96,7 +96,7 @@ public final class Scalars {
 
     public static final KeyCodec<BigInteger> BIG_INTEGER = new BigIntegerCodec();
 
-    /** A decimal in numeric order, which does not preserve the scale. */
+    /** The codec for decimals in keys, which preserves numeric order but not the scale. */
     public static final KeyCodec<BigDecimal> DECIMAL_KEY = new DecimalCodec();
 
     /** A plain big-endian long. Its sign bit is not inverted, so it does not preserve order. */
@@ -105,7 +105,10 @@ public final class Scalars {
                     value -> ByteBuffer.allocate(Long.BYTES).putLong(value).array(),
                     Scalars::readCounter);
 
-    /** A decimal as text, which preserves the scale but not the order. */
+    /**
+     * The codec for decimals in values. It stores their text, which preserves the scale but not
+     * numeric order.
+     */
     static final Codec<BigDecimal> BIG_DECIMAL =
             new FunctionCodec<>(value -> STRING.encode(value.toString()), Scalars::readBigDecimal);
 
@@ -159,7 +162,8 @@ public final class Scalars {
     }
 
     /**
-     * Inverts the sign bit, or all bits of a negative number so that larger magnitudes sort first.
+     * Writes a double so that byte order matches numeric order. A positive number has its sign bit
+     * inverted. A negative number has all bits inverted, so that larger magnitudes sort first.
      */
     private static void writeDouble(ByteBuffer target, double value) {
         long bits = Double.doubleToLongBits(value);

@@ -11,17 +11,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The description of an encoding, which a store records for each typed bucket. It tells whether a
- * codec can read the bucket, and lets a tool decode it without the program's classes. {@link
- * #toString} is the stored form; see docs/format/typed-buckets.md.
+ * A tree that describes a codec's encoding. The store records the schemas of each typed bucket's
+ * keys and values, to check whether another codec can read the bucket, and to let tools decode it
+ * without the application's classes.
  *
- * @param label the name of a component, or empty
- * @param kind the name of a scalar codec, or one of the constants
- * @param notes what the kind does not tell about the declared type. Release 045537da recorded none
+ * <p>{@link #toString} returns the stored form, which docs/format/typed-buckets.md specifies. For
+ * example, {@code record(name:string,age:int{required})} has the kind {@code record} and two parts.
+ * The second part has the label {@code age}, the kind {@code int} and the note {@code required}.
+ *
+ * @param label the name of the component that this node describes, or empty
+ * @param kind the name of a scalar codec such as {@code int}, or a kind constant of this class
+ * @param notes facts about the declared Java type that the kind omits, such as an enum's constants.
+ *     Version 1 of the format has no notes
+ * @param parts the child nodes, such as a record's components or a list's element type
  */
 public record Schema(String label, String kind, Map<String, String> notes, List<Schema> parts) {
 
-    // On disk: never change a kind or a note.
+    // The names of kinds and notes are stored on disk and must never change.
     static final String KEY = "key";
     static final String REVERSED = "reversed";
     static final String NULLABLE = "nullable";
@@ -31,29 +37,59 @@ public record Schema(String label, String kind, Map<String, String> notes, List<
     static final String LIST = "list";
     static final String SET = "set";
     static final String MAP = "map";
+
+    /** The kind of a part that reserves the name of a removed component. */
     static final String REMOVED = "removed";
 
-    /** A former name of the component that its only part names. */
+    /**
+     * The kind of a part that records a rename: {@code mail:now(email)} means that the component
+     * {@code mail} is now called {@code email}.
+     */
     static final String NOW = "now";
 
-    /** A codec of the program. Its fixed length in a key follows, if it has one. */
+    /**
+     * The kind of a codec that the application implements. A fixed-length key codec has its length
+     * in bytes appended, as in {@code custom16}.
+     */
     static final String CUSTOM = "custom";
 
-    /** An enclosing schema of a recursive type. The number of levels follows. */
+    /**
+     * The kind of a back reference in a recursive type. A number of levels is appended: {@code up2}
+     * stands for the schema two levels above this node.
+     */
     static final String UP = "up";
 
+    /** The note that holds the {@linkplain TypeTags type tag} of a named record's component. */
     static final String TAG = "tag";
+
+    /** The note that lists an enum's constants, sorted and separated by slashes. */
     static final String ENUM = "enum";
+
+    /** The note that marks a type that cannot be null. */
     static final String REQUIRED = "required";
+
+    /**
+     * The note that marks a codec made by {@code KeyCodec.map}, which converts values with the
+     * application's functions.
+     */
     static final String MAPPED = "mapped";
 
-    /** Marks a schema whose notes are unknown. */
+    /**
+     * The note that marks a schema recorded in format version 1. That version stored no notes, so
+     * the absence of another note means nothing.
+     */
     public static final String BARE = "bare";
 
-    /** In a {@link #union}, marks a part that the newest schema lacks. It is never stored. */
+    /**
+     * The note that marks a part of a {@link #union} that only earlier schemas have. It is never
+     * stored.
+     */
     static final String EARLIER = "earlier";
 
-    /** Bounds the combinations of notes for a key with many parts. */
+    /**
+     * Limits the combinations that {@link #withLikelyNotes} builds, whose number grows
+     * exponentially with the parts of a key.
+     */
     private static final int COMBINATIONS_MAX = 10_000;
 
     Schema(String label, String kind, List<Schema> parts) {
@@ -100,6 +136,10 @@ public record Schema(String label, String kind, Map<String, String> notes, List<
         return new Schema(label, kind, notes, List.copyOf(parts));
     }
 
+    /**
+     * Consumes and returns the text up to, but excluding, the first of the characters in {@code
+     * ends}.
+     */
     private static String upTo(String ends, String text, ParsePosition at) {
         int from = at.getIndex();
         while (at.getIndex() < text.length() && ends.indexOf(text.charAt(at.getIndex())) < 0) {
@@ -108,6 +148,7 @@ public record Schema(String label, String kind, Map<String, String> notes, List<
         return text.substring(from, at.getIndex());
     }
 
+    /** Consumes the character {@code mark} if it comes next, and returns whether it did. */
     private static boolean skips(String text, ParsePosition at, String mark) {
         boolean isThere = text.startsWith(mark, at.getIndex());
         at.setIndex(at.getIndex() + (isThere ? 1 : 0));
@@ -118,21 +159,28 @@ public record Schema(String label, String kind, Map<String, String> notes, List<
         return new Schema(name, kind, notes, parts);
     }
 
-    /** Returns this schema with a further note. */
+    /** Returns a copy of this schema with a note added or replaced. */
     public Schema noted(String name, String value) {
         var all = new TreeMap<>(notes);
         all.put(name, value);
         return new Schema(label, kind, all, parts);
     }
 
-    /** Returns this schema without notes, which describes only the encoding. */
+    /**
+     * Returns a copy of this schema without notes at any depth. The copy describes only the
+     * encoding.
+     */
     public Schema plain() {
         return new Schema(label, kind, parts.stream().map(Schema::plain).toList());
     }
 
     /**
-     * Returns the schemas that this plain schema of a key is likely to come from. Each part may
-     * have been mapped, and a string may have been one of the enums in a schema of values.
+     * Guesses the notes that {@link #plain} removed from this key schema, and returns the candidate
+     * schemas. An index stores its key schema without notes, but its fingerprint is a hash that
+     * includes them, so a tool must try each candidate. Every part is tried with and without the
+     * {@code mapped} note, and every string also as each enum in {@code values}.
+     *
+     * @param values the schema of the bucket's values, with notes
      */
     public List<Schema> withLikelyNotes(Schema values) {
         List<Schema> all = List.of(this);
@@ -169,7 +217,7 @@ public record Schema(String label, String kind, Map<String, String> notes, List<
         return notes.get(TAG);
     }
 
-    /** Returns the constants of an enum, or nothing. */
+    /** Returns the constant names if this schema describes an enum, or else an empty list. */
     List<String> constants() {
         return notes.containsKey(ENUM) ? List.of(notes.get(ENUM).split("/", -1)) : List.of();
     }
@@ -184,7 +232,10 @@ public record Schema(String label, String kind, Map<String, String> notes, List<
         return kind.equals(REVERSED) ? parts.getFirst().isCompositeKey() : kind.equals(KEY);
     }
 
-    /** Returns whether a function of the program takes part in the encoding. */
+    /**
+     * Returns whether the encoding runs application code, through a custom or mapped codec at any
+     * depth.
+     */
     public boolean hasFunction() {
         return kind.startsWith(CUSTOM)
                 || notes.containsKey(MAPPED)
@@ -196,7 +247,11 @@ public record Schema(String label, String kind, Map<String, String> notes, List<
         return kind.equals(REVERSED) || parts.stream().anyMatch(Schema::hasReversedPart);
     }
 
-    /** Returns this schema, with the parts of an earlier one that it does not mention. */
+    /**
+     * Merges an earlier schema into this schema, to describe the values written with either. Parts
+     * that only the earlier schema has are appended with the {@code earlier} note. Where the
+     * schemas conflict, this schema wins.
+     */
     public Schema union(Schema earlier) {
         if (!kind.equals(earlier.kind)) {
             return this;
@@ -222,7 +277,10 @@ public record Schema(String label, String kind, Map<String, String> notes, List<
                 || parts.stream().anyMatch(Schema::hasEarlierPart);
     }
 
-    /** Returns whether this part of a record has a value, unlike a former or a removed name. */
+    /**
+     * Returns whether this part is an actual record component, rather than a marker for a renamed
+     * or removed component.
+     */
     boolean isComponent() {
         return !kind.equals(NOW) && !kind.equals(REMOVED);
     }
@@ -236,7 +294,10 @@ public record Schema(String label, String kind, Map<String, String> notes, List<
         return kind.equals(NAMED) || kind.equals(SEALED);
     }
 
-    /** Returns the part that has, or formerly had, a label. */
+    /**
+     * Returns the part with the given label, following a rename to the current part, or null if
+     * there is none.
+     */
     @Nullable Schema part(String name) {
         for (Schema part : parts) {
             if (!name.isEmpty() && part.label.equals(name)) {

@@ -11,13 +11,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes keys and values by their {@link Schema}, without the program's classes. A record becomes
- * a map by component name, a collection a list, and what a custom codec wrote stays bytes.
- * Malformed input causes an {@link IllegalArgumentException}.
+ * Decodes keys and values by their {@link Schema}, for tools that lack the application's classes. A
+ * record becomes a map from component name to value, a list or set becomes a list, and the output
+ * of a custom codec stays a byte array. Malformed input causes an {@link IllegalArgumentException}.
  */
 public final class SchemaCodec {
 
-    /** The schemas that enclose the one being decoded, innermost first. */
+    /**
+     * The ancestors of the schema node being decoded, innermost first. They resolve the back
+     * references of recursive types.
+     */
     private final List<Schema> enclosing = new ArrayList<>();
 
     private final Runnable onPartial;
@@ -31,13 +34,20 @@ public final class SchemaCodec {
         return decode(schema, bytes, () -> {});
     }
 
-    /** Decodes a value, and calls a listener for each record in it that lacks a component. */
+    /**
+     * Decodes a value, and runs {@code onPartial} for each record in the value, at any depth, that
+     * stores fewer components than its schema has.
+     */
     public static Object decode(Schema schema, byte[] bytes, Runnable onPartial) {
         return new SchemaCodec(onPartial).read(schema, bytes);
     }
 
-    /** Returns the codec of keys with a schema. A composite key is a list. */
-    @SuppressWarnings("unchecked") // the encoder parses values of the codec's type
+    /**
+     * Builds a key codec from a schema. The codec represents a composite key as a list of its
+     * parts.
+     */
+    // The cast is safe because SchemaEncoder parses its input to the type that the codec expects.
+    @SuppressWarnings("unchecked")
     public static KeyCodec<Object> keyCodec(Schema schema) {
         List<KeyCodec<?>> parts =
                 schema.parts().stream().<KeyCodec<?>>map(SchemaCodec::keyCodec).toList();
@@ -55,6 +65,10 @@ public final class SchemaCodec {
         return (KeyCodec<Object>) codec;
     }
 
+    /**
+     * Returns a stand-in for an application's custom codec, which passes bytes through and checks
+     * only their length.
+     */
     private static KeyCodec<byte[]> custom(String kind) {
         if (!kind.startsWith(Schema.CUSTOM)) {
             throw new IllegalArgumentException("this release does not know the codec " + kind);
@@ -81,7 +95,10 @@ public final class SchemaCodec {
         };
     }
 
-    /** Replaces the lists of a decoded key with maps, where its components have names. */
+    /**
+     * Converts a decoded key to its output form. A composite key with named components becomes a
+     * map by name, and a key with unnamed parts stays a list.
+     */
     private static Object labeled(Schema schema, Object key) {
         if (schema.kind().equals(Schema.REVERSED) || schema.kind().equals(Schema.NULLABLE)) {
             return labeled(schema.parts().getFirst(), key);
@@ -183,6 +200,10 @@ public final class SchemaCodec {
         return complete(schema, declared, source);
     }
 
+    /**
+     * Returns a decoded record, after rejecting trailing bytes and running {@link #onPartial} if
+     * components are missing.
+     */
     private Object complete(
             Schema schema, Map<String, @Nullable Object> record, ByteBuffer source) {
         if (source.hasRemaining()) {
@@ -202,6 +223,7 @@ public final class SchemaCodec {
         return part;
     }
 
+    /** Returns a decode-only {@link Frame} for a length-prefixed value with the given schema. */
     private Frame frame(Schema schema) {
         return Frame.of(
                 Codec.<Object>of(ignored -> new byte[0], bytes -> read(schema, bytes)), false);

@@ -15,17 +15,25 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes keys and values by their {@link Schema}, to the bytes that the program's codec writes.
- * The input is a tree of lists, maps and scalars, as {@link SchemaCodec} or a JSON parser returns
- * it. Input that does not fit causes an {@link IllegalArgumentException} that names the component.
- * Not thread-safe; an instance serves one value.
+ * Encodes keys and values by their {@link Schema}, for tools that lack the application's classes.
+ * The result has the same bytes that the application's codec would write.
+ *
+ * <p>The input is a tree of lists, maps and scalars, as returned by {@link SchemaCodec} or a JSON
+ * parser. Input that does not fit the schema causes an {@link IllegalArgumentException} that names
+ * the component. Not thread-safe; use a new instance for each value.
  */
 public final class SchemaEncoder {
 
-    /** The name that precedes a component of a key, if the input has names. */
+    /**
+     * A component name in the output of {@link #flatten}, wrapped to distinguish it from a string
+     * value.
+     */
     private record Label(Object name) {}
 
-    /** The schemas that enclose the one being encoded, innermost first. */
+    /**
+     * The ancestors of the schema node being encoded, innermost first. They resolve the back
+     * references of recursive types.
+     */
     private final List<Schema> enclosing = new ArrayList<>();
 
     private final boolean checksConstants;
@@ -34,9 +42,10 @@ public final class SchemaEncoder {
     /**
      * Creates an encoder.
      *
-     * @param checksConstants whether to refuse a name that an enum lacks
-     * @param checksQuotes whether to refuse a string for a number or boolean in a record or
-     *     collection, and the reverse
+     * @param checksConstants whether to reject an enum constant that the schema does not list
+     * @param checksQuotes whether JSON types must match inside records and collections, so that
+     *     {@code "5"} is rejected for a number and {@code 5} for a string. False for CSV input,
+     *     where every cell is a string
      */
     public SchemaEncoder(boolean checksConstants, boolean checksQuotes) {
         this.checksConstants = checksConstants;
@@ -44,18 +53,21 @@ public final class SchemaEncoder {
     }
 
     /**
-     * Encodes a key or a value. A record takes its omitted components from the stored value, and so
-     * do its nested records. A collection, or another record of a sealed interface, takes nothing.
+     * Encodes a key or a value. Record components that the input omits are copied from the stored
+     * value, in nested records too. Nothing is copied into the elements of a collection, or between
+     * different record types of a sealed interface.
      *
-     * @param stored supplies the decoded value that this one overwrites, or null. It is called only
-     *     if a component is omitted
-     * @throws IllegalStateException if it has a named record whose tags were not recorded
+     * @param stored supplies the decoded value that is being overwritten, or null if there is none.
+     *     It is called only if a component is omitted
+     * @throws IllegalStateException if the schema lacks the type tags that a named record needs
      */
     public byte[] encode(Schema schema, Object tree, Supplier<@Nullable Object> stored) {
         return write(schema, tree, false, stored);
     }
 
-    /** Encodes a bound: a key, or the leading components of a composite one. */
+    /**
+     * Encodes a range bound, which is a complete key or the leading components of a composite key.
+     */
     public byte[] encodeBound(Schema schema, Object tree) {
         KeyCodec<Object> codec = SchemaCodec.keyCodec(schema);
         var order = new KeyOrder<>(codec);
@@ -122,7 +134,10 @@ public final class SchemaEncoder {
         return target.toByteArray();
     }
 
-    /** Writes a set or a map. A map is an object, or an array of pairs. */
+    /**
+     * Writes a set or a map, sorted by encoded bytes. The input for a map is a JSON object, or an
+     * array of key-value pairs.
+     */
     private void writeSorted(Schema schema, Object tree, ByteArrayOutputStream target) {
         boolean isMap = schema.kind().equals(Schema.MAP);
         boolean isObject = isMap && tree instanceof Map;
@@ -132,7 +147,8 @@ public final class SchemaEncoder {
                                 .map(each -> Arrays.asList(each.getKey(), each.getValue()))
                                 .toList()
                         : elements(tree);
-        // No frame is a prefix of another, so the keys alone give the order of the pairs.
+        // Sorting by encoded key gives the same order as the codec's sorting by whole entry,
+        // because no length-prefixed key is a prefix of another.
         var sorted = new TreeMap<byte[], byte[]>(Arrays::compareUnsigned);
         for (Object entry : entries) {
             List<?> parts = isMap ? elements(entry) : Collections.singletonList(entry);
@@ -208,9 +224,13 @@ public final class SchemaEncoder {
                 });
     }
 
-    /** Adds the frames of the stored components that the input omits. */
+    /**
+     * Encodes the components that the stored record has but the input omits, and adds them to
+     * {@code frames}.
+     */
     private void keepOmitted(Schema schema, @Nullable Object stored, Map<String, byte[]> frames) {
-        // A stored component may have another release's enum constant, and is never an empty cell.
+        // Copy stored components with an encoder that keeps them as they are: it accepts enum
+        // constants of other application releases, and does not turn empty strings into null.
         var exact = new SchemaEncoder(false, true);
         exact.enclosing.addAll(enclosing);
         String missing = null;
@@ -228,18 +248,24 @@ public final class SchemaEncoder {
                 missing = name;
             }
         }
-        // The program would reject such a record as possibly renamed; see Resolution.
+        // Reject a record that lacks a current component but has a component of another schema. The
+        // application would suspect a rename and refuse to read it; see Resolution.
         check(
                 missing == null || !hasUndeclared,
                 missing
                         + " is missing; a record with a component of another release needs all those of the current one");
     }
 
+    /**
+     * Returns a supplier of one component of the stored record, which yields null if the record or
+     * the component is absent.
+     */
     private static Supplier<@Nullable Object> component(
             Supplier<@Nullable Object> stored, Schema part) {
         return () -> stored.get() instanceof Map<?, ?> record ? record.get(part.label()) : null;
     }
 
+    /** Encodes a record component or a collection element as a length-prefixed {@link Frame}. */
     private byte[] frame(
             Schema schema,
             @Nullable Object given,
@@ -247,7 +273,8 @@ public final class SchemaEncoder {
             Supplier<@Nullable Object> stored) {
         boolean isText =
                 schema.constants().isEmpty() && List.of("string", "bytes").contains(schema.kind());
-        Object tree = !checksQuotes && !isText && "".equals(given) ? null : given; // an empty cell
+        // An empty CSV cell means null, except for strings and byte arrays, which can be empty.
+        Object tree = !checksQuotes && !isText && "".equals(given) ? null : given;
         var target = new ByteArrayOutputStream();
         try {
             check(tree != null || !schema.isRequired(), "must not be null");
@@ -259,7 +286,10 @@ public final class SchemaEncoder {
         return target.toByteArray();
     }
 
-    /** Lists the labels and scalars of a key in order, so that its nesting is optional. */
+    /**
+     * Appends the component names and scalars of a key to {@code flat} in order, and returns that
+     * list. Flattening lets a user write the nested key {@code [[1,2],3]} as {@code [1,2,3]}.
+     */
     private static List<@Nullable Object> flatten(
             @Nullable Object tree, List<@Nullable Object> flat) {
         if (tree instanceof List<?> list) {
@@ -276,7 +306,10 @@ public final class SchemaEncoder {
         return flat;
     }
 
-    /** Consumes the scalars of one part of a key. */
+    /**
+     * Removes one key part's items from the front of the flattened input {@code rest}, and returns
+     * the part's parsed value.
+     */
     private @Nullable Object keyPart(Schema schema, List<@Nullable Object> rest) {
         if (!rest.isEmpty() && new Label(schema.label()).equals(rest.getFirst())) {
             rest.removeFirst();
@@ -299,6 +332,10 @@ public final class SchemaEncoder {
         };
     }
 
+    /**
+     * Parses a scalar to the Java type that its codec expects. Input for a custom codec is
+     * hexadecimal.
+     */
     private Object scalar(Schema schema, Object tree, boolean isQuoteChecked) {
         if (tree instanceof List || tree instanceof Map) {
             throw new IllegalArgumentException(

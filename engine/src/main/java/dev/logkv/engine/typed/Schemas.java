@@ -26,15 +26,18 @@ import org.jspecify.annotations.Nullable;
 /** Derives the {@link Schema} of a codec. */
 public final class Schemas {
 
-    /** A scalar codec, with its kind and the parser of its values' text. */
+    /**
+     * A built-in scalar type: its name in a schema, its codec, and a function that parses a value
+     * from text.
+     */
     record Scalar(String kind, Codec<?> codec, Function<String, ?> parser) {
-        /** Returns the text that the parser reads. */
+        /** Formats a scalar value as text that its parser accepts. */
         static String text(Object value) {
             return value instanceof Locale locale ? locale.toLanguageTag() : value.toString();
         }
     }
 
-    /** On disk: never change a kind. */
+    /** The built-in scalar types. Their kind names are stored on disk and must never change. */
     private static final List<Scalar> SCALARS =
             List.of(
                     new Scalar("string", Scalars.STRING, text -> text),
@@ -68,9 +71,13 @@ public final class Schemas {
     private static final Map<String, Scalar> BY_KIND =
             SCALARS.stream().collect(Collectors.toUnmodifiableMap(Scalar::kind, each -> each));
 
-    /** The codecs that enclose the one being described, innermost first. */
+    /**
+     * The codecs that contain the codec being described, innermost first. A codec that is already
+     * in this list indicates a recursive type.
+     */
     private final List<Codec<?>> enclosing = new ArrayList<>();
 
+    /** Whether a built-in codec was seen that loses information: a decimal key, a set or a map. */
     private boolean mayConvert;
 
     private Schemas() {}
@@ -81,15 +88,16 @@ public final class Schemas {
     }
 
     /**
-     * Returns whether a codec is known to decode a value that equals the encoded one. A function of
-     * the program may round or normalize, and so do decimal keys. Sets and maps lose their order.
+     * Returns whether encoding and then decoding is known to reproduce every value exactly. That is
+     * not so if the codec contains application code, which may round or normalize; a decimal key,
+     * which loses its scale; or a set or map, which loses its iteration order.
      */
     public static boolean isLossless(Codec<?> codec) {
         var schemas = new Schemas();
         return !schemas.describe(codec).hasFunction() && !schemas.mayConvert;
     }
 
-    /** Returns the scalar of a kind, or null. */
+    /** Returns the built-in scalar type with the given kind name, or null if there is none. */
     static @Nullable Scalar scalar(String kind) {
         return BY_KIND.get(kind);
     }
@@ -135,6 +143,10 @@ public final class Schemas {
         return schema;
     }
 
+    /**
+     * Describes a named record: its components with their type tags, then its former and removed
+     * names.
+     */
     private Schema named(NamedRecordCodec<?> record) {
         Schema current = composite(Schema.NAMED, record.names(), record.frames());
         var parts = new ArrayList<Schema>();
@@ -190,7 +202,10 @@ public final class Schemas {
         return text.charAt(0);
     }
 
-    /** Unlike {@link YearMonth#parse}, reads the text of a year after 9999, which has no sign. */
+    /**
+     * Parses the output of {@link YearMonth#toString}. For a year after 9999, that output lacks the
+     * plus sign that {@link YearMonth#parse} requires.
+     */
     private static YearMonth parseYearMonth(String text) {
         return YearMonth.parse(text.matches("[0-9]{5,}-.*") ? "+" + text : text);
     }

@@ -20,7 +20,10 @@ public final class SealedCodec<T> implements Codec<T> {
     private final Map<String, Class<?>> classes = new HashMap<>();
     private final SortedMap<String, Codec<Object>> alternatives = new TreeMap<>();
 
-    /** Registers the codec before resolving its records, because they may contain the interface. */
+    /**
+     * Creates the codec. It is registered in {@code codecs} before the permitted records are
+     * resolved, because their components may have the interface's type.
+     */
     SealedCodec(Class<T> type, ComponentCodecs codecs) {
         this.type = type;
         codecs.add(type, this);

@@ -17,7 +17,10 @@ record StoredEntry(byte[] key, byte[] value) {
         return new StoredEntry(cursor.key(), hasValue ? cursor.value() : NO_VALUE);
     }
 
-    /** Returns a copy for a codec, which may pass the arrays to code that modifies them. */
+    /**
+     * Returns a deep copy to pass to a codec, because a codec may hand the arrays to application
+     * code that modifies them.
+     */
     StoredEntry copy() {
         return new StoredEntry(key.clone(), value.clone());
     }

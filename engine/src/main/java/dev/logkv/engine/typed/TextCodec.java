@@ -8,7 +8,10 @@ import java.util.Currency;
 import java.util.Locale;
 import java.util.function.Function;
 
-/** The codecs of the types that are stored as their standard text. On disk: never change one. */
+/**
+ * The codecs for types that are stored as their canonical text, such as a currency code. The
+ * encodings are stored on disk and must never change.
+ */
 public final class TextCodec<T> implements KeyCodec<T> {
 
     public static final TextCodec<ZoneId> ZONE = new TextCodec<>(ZoneId::of, ZoneId::getId);
@@ -39,7 +42,10 @@ public final class TextCodec<T> implements KeyCodec<T> {
         return parse(Scalars.STRING.decode(bytes));
     }
 
-    /** Parses the one text that a value has, and rejects any other. */
+    /**
+     * Parses a value from its canonical text. Other spellings are rejected, so that each value has
+     * exactly one encoding.
+     */
     T parse(String text) {
         T value;
         try {

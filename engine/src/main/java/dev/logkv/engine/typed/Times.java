@@ -20,10 +20,16 @@ import java.util.Arrays;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** The order-preserving codecs for dates, times and durations. On disk: never change one. */
+/**
+ * The order-preserving codecs for dates, times and durations. The encodings are stored on disk and
+ * must never change.
+ */
 public final class Times {
 
-    /** Seconds and nanoseconds. */
+    /**
+     * The encoded length of a point in time or a duration: seconds as a long, then nanoseconds as
+     * an int.
+     */
     private static final int POINT_BYTES = Long.BYTES + Integer.BYTES;
 
     public static final KeyCodec<LocalDate> DATE =
@@ -40,7 +46,8 @@ public final class Times {
                     (target, value) -> target.putLong(value.toNanoOfDay()),
                     source -> LocalTime.ofNanoOfDay(source.getLong()));
 
-    @SuppressWarnings("JavaLocalDateTimeGetNano") // the seconds are those of the epoch
+    // Error Prone expects getSecond() beside getNano(), but toEpochSecond() supplies the seconds.
+    @SuppressWarnings("JavaLocalDateTimeGetNano")
     public static final KeyCodec<LocalDateTime> DATE_TIME =
             fixed(
                     "a date and time",
@@ -62,7 +69,8 @@ public final class Times {
                                                     ^ Integer.MIN_VALUE),
                     Times::readOffsetDateTime);
 
-    @SuppressWarnings("JavaDurationGetSecondsToToSeconds") // the pair of getNano
+    // getSeconds() is intended: together with getNano(), it gives the whole duration.
+    @SuppressWarnings("JavaDurationGetSecondsToToSeconds")
     public static final KeyCodec<Duration> DURATION =
             fixed(
                     "a duration",
@@ -78,7 +86,10 @@ public final class Times {
                             target.putLong(value.getLong(PROLEPTIC_MONTH) ^ Long.MIN_VALUE),
                     source -> YearMonth.of(0, 1).with(PROLEPTIC_MONTH, signed(source)));
 
-    /** The instant and the zone's id. Not the offset, which a change of the rules invalidates. */
+    /**
+     * The codec for zoned times, which stores the instant and then the zone id. The offset is not
+     * stored, because a change of the time zone rules could invalidate it.
+     */
     public static final KeyCodec<ZonedDateTime> ZONED_DATE_TIME =
             new KeyCodec<>() {
                 @Override
@@ -103,6 +114,9 @@ public final class Times {
 
     private Times() {}
 
+    /**
+     * Returns a fixed-length codec that reports an out-of-range date or time as malformed bytes.
+     */
     private static <T> KeyCodec<T> fixed(
             String name, int bytes, BiConsumer<ByteBuffer, T> write, Function<ByteBuffer, T> read) {
         return new FixedCodec<>(
@@ -132,6 +146,7 @@ public final class Times {
         return LocalDateTime.ofEpochSecond(seconds, nanos, offset).atOffset(offset);
     }
 
+    /** Reads a long that was stored with its sign bit inverted. */
     private static long signed(ByteBuffer source) {
         return source.getLong() ^ Long.MIN_VALUE;
     }

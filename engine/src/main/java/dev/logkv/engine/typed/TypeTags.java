@@ -28,7 +28,11 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The tags by which {@link NamedRecordCodec} identifies types. On disk: never change one. */
+/**
+ * Type tags: the short strings that {@link NamedRecordCodec} stores with each component to detect a
+ * changed type. For example, {@code I} is an int, and {@code [S} a list of strings. The tags are
+ * stored on disk and must never change.
+ */
 final class TypeTags {
 
     private static final String LIST = "[";
@@ -68,7 +72,7 @@ final class TypeTags {
 
     private TypeTags() {}
 
-    /** Returns the tag of a type that has a codec. */
+    /** Returns the tag of a type, for which {@code codecs} must be able to resolve a codec. */
     static String of(Type type, ComponentCodecs codecs) {
         Class<?> raw = Types.rawWrapper(type);
         if (codecs.isGiven(raw)) {
@@ -99,7 +103,9 @@ final class TypeTags {
     }
 
     /**
-     * Returns whether a stored tag is the declared one, or has an int or a float that it widens.
+     * Returns whether a component with the declared tag can read a value with the stored tag. The
+     * tags must be equal, except that a stored int may be read as a long and a stored float as a
+     * double, also inside collections.
      */
     static boolean reads(String declared, String stored) {
         String[] own = declared.split(",", -1);
@@ -112,7 +118,7 @@ final class TypeTags {
         return Arrays.equals(own, other);
     }
 
-    /** Returns the tag of a type whose codec the caller has passed. */
+    /** Returns the tag of a type with a custom codec: a colon and the type's simple name. */
     static String ofGiven(Type type) {
         return GIVEN + simpleName(type);
     }

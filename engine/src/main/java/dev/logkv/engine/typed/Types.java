@@ -29,7 +29,7 @@ final class Types {
         };
     }
 
-    /** Returns an argument of a type such as {@code List<String>}. */
+    /** Returns the type argument at an index, such as {@code String} for {@code List<String>}. */
     static Type argument(Type type, int index) {
         if (type instanceof ParameterizedType generic) {
             return generic.getActualTypeArguments()[index];
