@@ -49,13 +49,16 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The list of all groups of commands. */
+/** Registers every group of commands in a {@link CommandTable}. */
 final class Commands {
 
-    /** The rows of a standalone server, without receivers. */
+    /** A standalone server's command table, for metadata only: its handlers cannot run. */
     private static final CommandTable STANDALONE = inspect(false);
 
-    /** What an ACL rule may name. It is the same on every server, so that one file suits all. */
+    /**
+     * The command names that ACL rules may use. They include standalone and cluster commands, so
+     * that one ACL file is valid on every server.
+     */
     static final CommandNames NAMES =
             new CommandNames(
                     Stream.of(STANDALONE, inspect(true))
@@ -63,7 +66,7 @@ final class Commands {
                             .map(Command::name)
                             .toList());
 
-    /** What the handlers that do not work on stored data are created from. */
+    /** The dependencies of the handlers that work on server state instead of stored data. */
     private record Server(
             Node node,
             Deployment deployment,
@@ -94,20 +97,20 @@ final class Commands {
                 deployment.sentinelName() != null);
     }
 
-    /** Returns whether a name in any case is that of a command with {@link Flag#NEEDS_SESSION}. */
+    /** Returns whether the named command has {@link Flag#NEEDS_SESSION}. Ignores case. */
     static boolean needsSession(String name) {
         Command command = STANDALONE.named(name.toLowerCase(Locale.ROOT));
         return command != null && command.has(Flag.NEEDS_SESSION);
     }
 
-    /** Returns the rows, without handlers that could run. */
+    /** Returns a command table for metadata only: its handlers cannot run. */
     static CommandTable inspect(boolean isClustered) {
         var table = new CommandTable();
         declare(table, Receiver.absent(), isClustered, isClustered);
         return table;
     }
 
-    /** {@code COMMAND} lists the commands in this order. */
+    /** Adds all commands to the table, in the order in which {@code COMMAND} lists them. */
     private static void declare(
             CommandTable table, Receiver<Server> server, boolean isClustered, boolean isSentinel) {
         var nodeLimits = new StreamNodeLimits();

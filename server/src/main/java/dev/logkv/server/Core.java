@@ -23,7 +23,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Wires a server without its ports: the shared state, the lanes, admission and the commands. */
+/**
+ * Wires together all of a server except its network ports: the shared state, the command table,
+ * request {@link Admission}, and the {@link Lanes}, which run commands serially on each store.
+ */
 final class Core {
     private final Node node;
     private final Stores stores;
@@ -39,7 +42,7 @@ final class Core {
      * Opens the keyspace, without writing to it. The caller then fills the {@linkplain #commands
      * command table} and calls {@link #start}. These steps may run on any one thread.
      *
-     * @param backend that of the home lane
+     * @param backend the backend of the home lane; see {@link Lanes}
      * @param interpreters null to disable scripts
      * @throws IllegalStateException if the store's reserved buckets hold other data
      */
@@ -128,9 +131,9 @@ final class Core {
     }
 
     /**
-     * Discards what a task that has run out of memory may have left inconsistent. A node of a
-     * cluster stops instead: its rounds may be in flight, and its Raft threads have met the same
-     * shortage.
+     * Recovers from an {@code OutOfMemoryError} on the event loop, by discarding the state that the
+     * failed task may have left inconsistent. A cluster node stops instead, because its commits may
+     * still be replicating, and its Raft threads share the exhausted heap.
      */
     void repair(OutOfMemoryError cause) {
         lanes.abandon();
@@ -157,7 +160,10 @@ final class Core {
         }
     }
 
-    /** Completes when the cluster has removed this node; fails if the node cannot continue. */
+    /**
+     * Returns a future that completes when the cluster has removed this node, and fails if the node
+     * cannot continue.
+     */
     CompletableFuture<@Nullable Void> ended() {
         return observer.ended();
     }

@@ -132,7 +132,8 @@ public final class LogKVServer implements AutoCloseable {
                             home,
                             options.get(Option.SCRIPTS) ? options::createInterpreter : null);
             loop.onShortage(core::repair);
-            loop.onShortage(_ -> sockets.passOutput()); // before the listener closes the sockets
+            // Pass pending output to the sockets before the listener's handler closes them.
+            loop.onShortage(_ -> sockets.passOutput());
             sockets.start();
             compactions = new Compactions(core.stores(), cluster);
             backups = new Backups(options.find(Option.BACKUP), core.stores(), cluster);
@@ -158,7 +159,10 @@ public final class LogKVServer implements AutoCloseable {
         return new IllegalStateException("the store already has a server; close that one first");
     }
 
-    /** Uses the system's clock, as the peers do, and not the one by which keys expire. */
+    /**
+     * Creates the watcher of the TLS certificates. It checks expiry by the system clock, as TLS
+     * peers do, and not by the configurable clock for key expiry.
+     */
     private static CertificateWatch watchCertificates(
             ServerOptions options, @Nullable Cluster cluster) {
         var watched = new ArrayList<CertificateWatch.Watched>();
@@ -180,7 +184,8 @@ public final class LogKVServer implements AutoCloseable {
     }
 
     /**
-     * Binds all ports before the first write, so that a failed start leaves the store unchanged.
+     * Binds the remaining ports, and starts serving. All ports are bound before the first write, so
+     * that a failed start leaves the store unchanged.
      */
     private void begin() {
         Optional.ofNullable(options.find(Option.UNIX_SOCKET)).ifPresent(listener::listenAlso);
@@ -266,7 +271,8 @@ public final class LogKVServer implements AutoCloseable {
     }
 
     /**
-     * A host program may never call {@link #awaitClose}, so the log and the health check tell too.
+     * Reports a fatal error through {@link #awaitClose}. Also logs it and fails the health check,
+     * because the host program may never call that method.
      */
     private void fail(Throwable failure) {
         Optional.ofNullable(http).ifPresent(HttpPort::markStopping);
@@ -277,8 +283,8 @@ public final class LogKVServer implements AutoCloseable {
     /**
      * Opens or creates the store in a directory and serves it. Closing the server closes the store.
      *
-     * <p>The server is a node of a cluster if the options found or join one, or the directory
-     * belongs to a member. That needs {@code logkv-cluster} on the class path.
+     * <p>The server is a node of a cluster if the options create or join a cluster, or the
+     * directory belongs to a member. A node needs {@code logkv-cluster} on the class path.
      *
      * @throws IllegalArgumentException if a node's options are incomplete, or contradict the
      *     address that its directory has recorded
@@ -353,7 +359,8 @@ public final class LogKVServer implements AutoCloseable {
         }
         store = loaded;
         CompletableFuture<?> served = core.endLoading(new LocalBackend(loaded, committer(loaded)));
-        var _ = ended.exceptionally(served::completeExceptionally); // the event loop may have died
+        // Stop waiting if the event loop dies.
+        var _ = ended.exceptionally(served::completeExceptionally);
         served.join();
         backups.start();
     }
@@ -373,7 +380,10 @@ public final class LogKVServer implements AutoCloseable {
         }
     }
 
-    /** Checks Netty, which Spring Boot 3 replaces with 4.1, and starts the JDK's timer thread. */
+    /**
+     * Checks that Netty 4.2 is present, since Spring Boot 3 downgrades it to 4.1. Also starts the
+     * JDK's shared timer thread.
+     */
     private static void prepareProcess() {
         try {
             Class.forName(
@@ -412,7 +422,7 @@ public final class LogKVServer implements AutoCloseable {
         }
     }
 
-    /** Returns a {@link NodeSettings#preparer}. */
+    /** Returns the action that prepares each shard's store; see {@link NodeSettings#preparer}. */
     static Consumer<LogKV> shardPreparer() {
         var scanned = new HashSet<UUID>();
         return store -> ShardPreparation.run(store, scanned);
@@ -480,8 +490,8 @@ public final class LogKVServer implements AutoCloseable {
     }
 
     /**
-     * Waits until another thread has closed the server, and throws what that call threw. It also
-     * returns when a node is removed from its cluster, or after {@linkplain
+     * Waits until another thread has closed the server, and throws any exception that {@link
+     * #close} threw. It also returns when a node is removed from its cluster, or after {@linkplain
      * ServerOptions.Builder#shutdownCommand SHUTDOWN}; the server must still be closed.
      *
      * @throws IllegalStateException if a fatal error ended the server; it must still be closed
@@ -507,7 +517,7 @@ public final class LogKVServer implements AutoCloseable {
             return;
         }
         closing = true;
-        // The compaction is awaited last, because closing a store ends its wait for a flush.
+        // Close the compactions last: a compaction may wait for a flush until its store is closed.
         try (compactions;
                 LogKV _ = ownsStore ? store : null;
                 Cluster _ = cluster) {

@@ -38,15 +38,18 @@ import org.jspecify.annotations.Nullable;
 
 /** The settings of a {@link LogKVServer}. Immutable and thread-safe. */
 public final class ServerOptions {
-    /** A smaller store could not be sure to make room for the writes of a full round. */
+    /** The smallest disk limit. A smaller store might lack room for a full batch of writes. */
     private static final long DISK_BYTES_MIN = 32 << 20;
 
-    /** A stalled write delays every client, so it fails much sooner than in an embedded store. */
+    /**
+     * How long a write may stall before it fails. This is much shorter than in an embedded store,
+     * because a stalled write delays every client.
+     */
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
 
     /**
-     * Three log segments are in use during writes. In a small container, larger ones would displace
-     * the indexes from the page cache.
+     * Limits a log segment to about 1/4 of the server's memory. Three segments are in use during
+     * writes, and in a small container larger segments would evict the indexes from the page cache.
      */
     private static final int SEGMENT_PART_OF_MEMORY = 4;
 
@@ -65,8 +68,10 @@ public final class ServerOptions {
                         get(Option.MEMORY_BYTES),
                         get(Option.ROUND_NANOS_MAX),
                         get(Option.SHARD_THREADS));
-        var _ = users().read(); // fails if they are not safe to serve on these ports
-        var _ = newDiskBound(); // fails for a policy without a bound
+        // Throws if the users are invalid, or lack a password on an exposed address.
+        var _ = users().read();
+        // Throws if an eviction policy is set without a disk limit.
+        var _ = newDiskBound();
     }
 
     /** Returns the defaults: port 6379 on the loopback address, without a password. */
@@ -98,7 +103,10 @@ public final class ServerOptions {
                 .stallTimeout(STALL_TIMEOUT);
     }
 
-    /** Returns the same with a store's own compression, unless one was set. */
+    /**
+     * Returns {@link #storeOptions()} for a directory. The store keeps its existing compression,
+     * unless these options set a compression.
+     */
     Options.Builder storeOptions(Path store) {
         Compression given = find(Option.COMPRESSION);
         return storeOptions().compression(given != null ? given : LogKV.compressionOf(store));
@@ -153,7 +161,7 @@ public final class ServerOptions {
                 get(Option.ALLOW_NO_PASSWORD) ? null : ports.exposedAddress());
     }
 
-    /** Returns the login of a node that joins, and so is a client of a member. */
+    /** Returns the credentials with which a joining node logs in to a member, or null. */
     @Nullable Login joinLogin() {
         Login given = find(Option.JOIN_LOGIN);
         return given != null ? given : Login.of(null, find(Option.PASSWORD));
@@ -180,8 +188,8 @@ public final class ServerOptions {
 
         /**
          * Sets several addresses for the client and HTTP ports. The first that is not a loopback
-         * address counts as the server's {@linkplain #bind(InetAddress) address}, and also has a
-         * node's Raft port.
+         * address counts as the server's {@linkplain #bind(InetAddress) address}, and a cluster
+         * node binds its Raft port there.
          */
         public Builder bind(List<InetAddress> addresses) {
             return set(Option.BIND, PortOptions.toBind(addresses));
@@ -198,7 +206,7 @@ public final class ServerOptions {
         /**
          * Also serves Redis clients on a Unix socket, with the same users but without TLS.
          *
-         * @param mode the file's permissions, such as {@code 0600}; clients need to write
+         * @param mode the file's permissions, such as {@code 0600}; clients need write permission
          * @throws IllegalArgumentException if the directory is missing, or the file is no socket
          */
         public Builder unixSocket(Path file, int mode) {
@@ -206,8 +214,8 @@ public final class ServerOptions {
         }
 
         /**
-         * Sets Redis's {@code tcp-keepalive}: the silence before a probe; 300 by default, 0 for
-         * none.
+         * Sets Redis's {@code tcp-keepalive}: the idle seconds before a TCP keepalive probe. The
+         * default is 300, and 0 disables probes.
          */
         public Builder tcpKeepAliveSeconds(int seconds) {
             return set(Option.KEEP_ALIVE_SECONDS, seconds);
@@ -254,7 +262,8 @@ public final class ServerOptions {
          * Requires {@linkplain #tls TLS} and a client certificate. A password, if set, is required
          * as well.
          *
-         * @param authorities a PEM file; every certificate that one of these has issued is accepted
+         * @param authorities a PEM file of certificate authorities; any certificate they have
+         *     issued is accepted
          */
         public Builder mutualTls(Path certificates, Path key, Path authorities) {
             return set(Option.TLS, new Tls(certificates, key, Objects.requireNonNull(authorities)));
@@ -308,7 +317,8 @@ public final class ServerOptions {
          * now, and read at the server's start and by {@code ACL LOAD}.
          *
          * <p>A {@linkplain #password password} adds an unrestricted user {@code default}, unless
-         * the file defines that user with the same password. If neither does, that user is off.
+         * the file defines that user with the same password. With neither a password nor a
+         * definition, the default user is disabled.
          *
          * @throws IllegalArgumentException with the line, if the file is malformed
          * @throws java.io.UncheckedIOException if it cannot be read
@@ -350,7 +360,7 @@ public final class ServerOptions {
         /**
          * Sets which keyspace events are published from the start, in the letters of Redis's {@code
          * notify-keyspace-events}; none by default. {@code CONFIG SET} overrides this until the
-         * server stops, or in a cluster for good.
+         * server stops, or in a cluster permanently.
          */
         public Builder notifyKeyspaceEvents(String classes) {
             NotificationClasses parsed = NotificationClasses.parse(classes);
@@ -366,7 +376,7 @@ public final class ServerOptions {
         /**
          * Sets whether a node of a cluster sends keyspace events only to its own subscribers, as in
          * Redis Cluster. That suits clients that subscribe on every master, such as Redisson. By
-         * default, events reach the subscribers of all nodes. Give it to every node.
+         * default, events reach the subscribers of all nodes. Use the same value on every node.
          */
         public Builder localKeyspaceEvents(boolean local) {
             return set(Option.LOCAL_EVENTS, local);
@@ -413,7 +423,7 @@ public final class ServerOptions {
             var _ =
                     Options.builder()
                             .scrubBytesPerSecond(bytes)
-                            .build(); // the engine has the range
+                            .build(); // throws if the value is out of range
             return set(Option.SCRUB_BYTES_PER_SECOND, bytes);
         }
 
@@ -446,7 +456,7 @@ public final class ServerOptions {
 
         /**
          * Backs up the store {@linkplain Backup#start continuously}. In a cluster, each shard's
-         * leader does, so give every node the same repository.
+         * backup runs on one of its replicas, so give every node the same repository.
          */
         public Builder backup(Backup repository, ContinuousBackup.Policy policy) {
             return set(
@@ -482,7 +492,7 @@ public final class ServerOptions {
         }
 
         /**
-         * Founds a cluster, with the data in the directory if it has any. This is refused once the
+         * Creates a cluster, with the data in the directory if it has any. This is refused once the
          * directory belongs to a member. A node needs {@code logkv-cluster} on the class path.
          *
          * @param shards at most 256, and fixed from then on; 0 for as many as the directory has,
@@ -493,13 +503,14 @@ public final class ServerOptions {
         }
 
         /**
-         * Makes this a node of the cluster of some peers. All nodes get the same arguments at every
-         * start. A node with an empty directory joins the cluster that any peer has. If all answer
-         * and none has one, they found it together. Until then, the start waits.
+         * Makes this server a node of the cluster that the given peers form. All nodes get the same
+         * arguments at every start. A node with an empty directory joins the cluster of any peer
+         * that has one. If all peers answer and none has a cluster, they create it together. Until
+         * then, the start waits.
          *
          * @param peers each as {@code HOST:PORT} or {@code HOST:PORT@RAFTPORT}. By default, a Raft
          *     port is as far from its client port as this node's
-         * @param shards those of a new cluster
+         * @param shards the number of shards, if a new cluster is created
          */
         public Builder clusterPeers(List<String> peers, int shards) {
             if (peers.isEmpty()) {
@@ -576,7 +587,8 @@ public final class ServerOptions {
 
         /**
          * Sets how long a follower waits for its leader before an election, from 0.2 to 60 seconds.
-         * The default is 0.6. It grows by itself on slow disks, and after failed elections.
+         * The default is 0.6 seconds. The timeout grows automatically on slow disks, and after
+         * failed elections.
          */
         public Builder electionTimeout(Duration timeout) {
             return set(Option.ELECTION_TIMEOUT, timeout);
@@ -584,8 +596,8 @@ public final class ServerOptions {
 
         /**
          * Sets how long a member may be silent before spare nodes take over its replicas. The
-         * default is ten minutes, and the minimum five seconds. The leader of shard 0 applies its
-         * value.
+         * default is ten minutes, and the minimum five seconds. Only the value on the node that
+         * leads shard 0 takes effect.
          */
         public Builder repairAfter(Duration silence) {
             return set(Option.REPAIR_AFTER, silence);
@@ -595,8 +607,8 @@ public final class ServerOptions {
          * Requires mutual TLS between nodes. The PEM files are read as for {@link #tls}.
          *
          * @param certificates the node's certificate, which must name its advertised host
-         * @param authorities the holder of any certificate that these have issued controls the
-         *     cluster, so they should issue none to clients
+         * @param authorities the trusted certificate authorities. The holder of any certificate
+         *     that they have issued controls the cluster, so they should issue none to clients
          */
         public Builder clusterTls(Path certificates, Path key, Path authorities) {
             return set(
@@ -609,7 +621,10 @@ public final class ServerOptions {
             return set(Option.INTERPRETER, provider).scripts(true);
         }
 
-        /** Lifts the time limit of a round, so that a test determines which commands share one. */
+        /**
+         * Removes the time limit of a round (the commands that are committed as one batch), so that
+         * a test controls which commands share a round.
+         */
         Builder untimedRounds() {
             return set(Option.ROUND_NANOS_MAX, Long.MAX_VALUE);
         }
@@ -624,7 +639,7 @@ public final class ServerOptions {
          *
          * @throws IllegalArgumentException if other machines could connect without authentication,
          *     the default user's rules lack the password, users are given beside an ACL file, the
-         *     two ports are the same, or a node is to both found and join a cluster
+         *     two ports are the same, or the options both create and join a cluster
          */
         public ServerOptions build() {
             return new ServerOptions(values);

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads and writes files in the syntax of Redis's {@code ACL SAVE}. */
 public final class AclFile {
 
-    /** A client that has not authenticated cannot send a longer name. */
+    /** The longest user name or rule argument: the most that an unauthenticated client can send. */
     static final int WORD_BYTES_MAX = 16 << 10;
 
     private static final int FILE_BYTES_MAX = 4 << 20;
@@ -46,7 +46,12 @@ public final class AclFile {
         return read(file, names, _ -> {});
     }
 
-    /** Reads a file, and reports the exceptions of a check like the errors of its syntax. */
+    /**
+     * Returns the users of a file, and validates each.
+     *
+     * @param check may reject a user with an {@code IllegalArgumentException}, which is rethrown
+     *     with the file name and line number
+     */
     static List<User> read(Path file, CommandNames names, Consumer<User> check) {
         var users = new LinkedHashMap<String, User>();
         List<String> lines = text(file).lines().toList();
@@ -96,7 +101,8 @@ public final class AclFile {
     private static void replace(Path file, byte[] bytes) throws IOException {
         Path directory = Objects.requireNonNull(file.getParent());
         boolean isPosix = file.getFileSystem().supportedFileAttributeViews().contains("posix");
-        Path temporary = Files.createTempFile(directory, "users", ".tmp"); // only for its owner
+        // A temporary file is readable only by its owner.
+        Path temporary = Files.createTempFile(directory, "users", ".tmp");
         try {
             Files.write(temporary, bytes, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
             if (isPosix && Files.exists(file)) {
@@ -113,7 +119,7 @@ public final class AclFile {
         }
     }
 
-    /** Returns null for a blank line or a comment. */
+    /** Returns the user that a line defines, or null for a blank line or a comment. */
     private static @Nullable User parse(String line, CommandNames names) {
         if (line.matches("#\\p{XDigit}{64}(\\s.*)?")) {
             throw new IllegalArgumentException(
@@ -158,7 +164,7 @@ public final class AclFile {
     }
 
     private static byte[] bytes(Path file) {
-        // A pipe could not be read again, and might never end.
+        // Reject pipes: ACL LOAD could not read a pipe again, and the read might never end.
         if (Files.exists(file) && !Files.isRegularFile(file)) {
             throw new IllegalArgumentException("the ACL file " + file + " is not a regular file");
         }

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 /** A list of rules that allow or deny commands. The last one that covers a request decides. */
 final class CommandRules {
 
-    /** Covers a category, or else a name: of a command, a subcommand, or {@code select|0}. */
+    /**
+     * A rule that matches a category or, if that is null, a name. The name is a command, a
+     * subcommand, or a command with its first argument, such as {@code select|0}.
+     */
     private record Rule(boolean allows, String name, @Nullable Category category) {
         boolean covers(Command command, String called) {
             return category != null
@@ -29,12 +32,13 @@ final class CommandRules {
     /** Caches by name whether a command is allowed with any arguments. */
     private final Map<String, Boolean> verdicts = new ConcurrentHashMap<>();
 
+    /** Whether commands that match no rule are allowed. */
     private boolean allowsOthers;
 
     /**
      * Appends a rule that starts with a plus or a minus. No request may have been checked yet.
      *
-     * @throws IllegalArgumentException if it names nothing
+     * @throws IllegalArgumentException if the rule names no known command or category
      */
     void add(String rule, CommandNames names) {
         boolean allows = rule.startsWith("+");

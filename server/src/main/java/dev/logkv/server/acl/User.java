@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A name, the hashes of its passwords, and its permissions. Immutable and thread-safe. */
+/** An ACL user: its name, password hashes and permissions. Immutable and thread-safe. */
 public final class User {
     public static final String DEFAULT_NAME = "default";
 
@@ -54,7 +54,8 @@ public final class User {
             String name, @Nullable User earlier, List<byte[]> rules, CommandNames names) {
         var user = new UserRules(name, names);
         if (earlier != null) {
-            // Selectors are shared by threads, so they are copied by way of their text.
+            // Copy the earlier user by parsing its rules again. Its selectors must not be modified,
+            // because other threads read them.
             var _ = user.apply(Stream.of(earlier.describe().split(" ")).skip(2).toList());
         }
         return user.applyArguments(rules);
@@ -77,7 +78,10 @@ public final class User {
         return hashes;
     }
 
-    /** Returns the selectors. The first has the rules outside parentheses. */
+    /**
+     * Returns the selectors (independent permission sets). The first is the root selector, which
+     * has the rules outside parentheses.
+     */
     public List<Selector> selectors() {
         return selectors;
     }
@@ -89,7 +93,7 @@ public final class User {
     /**
      * Returns why a request with a valid arity is denied, or null if any selector allows it.
      *
-     * @param database the selected one
+     * @param database the client's selected database
      * @throws CommandException if its keys must be checked, but cannot be found
      */
     public @Nullable Denial check(Command command, byte[][] request, int database) {
@@ -129,7 +133,7 @@ public final class User {
         return any(selector -> selector.grantsChannel(channel, isPattern));
     }
 
-    /** Returns the words for its state, such as {@code on} and {@code nopass}. */
+    /** Returns the user's ACL flags, such as {@code on} and {@code nopass}. */
     public List<String> flags() {
         String state = enabled ? "on" : "off";
         return acceptsAnyPassword ? List.of(state, "nopass") : List.of(state);

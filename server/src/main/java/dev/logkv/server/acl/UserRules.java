@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the rules of one user, from left to right. A word that is not understood may be a
- * password, so a message gives only its position.
+ * Builds a {@link User} by applying ACL rules from left to right. Error messages give only the
+ * position of an unrecognized rule, because its text may be a password.
  */
 final class UserRules {
     private final String name;
@@ -25,7 +25,7 @@ final class UserRules {
     /** The selector whose closing parenthesis is still to come. */
     private @Nullable Selector open;
 
-    /** The number of the current rule, from 1 on. */
+    /** The 1-based position of the current rule, for error messages. */
     private int position;
 
     /**
@@ -59,8 +59,8 @@ final class UserRules {
     }
 
     /**
-     * Applies the arguments of a command like words. A password may have any bytes, and a selector
-     * may be one argument.
+     * Applies the arguments of {@code ACL SETUSER}, and returns the user. Unlike in a file, a
+     * password may contain any bytes, and one argument may hold a whole selector.
      */
     User applyArguments(List<byte[]> arguments) {
         for (byte[] argument : arguments) {
@@ -85,6 +85,7 @@ final class UserRules {
         return new User(name, enabled, acceptsAnyPassword, hashes, selectors);
     }
 
+    /** Applies a rule, or throws if the rule could not be saved in an ACL file. */
     private void applyIfWritable(String rule) {
         if (AclFile.isWord(rule) && !isClearText(rule)) {
             applyWord(rule);
@@ -133,7 +134,8 @@ final class UserRules {
                 selectors.clear();
                 selectors.add(new Selector());
             }
-            case "sanitize-payload", "skip-sanitize-payload" -> {} // only for RESTORE
+            // Accepted but ignored. In Redis, these rules affect only RESTORE.
+            case "sanitize-payload", "skip-sanitize-payload" -> {}
             default -> {
                 return applyPasswordRule(rule);
             }

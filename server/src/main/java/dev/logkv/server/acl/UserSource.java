@@ -7,14 +7,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a server's users come from, and which users it accepts. Thread-safe.
+ * Loads, validates and saves a server's users, which come from an ACL file or from the server's
+ * options. Thread-safe.
  *
- * <p>The default user is the one that is defined, or else an unrestricted one with the password.
- * Without either it is off if there is a file, and needs no password if there is none.
+ * <p>An explicit definition of the default user takes precedence. Otherwise the server's password
+ * creates an unrestricted default user. Without a password, the default user is disabled if there
+ * is an ACL file, and open to every client if there is no file.
  */
 public final class UserSource {
 
-    /** Neither a file nor a password. */
+    /** The source for a server with neither an ACL file nor a password. */
     public static final UserSource OPEN =
             new UserSource(null, List.of(), CommandNames.NONE, null, null);
 
@@ -24,15 +26,18 @@ public final class UserSource {
     private final @Nullable User passwordUser;
     private final @Nullable String exposedAddress;
 
-    /** The default user if the file does not define it: the password's, or one that is off. */
+    /**
+     * The default user if the file does not define it: unrestricted if the server has a password,
+     * and otherwise disabled.
+     */
     private final User implicitDefault;
 
     /**
      * Creates a source.
      *
      * @param given the users of a server without a file
-     * @param names what rules may name
-     * @param password the default user's
+     * @param names the command names that rules may use
+     * @param password the default user's password, or null
      * @param exposedAddress where other machines can connect without a certificate, if anywhere.
      *     Every user then needs a password
      */
@@ -66,10 +71,11 @@ public final class UserSource {
     }
 
     /**
-     * Reads the file, if there is one.
+     * Returns the configured users, reading the ACL file if there is one.
      *
-     * @throws IllegalArgumentException if it is malformed, or the users are not safe to serve
-     * @throws UncheckedIOException if it cannot be read
+     * @throws IllegalArgumentException if the file is malformed, or a user lacks a required
+     *     password
+     * @throws UncheckedIOException if the file cannot be read
      */
     public Users read() {
         if (file == null) {
@@ -89,9 +95,10 @@ public final class UserSource {
     }
 
     /**
-     * Returns some users after {@code ACL SETUSER}.
+     * Returns a copy of {@code users} with the rules of {@code ACL SETUSER} applied to the named
+     * user.
      *
-     * @throws IllegalArgumentException if a rule is invalid, or the user is not safe to serve
+     * @throws IllegalArgumentException if a rule is invalid, or the user lacks a required password
      */
     public Users change(Users users, byte[] name, List<byte[]> rules) {
         if (name.length > AclFile.WORD_BYTES_MAX) {

@@ -17,12 +17,15 @@ import org.jspecify.annotations.Nullable;
 /** All users of a server, among which is the default user. Immutable and thread-safe. */
 public final class Users {
 
-    /** Takes the place of a user's hashes if there are none. It equals no hash. */
+    /**
+     * A dummy hash that matches no password. It keeps authentication equally slow for users that
+     * are unknown or have no password.
+     */
     private static final List<String> NO_HASHES = List.of("-".repeat(64));
 
     private final Map<String, User> byName = new TreeMap<>();
 
-    /** Takes the fallback as the default user, unless the list has one. */
+    /** Creates the set of users. The fallback is the default user, unless {@code users} has one. */
     Users(Collection<User> users, User fallback) {
         byName.put(fallback.name(), fallback);
         users.forEach(user -> byName.put(user.name(), user));
@@ -33,14 +36,14 @@ public final class Users {
         return Collections.unmodifiableCollection(byName.values());
     }
 
-    /** Returns the same users with a new or changed one. */
+    /** Returns a copy in which the given user is added or replaced. */
     Users with(User user) {
         var changed = new Users(all(), defaultUser());
         changed.byName.put(user.name(), user);
         return changed;
     }
 
-    /** Returns the users other than some. The default user always remains. */
+    /** Returns a copy without the given users. The default user always remains. */
     public Users without(Set<User> removed) {
         return new Users(
                 all().stream().filter(user -> !removed.contains(user)).toList(), defaultUser());
@@ -50,7 +53,7 @@ public final class Users {
         return Objects.requireNonNull(byName.get(User.DEFAULT_NAME));
     }
 
-    /** Returns the user of a connection that has not authenticated, or null if it must. */
+    /** Returns the user for unauthenticated connections, or null if authentication is required. */
     public @Nullable User anonymous() {
         return defaultUser().isOpen() ? defaultUser() : null;
     }

@@ -11,7 +11,10 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A finished {@link Row} of the {@link CommandTable}. It is immutable once the table is full. */
+/**
+ * A command's metadata and handler, built from its {@link Row} declaration. Immutable once the
+ * {@link CommandTable} is complete.
+ */
 public final class Command {
     private final int index;
     private final String name;
@@ -62,7 +65,7 @@ public final class Command {
         return index;
     }
 
-    /** Returns the name in lower case; for a subcommand, such as {@code client|list}. */
+    /** Returns the lowercase name. A subcommand's name has the form {@code client|list}. */
     public String name() {
         return name;
     }
@@ -90,7 +93,7 @@ public final class Command {
         return name.indexOf('|') >= 0;
     }
 
-    /** Returns the heading under which it is documented. No behavior depends on it. */
+    /** Returns the command's documentation group. No behavior depends on the group. */
     public Group group() {
         return group;
     }
@@ -103,12 +106,12 @@ public final class Command {
         return flags.contains(flag);
     }
 
-    /** Returns whether it may change data, itself or through the commands that its script calls. */
+    /** Returns whether the command may change data, directly or through a script. */
     public boolean mayWrite() {
         return has(Flag.WRITE) || (has(Flag.RUNS_SCRIPT) && !has(Flag.READONLY));
     }
 
-    /** Returns whether a server that is still loading its data refuses it. */
+    /** Returns whether a server that is still loading its data refuses the command. */
     public boolean needsStore() {
         return scope == Scope.KEY
                 || has(Flag.NEEDS_STORE)
@@ -116,14 +119,14 @@ public final class Command {
                 || has(Flag.WATCHES);
     }
 
-    /** Returns whether undoing it leaves no trace, so that its request can run again. */
+    /** Returns whether undoing the command leaves no trace, so that its request can run again. */
     public boolean isRepeatable() {
         return isRepeatable;
     }
 
     /**
-     * Returns whether its reply can be produced later, from a snapshot. That of a bucket cannot,
-     * because the store expires those entries in snapshots too.
+     * Returns whether the reply can be produced later, from a snapshot. Bucket commands do not
+     * qualify, because bucket entries continue to expire in a snapshot.
      */
     public boolean isDeferrable() {
         return isDeferrable;
@@ -133,15 +136,15 @@ public final class Command {
         return usesOnlyItsCall() || has(Flag.IN_SCRIPTS);
     }
 
-    /** Returns whether it works on stored data, and without the interpreter. */
+    /** Returns whether the command works on stored data, and needs no script interpreter. */
     public boolean usesOnlyItsCall() {
         return scope == Scope.KEY && !has(Flag.RUNS_SCRIPT) && !has(Flag.ON_LIBRARIES);
     }
 
     /**
-     * Returns whether it works on the shard of its keys, never blocks, and leaves its connection as
-     * it is. The next request can then be admitted before this one has run. Functions do not
-     * qualify: all shards share their variables, which cannot be undone.
+     * Returns whether the command works on the shard of its keys, never blocks, and leaves its
+     * connection as it is. The next request can then be admitted before this one has run. Functions
+     * do not qualify: all shards share their variables, which cannot be undone.
      */
     public boolean isShardLocal() {
         return scope == Scope.KEY
@@ -155,7 +158,7 @@ public final class Command {
         return blockOption.test(request);
     }
 
-    /** Returns the categories by which ACL rules name it. */
+    /** Returns the categories by which ACL rules can refer to the command. */
     public Set<Category> categories() {
         return categories;
     }
@@ -168,12 +171,12 @@ public final class Command {
         return route;
     }
 
-    /** Returns whether it works on buckets instead of Redis keys. */
+    /** Returns whether the command works on buckets instead of Redis keys. */
     public boolean usesBuckets() {
         return access.resource() == Access.Resource.BUCKETS;
     }
 
-    /** Returns the positions of the keys or the bucket, by which a cluster routes it. */
+    /** Returns the positions of the keys or the bucket, by which a cluster routes a request. */
     public KeyPositions keys() {
         return usesBuckets() ? access.positions() : redisKeys();
     }
@@ -183,7 +186,7 @@ public final class Command {
         return access.resource() == Access.Resource.KEYS ? access.positions() : KeyPositions.NONE;
     }
 
-    /** Returns null unless its requests name the members that it reads. */
+    /** Returns which arguments name the collection members that the command reads, or null. */
     public @Nullable Members members() {
         return members;
     }
@@ -211,8 +214,8 @@ public final class Command {
         if (flags.contains(Flag.WRITE)) {
             categories.add(Category.WRITE);
         }
-        // A script's own calls are checked, so it does not count as a read. As in Redis, nor do
-        // reading code and listing a slot.
+        // Scripts are not in @read, because each command that they call is checked separately. As
+        // in Redis, neither are commands that read function libraries or list a slot's keys.
         if (flags.contains(Flag.READONLY)
                 && !flags.contains(Flag.RUNS_SCRIPT)
                 && !flags.contains(Flag.ON_LIBRARIES)

@@ -1,87 +1,107 @@
 package dev.logkv.server.command;
 
-/** A property of a command. Code that treats some commands specially tests one, never a name. */
+/** A property of a command. Code that treats commands specially tests flags, never names. */
 public enum Flag {
-    /** It only reads data. */
+    /** The command only reads data. */
     READONLY,
-    /** It may change data. */
+    /** The command may change data. */
     WRITE,
-    /** It may add data, and is therefore refused on a full disk. */
+    /** The command may add data, and is therefore refused on a full disk. */
     GROWS,
-    /** It removes about as much as it adds, and so runs when the data is at its limit. */
+    /** The command removes about as much data as it adds, so it may run even at the disk limit. */
     MOVES,
-    /** Its replies on several shards are flat arrays, which are joined in any order. */
+    /** The command returns a flat array per shard, and the arrays are concatenated in any order. */
     JOINS_REPLIES,
-    /** It may wait for a key. */
+    /** The command may wait for a key. */
     BLOCKING,
-    /** It takes constant or logarithmic time. */
+    /** The command takes constant or logarithmic time. */
     FAST,
 
-    /** It is for operators. */
+    /** The command is for operators. */
     ADMIN,
-    /** It can stall the server, delete much data, or tell about other clients. */
+    /**
+     * The command can stall the server, delete much data, or reveal information about other
+     * clients.
+     */
     DANGEROUS,
-    /** It is allowed before authentication. */
+    /** The command is allowed before authentication. */
     NO_AUTH,
-    /** Its arguments may contain a password, and must not be recorded. */
+    /** The command's arguments may contain a password, and must not be recorded. */
     SECRET,
 
-    /** It needs a socket, because it changes how or when replies are sent. */
+    /** The command needs a socket, because it changes how or when replies are sent. */
     NETWORK_ONLY,
-    /** It only affects its connection's later commands, and is useless without a session. */
+    /**
+     * The command only affects its connection's later commands, and is useless without a session.
+     */
     NEEDS_SESSION,
-    /** It may come between {@code CLIENT CACHING} and the command that this is meant for. */
+    /**
+     * The command does not reset a preceding {@code CLIENT CACHING}, which then applies to the next
+     * command.
+     */
     KEEPS_CACHING,
     /**
-     * Clients send it to set up or check a connection. It leaves nothing in its lane, so it need
-     * not wait for a large command.
+     * Clients send the command to set up or check a connection. It leaves no state in the store's
+     * executor (its lane), so it may run while a large command occupies that executor.
      */
     HANDSHAKE,
 
-    /** It is refused while the server is loading, like the commands on stored data. */
+    /** The command is refused while the server is loading, like the commands on stored data. */
     NEEDS_STORE,
-    /** Its first argument is the database of its client's later commands. */
+    /** The command's first argument selects the database for the client's later commands. */
     SELECTS_DATABASE,
-    /** Sentinel clients find the leader by it, so for them it waits for an election. */
+    /**
+     * Sentinel clients use the command to find the leader. In Sentinel mode, it therefore waits for
+     * a pending election.
+     */
     NAMES_LEADER,
-    /** It reports statistics, which must include the earlier commands of its transaction. */
+    /**
+     * The command reports statistics, which must include the earlier commands of its transaction.
+     */
     REPORTS_STATISTICS,
-    /** It runs at once between {@code MULTI} and {@code EXEC}, instead of being queued. */
+    /** The command runs at once between {@code MULTI} and {@code EXEC}, instead of being queued. */
     NOT_QUEUED,
-    /** It makes its client queue the following commands. */
+    /** The command makes its client queue the following commands. */
     BEGINS_TRANSACTION,
     /**
-     * It runs its client's queued commands, whose keys and effects count as its own. Rejecting it
-     * ends the transaction.
+     * The command runs its client's queued commands, whose keys and effects count as its own.
+     * Rejecting it ends the transaction.
      */
     RUNS_TRANSACTION,
-    /** It watches keys. If it is rejected, a transaction that was sent with it must not run. */
+    /** The command watches keys. If it is rejected, a transaction in its pipeline must not run. */
     WATCHES,
 
-    /** It sends a message to subscribers, and therefore waits during a pause of writes. */
+    /** The command sends a message to subscribers, and therefore waits during a pause of writes. */
     PUBLISHES,
-    /** It subscribes or unsubscribes, and replies with confirmations that cannot be muted. */
+    /**
+     * The command subscribes or unsubscribes, and replies with confirmations that cannot be muted.
+     */
     CHANGES_SUBSCRIPTIONS,
-    /** It is allowed on a RESP2 connection that has subscriptions. */
+    /** The command is allowed on a RESP2 connection that has subscriptions. */
     WHILE_SUBSCRIBED,
 
-    /** It is allowed while a script is busy, and then runs in a lane that cannot write. */
+    /**
+     * The command is allowed while a long-running script blocks the server, but cannot write then.
+     */
     WHILE_BUSY,
-    /** It is refused unless scripts are enabled. */
+    /** The command is refused unless scripts are enabled. */
     NEEDS_SCRIPTS,
-    /** It runs a script, whose calls are checked one by one. */
+    /** The command runs a script, whose calls are checked one by one. */
     RUNS_SCRIPT,
-    /** It has the source of its script, which later commands may name by its digest. */
+    /** The command carries a script's source, which is cached for later calls by its SHA-1. */
     CACHES_SCRIPT,
-    /** Scripts may call it, although it does not work on stored data. */
+    /** Scripts may call the command, although it does not work on stored data. */
     IN_SCRIPTS,
-    /** It uses no state of its connection or the node, so scripts may call it on any thread. */
+    /**
+     * The command uses no state of its connection or the node, so scripts may call it on any
+     * thread.
+     */
     STATELESS,
-    /** It looks up a function, so even without keys it must run on a shard. */
+    /** The command looks up a function, so even without keys it must run on a shard. */
     CALLS_FUNCTION,
     /**
-     * It works on the function libraries, of which each shard has a copy. It may use the
-     * interpreter, so it is neither rehearsed nor allowed in scripts.
+     * The command works on the function libraries, of which each shard has a copy. It may use the
+     * interpreter, so scripts cannot call it, and loader threads never dry-run it to prefetch data.
      */
     ON_LIBRARIES
 }

@@ -10,13 +10,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The declaration of one {@link Command}, in stages whose types enforce their order: its
- * {@linkplain Rows name and effect}, the {@linkplain NeedsAccess keys, buckets or channels} that it
- * uses, the {@linkplain NeedsAudience users} whom it is for, and its handler.
+ * A staged builder that declares one {@link Command}. Its types enforce this order: the {@linkplain
+ * Rows name and effect}, the {@linkplain NeedsAccess keys, buckets or channels} that the command
+ * uses, its {@linkplain NeedsAudience intended users}, and its handler.
  *
- * <p>The two stages in the middle have no default, because a wrong default would grant too much
- * without failing any test: undeclared keys escape a user's patterns, and an unmarked command is
- * granted by {@code +@all -@dangerous}. A row that omits one does not compile.
+ * <p>The two middle stages have no default, because a wrong default would grant too much without
+ * failing any test: undeclared keys escape a user's ACL patterns, and an unmarked command is
+ * granted by {@code +@all -@dangerous}. A declaration that omits a stage does not compile.
  */
 public final class Row {
     final String name;
@@ -44,11 +44,14 @@ public final class Row {
         this.scope = scope;
     }
 
-    /** The stage that says what a user's patterns must grant. A cluster routes by the same keys. */
+    /**
+     * The stage that declares which keys, buckets or channels a user's ACL patterns must grant. A
+     * cluster routes requests by the same keys.
+     */
     public final class NeedsAccess {
         NeedsAccess() {}
 
-        /** Its first argument is its only key. */
+        /** Declares that the first argument is the command's only key. */
         public NeedsAudience key(Permission permission) {
             return keys(KeyPositions.FIRST, permission);
         }
@@ -57,44 +60,52 @@ public final class Row {
             return keys(positions, (_, _) -> permission);
         }
 
-        /** Its first key needs another permission than the others, as a destination does. */
+        /**
+         * Declares keys of which the first, such as a destination, needs a different permission.
+         */
         public NeedsAudience keys(KeyPositions positions, Permission first, Permission others) {
             return keys(positions, (_, index) -> index == 0 ? first : others);
         }
 
-        /** The permission depends on the request's options. */
+        /** Declares keys whose permissions depend on the request's options. */
         public NeedsAudience keys(KeyPositions positions, Permission.ByKey permissions) {
             return uses(Resource.KEYS, positions, permissions);
         }
 
-        /** It works on all keys of a database. As in Redis, no key pattern restricts it. */
+        /**
+         * Declares that the command works on all keys of a database. As in Redis, ACL key patterns
+         * do not restrict it.
+         */
         public NeedsAudience allKeys() {
             route = Route.EVERY_SHARD;
             return uses(Resource.KEYS, KeyPositions.NONE, (_, _) -> Permission.ANY);
         }
 
-        /** Its first argument is a bucket. */
+        /** Declares that the first argument is a bucket name. */
         public NeedsAudience bucket(Permission permission) {
             return uses(Resource.BUCKETS, KeyPositions.FIRST, (_, _) -> permission);
         }
 
-        /** It works on all buckets. Its handler must ask {@link Caller#maySeeBucket}. */
+        /**
+         * Declares that the command works on all buckets. Its handler must ask {@link
+         * Caller#maySeeBucket}.
+         */
         public NeedsAudience allBuckets() {
             route = Route.EVERY_SHARD;
             return uses(Resource.BUCKETS, KeyPositions.NONE, (_, _) -> Permission.ANY);
         }
 
-        /** It publishes or subscribes to the channels in a fixed range of arguments. */
+        /** Declares the fixed range of arguments that are pub/sub channels. */
         public NeedsAudience channels(KeyPositions range) {
             return uses(Resource.CHANNELS, range, (_, _) -> Permission.ANY);
         }
 
-        /** It subscribes to the patterns in a fixed range of arguments. */
+        /** Declares the fixed range of arguments that are pub/sub channel patterns. */
         public NeedsAudience channelPatterns(KeyPositions range) {
             return uses(Resource.CHANNEL_PATTERNS, range, (_, _) -> Permission.ANY);
         }
 
-        /** No pattern restricts it: a user who may run it may do so with any arguments. */
+        /** Declares that no ACL pattern restricts the command's arguments. */
         public NeedsAudience noKeys() {
             return new NeedsAudience();
         }
@@ -106,48 +117,48 @@ public final class Row {
         }
     }
 
-    /** The stage that says whom a command is for. Each choice also takes its other flags. */
+    /** The stage that declares a command's intended users. Each method also takes extra flags. */
     public final class NeedsAudience {
         private NeedsAudience() {}
 
-        /** It is for any application, and {@code +@all -@dangerous} grants it. */
+        /** Declares a command for any application, which {@code +@all -@dangerous} grants. */
         public Row ordinary(Flag... more) {
             flags.addAll(List.of(more));
             return Row.this;
         }
 
-        /** It is {@link Flag#DANGEROUS}. */
+        /** Declares a {@link Flag#DANGEROUS} command. */
         public Row dangerous(Flag... more) {
             flags.add(Flag.DANGEROUS);
             return ordinary(more);
         }
 
-        /** It is for operators, and also dangerous. */
+        /** Declares a command for operators, which also counts as dangerous. */
         public Row admin(Flag... more) {
             flags.add(Flag.ADMIN);
             return dangerous(more);
         }
     }
 
-    /** Declares the ACL categories that take the place of its group's. */
+    /** Declares ACL categories that replace the defaults of the command's group. */
     public Row about(Category... categories) {
         subjects = Set.of(categories);
         return this;
     }
 
-    /** Declares that it uses other databases than the selected one. */
+    /** Declares that the command uses databases other than the selected one. */
     public Row inDatabases(NamedDatabases named) {
         databases = named;
         return this;
     }
 
-    /** Declares a route other than the one that follows from its keys. */
+    /** Overrides how a cluster routes the command, which by default follows from its keys. */
     public Row routed(Route other) {
         route = other;
         return this;
     }
 
-    /** Declares that it waits only if a request has an option, which a predicate recognizes. */
+    /** Declares that the command blocks only for requests that match the predicate. */
     public Row blocksIf(Predicate<byte[][]> hasOption) {
         flags.add(Flag.BLOCKING);
         blockOption = hasOption;
@@ -155,14 +166,15 @@ public final class Row {
     }
 
     /**
-     * Declares which requests probably need the rank tree of their key, so that it is built first.
+     * Declares which requests probably need a rank tree (the in-memory index of positions in a
+     * large sorted set), so that the tree is built before they run.
      */
     public Row ranksIf(Predicate<byte[][]> test) {
         needsRanks = test;
         return this;
     }
 
-    /** Declares the members that it reads. */
+    /** Declares which arguments name the collection members that the command reads. */
     public Row reads(Members named) {
         members = named;
         return this;

@@ -13,15 +13,24 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection: its {@linkplain ClientState state}, the lane that owns it, and the way from its
- * input to a lane. The transport reports to it. Commands change its {@link ClientSession}.
+ * One client connection: its input, output and {@linkplain ClientState scheduling state}. The
+ * transport reports socket events to it, and commands change its {@link ClientSession}.
+ *
+ * <p>Requests run in a <i>lane</i> ({@link Owner}), the serial executor of one store. The client
+ * queues there for a <i>turn</i>: a short run of its requests that no other client interrupts. At
+ * most one lane owns a client at a time, which keeps the replies in order.
+ *
+ * <p>A pipeline that spans shards is split by a {@link Fanout} into one {@link Branch} per shard.
+ * Each branch is run by an internal client, its <i>runner</i>.
  */
 public final class Client implements Transport.Receiver {
 
-    /** A client may be held up once it has left this much output unread. */
+    /** The unread output above which a client may have to read before it runs more requests. */
     private static final long BACKLOG_BYTES = 256 << 10;
 
-    /** The reads of a turn are deferred once this much output is unread. */
+    /**
+     * The unread output above which a turn's read commands are {@linkplain #defersReads deferred}.
+     */
     private static final long BUFFERED_BYTES_MAX = 2 << 20;
 
     private final long id;
@@ -33,29 +42,29 @@ public final class Client implements Transport.Receiver {
     private final Clients clients;
     private final Intake intake;
 
-    /** Null unless it runs a part of another client's pipeline. */
+    /** The part of another client's pipeline that this client runs; null for a real connection. */
     private final @Nullable Branch branch;
 
-    /** Null unless it waits for the branches of its own pipeline. */
+    /** This client's pipeline while it is running on several shards; otherwise null. */
     private @Nullable Fanout fanout;
 
     private ClientState state = Plain.IDLE;
     private @Nullable Owner owner;
 
-    /** The number of reasons for which the owner keeps it; see {@link #pin}. */
+    /** The number of {@link #pin} calls not yet undone. At 0, no lane owns this client. */
     private int pins;
 
     private boolean isMidTurn;
 
-    /** Whether its connection has closed in the middle of its turn, which still runs to its end. */
+    /** True if the connection closed during a turn. The client is removed when that turn ends. */
     private boolean endsWithTurn;
 
     private long activeMillis;
 
-    /** The shards that it has changed; null while there are none. */
+    /** The shards that this client has written to; null until its first write. */
     private @Nullable BitSet writtenShards;
 
-    /** When the request that waits for the disk was first queued; 0 if there is none. */
+    /** When the request that now waits for the disk was first queued; 0 if no request waits. */
     private long parkedSinceNanos;
 
     Client(long id, Transport transport, @Nullable User user, Clients clients, Intake intake) {
@@ -71,7 +80,10 @@ public final class Client implements Transport.Receiver {
         branch = null;
     }
 
-    /** Creates the runner of a branch. {@link Clients} knows and limits only the original. */
+    /**
+     * Creates the internal client that runs one branch of another client's pipeline. Only the
+     * original client is registered with {@link Clients}, and subject to its limits.
+     */
     Client(Client original, Branch branch) {
         this.branch = branch;
         id = original.id;
@@ -110,7 +122,7 @@ public final class Client implements Transport.Receiver {
         return output;
     }
 
-    /** Returns the branch whose runner it is, or null for a connection. */
+    /** Returns the branch that this internal client runs, or null for a real connection. */
     public @Nullable Branch branch() {
         return branch;
     }
@@ -123,11 +135,12 @@ public final class Client implements Transport.Receiver {
         return state instanceof Waiting;
     }
 
-    /** Returns whether it waits for a reason that {@linkplain Reason#blocks blocks}. */
+    /** Returns whether this client waits for a reason that {@linkplain Reason#blocks blocks}. */
     public boolean isBlocked() {
         return state instanceof Waiting waiting && waiting.reason().blocks();
     }
 
+    /** Returns whether the current request waits for its data to be read from disk. */
     public boolean isParked() {
         return waitsFor(Reason.DISK);
     }
@@ -136,7 +149,10 @@ public final class Client implements Transport.Receiver {
         return state == Plain.RUNNING;
     }
 
-    /** Returns whether its turn has begun, so that no other client of its lane may run. */
+    /**
+     * Returns whether this client's turn is in progress, so that no other client of its lane may
+     * run.
+     */
     public boolean isMidTurn() {
         return isMidTurn;
     }
@@ -148,12 +164,15 @@ public final class Client implements Transport.Receiver {
         }
     }
 
-    /** Returns whether its next request needs some output to be read first, its own or others'. */
+    /** Returns whether the next request must wait until this or other clients read their output. */
     public boolean awaitsReaders() {
         return waitsFor(Reason.OUTPUT) || (state == Plain.IDLE && hasBacklog());
     }
 
-    /** Returns whether it waits only for its lane's store: for a disk read or a write stall. */
+    /**
+     * Returns whether this client waits only for its lane's store: for a disk read or a write
+     * stall.
+     */
     public boolean awaitsStore() {
         return isParked() || waitsFor(Reason.STALL);
     }
@@ -162,7 +181,7 @@ public final class Client implements Transport.Receiver {
         return state == Plain.ENDED;
     }
 
-    /** Records for {@code WAIT} that it has changed a shard. */
+    /** Records for {@code WAIT} that this client has changed a shard. */
     public void markWritten(int shard) {
         if (branch != null) {
             branch.fanout().client().markWritten(shard);
@@ -182,17 +201,17 @@ public final class Client implements Transport.Receiver {
         return writtenShards != null && writtenShards.get(shard);
     }
 
-    /** Returns when it connected, in epoch milliseconds. */
+    /** Returns when this client connected, in epoch milliseconds. */
     public long connectedMillis() {
         return connectedMillis;
     }
 
-    /** Returns when it last sent input or read output, in epoch milliseconds. */
+    /** Returns when this client last sent input or read output, in epoch milliseconds. */
     public long activeMillis() {
         return activeMillis;
     }
 
-    /** Returns the heap memory that its input occupies, in any form. */
+    /** Returns the heap memory that this client's input occupies, in any form. */
     public long retainedBytes() {
         return input.retainedBytes()
                 + session.retainedBytes()
@@ -200,7 +219,9 @@ public final class Client implements Transport.Receiver {
                 + (state instanceof Waiting waiting ? waiting.bytes() : 0);
     }
 
-    /** Returns the part of that memory which is released once its requests have run. */
+    /**
+     * Returns the part of {@link #retainedBytes} that is freed once the received requests have run.
+     */
     long unfinishedBytes() {
         Transaction transaction = session.transaction();
         return input.retainedBytes()
@@ -209,8 +230,9 @@ public final class Client implements Transport.Receiver {
     }
 
     /**
-     * Returns whether it belongs in the {@link InputQueue}. An unauthenticated client must not
-     * delay others there. One that waits for keys must be read, or it could be gone when it pops.
+     * Returns whether this client's input is large enough for the {@link InputQueue}. An
+     * unauthenticated client is exempt, so that it cannot delay the queue. A client blocked on keys
+     * is exempt too: its socket must be read to detect a disconnect, or a popped element is lost.
      */
     boolean hasLargeInput() {
         return unfinishedBytes() > Clients.SMALL_BYTES
@@ -227,12 +249,12 @@ public final class Client implements Transport.Receiver {
                 && fanout == null;
     }
 
-    /** Returns whether it has a complete request, and only the server delays that. */
+    /** Returns whether this client has a complete request that only the server is delaying. */
     boolean awaitsServer() {
         return !hasBacklog() && (input.hasPending() || (state != Plain.IDLE && !isBlocked()));
     }
 
-    // What the transport reports.
+    // Callbacks from the transport.
 
     @Override
     public void received(byte[] bytes) {
@@ -272,9 +294,11 @@ public final class Client implements Transport.Receiver {
         }
     }
 
-    // The way through the lanes.
+    // Scheduling in lanes.
 
-    /** Queues it in a lane if it may run and may have a request. A needless call is harmless. */
+    /**
+     * Queues this client in a lane if it can run and may have a request. Extra calls are harmless.
+     */
     public void wake() {
         if (input.hasEnded() && waitsFor(Reason.KEYS)) {
             // The peer has probably gone, and an element that was popped for it would be lost.
@@ -291,16 +315,20 @@ public final class Client implements Transport.Receiver {
         updateReading();
     }
 
-    /** Stops or resumes the delivery of its input. */
+    /** Pauses or resumes reading from the socket, according to this client's state and memory. */
     public void updateReading() {
         input.updateReading(!hasEnded() && !isBlocked() && !hasBacklog(), clients.mayRead(this));
     }
 
-    /** Admits the next request outside any lane, and returns its lane. */
+    /**
+     * Parses, checks and routes the next request while no lane owns this client. Returns the
+     * request's lane, or null if no request is ready.
+     */
     private @Nullable Owner admit() {
         Pending next = admitIn(null);
         if (next == null) {
-            clients.limitInput(this); // an argument that has begun is allocated at its full length
+            // Parsing may have grown the buffer of an incomplete argument, so check the limits.
+            clients.limitInput(this);
             return null;
         }
         input.hold(next);
@@ -308,8 +336,8 @@ public final class Client implements Transport.Receiver {
     }
 
     /**
-     * Returns its next request during its turn in a lane. Returns null if it has none for that
-     * lane; one for another lane remains {@linkplain ClientInput#hasPending pending}.
+     * Returns the next request of this client's turn, or null if there is no request for the given
+     * lane. A request for another lane remains {@linkplain ClientInput#hasPending pending}.
      */
     public @Nullable Request nextRequest(Owner lane) {
         Pending next = admitIn(lane);
@@ -327,12 +355,16 @@ public final class Client implements Transport.Receiver {
 
     private @Nullable Pending admitIn(@Nullable Owner lane) {
         if (branch != null) {
-            session.setUser(branch.fanout().client().session.user()); // users may be reloaded
+            // Take the connection's current user, because the ACL may have been reloaded.
+            session.setUser(branch.fanout().client().session.user());
         }
         return intake.admit(this, lane);
     }
 
-    /** Makes it wait for a new fanout, which the caller fills and starts. No lane may own it. */
+    /**
+     * Creates a fanout, and makes this client wait for it. The caller fills and starts the fanout.
+     * No lane may own this client.
+     */
     public Fanout beginFanout(Pending first, int shard) {
         var begun = new Fanout(this, clients, first, shard);
         fanout = begun;
@@ -347,7 +379,7 @@ public final class Client implements Transport.Receiver {
         return begun;
     }
 
-    /** Keeps it in a lane until the matching {@link #unpin}. No other lane may own it. */
+    /** Makes a lane own this client until the matching {@link #unpin}. No other lane may own it. */
     public void pin(Owner lane) {
         assert owner == null || owner.equals(lane) : "two lanes own one client";
         owner = lane;
@@ -383,19 +415,24 @@ public final class Client implements Transport.Receiver {
         activeMillis = clients.millis();
     }
 
+    /**
+     * Marks that the next request must wait until the current lane has sent the earlier replies.
+     */
     public void beginLeaving() {
         assert isRunning() : state;
         state = Plain.LEAVING;
     }
 
-    /** Makes it idle, unless it has begun a wait, was queued again or has ended meanwhile. */
+    /**
+     * Makes this client idle, unless it has begun a wait, was queued again or has ended meanwhile.
+     */
     public void endTurn() {
         if (state == Plain.RUNNING || state == Plain.LEAVING) {
             state = Plain.IDLE;
         }
     }
 
-    /** Makes its current request wait. If the client has ended, the wait is released at once. */
+    /** Makes the current request wait. If the client has ended, the wait is released at once. */
     public void beginWait(Waiting waiting) {
         if (hasEnded()) {
             waiting.release().run();
@@ -406,7 +443,7 @@ public final class Client implements Transport.Receiver {
         countWaiting(waiting.reason(), 1);
     }
 
-    /** Ends its wait, if it has one. The caller then replies or {@linkplain #wake wakes} it. */
+    /** Ends the current wait, if any. The caller then replies, or calls {@link #wake}. */
     public void endWait() {
         if (state instanceof Waiting waiting) {
             state = Plain.IDLE;
@@ -417,9 +454,10 @@ public final class Client implements Transport.Receiver {
     }
 
     /**
-     * Ends its wait for keys, with a reply after the current command. Returns whether it waited.
+     * Unblocks this client if it is blocked on keys, and returns whether it was. Its reply is
+     * queued after the currently running command.
      *
-     * @param error null for the reply of a timeout
+     * @param error the error reply, or null to reply as for a timeout
      */
     public boolean interrupt(@Nullable String error) {
         if (!waitsFor(Reason.KEYS)) {
@@ -438,14 +476,16 @@ public final class Client implements Transport.Receiver {
         return true;
     }
 
-    /** Runs a job before its next request, with the outbox that has its unsent replies. */
+    /**
+     * Runs a job before this client's next request, with the outbox that has its unsent replies.
+     */
     public void submit(Consumer<Outbox> job) {
         (owner != null ? owner : intake.home()).submit(this, job);
     }
 
     /** Closes the connection after its unsent replies and a final error, if one is given. */
     public void disconnect(@Nullable String error) {
-        // In a fanout, the error could pass for the reply to a request that has been applied.
+        // Omit the error during a fanout: it could be mistaken for the reply to an applied request.
         boolean isInFanout = fanout != null || branch != null;
         end();
         submit(
@@ -457,7 +497,7 @@ public final class Client implements Transport.Receiver {
                 });
     }
 
-    /** Stops its requests, and releases what it holds. */
+    /** Stops running this client's requests, and releases its input and session state. */
     void end() {
         endWait();
         state = Plain.ENDED;
@@ -482,15 +522,19 @@ public final class Client implements Transport.Receiver {
     }
 
     /**
-     * Returns whether it must read its replies before it runs more requests. Some send a whole
-     * pipeline before they read, so it continues while its queued input is larger than its output.
-     * In the middle of a turn it may leave more unread, because other clients would wait too.
+     * Returns whether this client must read its replies before it runs more requests. Some clients
+     * send a whole pipeline before they read, so there is no backlog while the queued input exceeds
+     * the unread output. The threshold is higher during a turn, because other clients would wait
+     * too.
      */
     boolean hasBacklog() {
         return hasUnread(isMidTurn ? clients.limits().commandBytesMax() / 4 : 0);
     }
 
-    /** Returns whether the rest of its turn should take no memory for the replies to reads. */
+    /**
+     * Returns whether so much output is unread that the turn's remaining read commands should
+     * produce their replies later, from a snapshot, instead of buffering them.
+     */
     public boolean defersReads() {
         return isMidTurn
                 && hasUnread(Math.min(BUFFERED_BYTES_MAX, clients.limits().commandBytesMax() / 16));

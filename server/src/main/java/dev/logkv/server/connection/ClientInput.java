@@ -8,12 +8,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client has sent and the server has not run. In order, that is at most one admitted
- * request, those that were parsed ahead, and bytes.
+ * The input that a client has sent and the server has not run yet. From oldest to newest, it
+ * consists of at most one <i>held</i> request, which has been checked and runs next; the requests
+ * that {@link #peek} has parsed ahead; and unparsed bytes. {@link TurnBounds} divides the input
+ * into turns, which run without interruption by other clients.
  */
 public final class ClientInput {
 
-    /** Input is not read while a client that can run has this much of it queued. */
+    /** The queued input at which the server stops reading from a client that can run. */
     private static final long QUEUED_BYTES_MAX = 128 << 10;
 
     private final Transport transport;
@@ -23,20 +25,23 @@ public final class ClientInput {
     private final ArrayDeque<Parsed> ahead = new ArrayDeque<>(0);
     private long aheadBytes;
 
-    /** The error that follows the requests ahead. */
+    /** A protocol error found while parsing ahead. It is thrown after the requests before it. */
     private @Nullable ProtocolException aheadError;
 
-    /** See {@link #arrival}. */
+    /** The timestamp that {@link #arrival} currently returns. */
     private long stamp;
 
-    /** How many parsed requests had arrived by then, starting with the one that was taken last. */
+    /**
+     * The number of parsed requests that had arrived by {@link #stamp}, counted from the most
+     * recently taken request.
+     */
     private int stampedRequests;
 
     private long chunksSinceStamp;
 
     private final TurnBounds turn = new TurnBounds();
 
-    /** The size of the input up to the end of the last parsed request. */
+    /** The offset in the input stream at which the last parsed request ends. */
     private long parsedBytes;
 
     private long countedBytes;
@@ -63,7 +68,7 @@ public final class ClientInput {
         return request;
     }
 
-    /** Decides which requests the client's next turn has, unless it is in the middle of one. */
+    /** Decides which requests belong to the client's next turn, unless a turn is in progress. */
     public void planTurn() {
         turn.plan(pending != null);
     }
@@ -73,8 +78,9 @@ public final class ClientInput {
     }
 
     /**
-     * Returns a time by which the request that was taken last had arrived. All input that is queued
-     * at the first call shares that time, so later input does not hold it back.
+     * Returns an upper bound on the arrival time of the most recently taken request. All input that
+     * is queued when a timestamp is assigned shares that timestamp, and later input does not raise
+     * it.
      *
      * @param now a reading of any clock that never goes back
      */
@@ -87,7 +93,7 @@ public final class ClientInput {
         return stamp;
     }
 
-    /** Returns whether the requests ahead have the same {@link #arrival}. */
+    /** Returns whether all requests parsed ahead share the current {@link #arrival} time. */
     public boolean hasOneArrival() {
         return stampedRequests > ahead.size();
     }
@@ -112,8 +118,8 @@ public final class ClientInput {
     }
 
     /**
-     * {@linkplain #peek Shows} the requests that the planned turn has left, and returns whether the
-     * visitor has accepted them all.
+     * Passes the turn's remaining requests to a visitor without consuming them, and returns whether
+     * the visitor accepted them all.
      */
     public boolean peekTurn(Predicate<Parsed> visitor) {
         long[] bytesLeft = {turn.bytesLeft()};
@@ -126,7 +132,8 @@ public final class ClientInput {
     }
 
     /**
-     * Shows the next requests of an authenticated client, which it parses early if needed.
+     * Passes the next requests to a visitor without consuming them, parsing ahead if needed. The
+     * client must be authenticated.
      *
      * @param visitor returns false for a request that must run before the next is parsed
      */
@@ -153,7 +160,7 @@ public final class ClientInput {
         }
     }
 
-    /** Removes the next request, which {@link #peek} has shown. */
+    /** Removes and returns the next request, which {@link #peek} must have parsed. */
     public Parsed takePeeked() {
         Parsed request = ahead.remove();
         aheadBytes -= request.heapBytes();
@@ -171,7 +178,7 @@ public final class ClientInput {
         return pending != null;
     }
 
-    /** Returns whether it holds a request that has been routed to a lane. */
+    /** Returns whether there is a held request that was routed to the given lane. */
     public boolean hasPendingFor(Owner lane) {
         return pending != null && lane.equals(pending.lane());
     }
@@ -196,17 +203,17 @@ public final class ClientInput {
         return taken;
     }
 
-    /** Returns the size of the input that has not been admitted yet. */
+    /** Returns the memory of the unparsed input and of the requests parsed ahead. */
     public long queuedBytes() {
         return parser.queuedBytes() + aheadBytes;
     }
 
-    /** Returns whether admission would find neither a request, an error nor the end. */
+    /** Returns whether nothing is left to process: no request, protocol error or end of stream. */
     public boolean isDrained() {
         return pending == null && queuedBytes() == 0 && aheadError == null && !hasEnded;
     }
 
-    /** Returns whether the peer has said that it sends no more. */
+    /** Returns whether the peer has closed its side of the connection. */
     public boolean hasEnded() {
         return hasEnded;
     }
@@ -222,7 +229,7 @@ public final class ClientInput {
         chunksSinceStamp++;
     }
 
-    /** Adds a request that another client's input has parsed. */
+    /** Adds a request that is already parsed, when a pipeline is split among internal clients. */
     void append(Parsed request) {
         turn.receive(request.sentBytes());
         keepAhead(request);
@@ -262,7 +269,10 @@ public final class ClientInput {
         return parser.announcedBytes();
     }
 
-    /** A client that cannot run is still read, up to its limit, to notice when it disconnects. */
+    /**
+     * Pauses or resumes reading from the socket. A client that cannot run is still read, up to its
+     * memory limit, so that the server notices a disconnect.
+     */
     void updateReading(boolean canRun, boolean hasMemory) {
         boolean reads = hasMemory && (!canRun || queuedBytes() < QUEUED_BYTES_MAX);
         if (reads != isReading) {
@@ -287,12 +297,12 @@ public final class ClientInput {
         };
     }
 
-    /** Returns this client's part of the total that {@link Clients} limits. */
+    /** Returns the bytes charged to this client in the input total of {@link Clients}. */
     long countedBytes() {
         return countedBytes;
     }
 
-    /** Replaces that part, and returns the difference. */
+    /** Sets {@link #countedBytes()}, and returns the new value minus the old. */
     long count(long bytes) {
         long difference = bytes - countedBytes;
         countedBytes = bytes;

@@ -22,12 +22,16 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The connected clients, and the memory that their input and their unread output take. */
+/**
+ * Tracks the connected clients, and limits the memory of their input and unread output. Near a
+ * limit, the {@link InputQueue} and {@link OutputQueue} delay clients. Beyond a limit, clients are
+ * disconnected.
+ */
 public final class Clients {
-    /** Redis's default. */
+    /** The default idle time before a TCP keepalive probe, as in Redis. */
     public static final int KEEP_ALIVE_SECONDS_DEFAULT = 300;
 
-    /** Linux's limit. */
+    /** The longest TCP keepalive idle time that Linux accepts. */
     public static final int KEEP_ALIVE_SECONDS_MAX = 32_767;
 
     /** A request or a reply of up to this size never waits for memory. */
@@ -35,7 +39,10 @@ public final class Clients {
 
     private static final System.Logger LOG = System.getLogger(Clients.class.getName());
 
-    /** What a client needs to log in, which must be possible however much the others hold. */
+    /**
+     * The memory that a client needs to log in. Up to this size, an unauthenticated client is not
+     * preferred for eviction, so that logins work under memory pressure.
+     */
     private static final long HANDSHAKE_BYTES = 1 << 10;
 
     private final Limits limits;
@@ -47,7 +54,7 @@ public final class Clients {
     private final List<Consumer<Client>> resetListeners = new ArrayList<>();
     private final Map<Long, Client> byId = new LinkedHashMap<>();
 
-    /** Those whose large reply has a thread. */
+    /** The clients for which a thread is currently producing a {@link LargeReply}. */
     private final Set<Client> receiving = new LinkedHashSet<>();
 
     private final ExecutorService replyThreads =
@@ -144,8 +151,8 @@ public final class Clients {
     }
 
     /**
-     * Closes all connections. Those that have all of their output so far, and so cannot be in the
-     * middle of a reply, first get an error.
+     * Closes all connections. Clients without unread output first get the error; other clients do
+     * not, because they may be in the middle of a reply.
      */
     public void dismissAll(String error) {
         byte[] bytes = Outbox.encodeError(error);
@@ -158,7 +165,10 @@ public final class Clients {
         killAll();
     }
 
-    /** Closes all connections, and forgets what an interrupted task has counted for them. */
+    /**
+     * Closes all connections, and resets the memory counters, which an {@code OutOfMemoryError} may
+     * have left wrong.
+     */
     public void killAll() {
         all().forEach(this::kill);
         inputQueue.reset();
@@ -171,15 +181,12 @@ public final class Clients {
         return countMax;
     }
 
-    /** Sets the number of connections from which new ones are refused. */
+    /** Sets the connection limit, which applies only to new connections. */
     public void setCountMax(long count) {
         countMax = count;
     }
 
-    /**
-     * Returns the silence after which TCP probes a new connection; 0 for never. Any thread may call
-     * this.
-     */
+    /** Returns the TCP keepalive idle time for new connections; 0 if disabled. Thread-safe. */
     public int keepAliveSeconds() {
         return keepAliveSeconds;
     }
@@ -234,8 +241,9 @@ public final class Clients {
     }
 
     /**
-     * Deals with the clients that hardly send or read, and so retain memory or old data. The queues
-     * count these calls, ten per second, so that a slow command does not use up their patience.
+     * Advances the timeouts of clients that send or read too slowly, and so retain memory or
+     * snapshots. Called ten times per second. The queues count these calls instead of elapsed time,
+     * so that a slow command on the event loop does not make clients time out.
      */
     public void tick() {
         inputQueue.tick();
@@ -249,7 +257,7 @@ public final class Clients {
                                 Locale.ROOT,
                                 "it has read less than %,d bytes of a large reply in %d seconds",
                                 LargeReply.PROGRESS_BYTES_MIN,
-                                LargeReply.PATIENCE_MILLIS / 1000));
+                                LargeReply.TIMEOUT_MILLIS / 1000));
             }
         }
     }
@@ -300,7 +308,10 @@ public final class Clients {
         }
     }
 
-    /** Sends output that belongs to no round. No round may be running. */
+    /**
+     * Sends output at once, bypassing the {@link Outbox}. No round (a batch of commands that commit
+     * together) may be running.
+     */
     public void send(Client client, byte[] bytes) {
         write(client, bytes, 0, bytes.length);
         if (!client.output().isClosing()) {
@@ -340,7 +351,8 @@ public final class Clients {
     /** Queues output for a client. Clients that leave too much unread are disconnected. */
     void write(Client client, byte[] bytes, int from, int count) {
         if (client.branch() != null) {
-            client.transport().write(bytes, from, count); // counted for its connection
+            // A branch's output is counted when it reaches the real connection.
+            client.transport().write(bytes, from, count);
             return;
         }
         if (!client.output().isClosing() && makeRoom(client, count)) {
@@ -364,7 +376,7 @@ public final class Clients {
         }
     }
 
-    /** Counts more memory of a large reply. */
+    /** Charges a large reply's additional working memory to the client's output. */
     void holdOutput(Client client, long bytes) {
         if (makeRoom(client, bytes)) {
             client.output().hold(bytes);
@@ -386,7 +398,10 @@ public final class Clients {
         client.wake();
     }
 
-    /** A part of the reply has been sent, so no error can take its place. */
+    /**
+     * Closes a client whose large reply has failed. No error is sent, because part of the reply may
+     * have been sent already.
+     */
     void failLargeReply(Client client, Throwable cause) {
         evict(client, "its large reply has failed: " + cause.getMessage());
     }
@@ -403,7 +418,10 @@ public final class Clients {
         }
     }
 
-    /** Later replies are already queued behind it, so the connection ends after the error. */
+    /**
+     * Sends an error for a large reply whose thread cannot start. Then closes the connection,
+     * because later replies are already queued behind the large reply.
+     */
     private void refuseLargeReply(Client client, Throwable cause) {
         String problem =
                 "the server cannot start a thread for a large reply: " + cause.getMessage();
@@ -414,7 +432,10 @@ public final class Clients {
         client.transport().close();
     }
 
-    /** Counts further output of a client, and returns false if that client was closed for it. */
+    /**
+     * Reserves memory for more output, closing slow readers if a limit would be exceeded. Returns
+     * false if the given client itself is closed.
+     */
     private boolean makeRoom(Client client, long count) {
         ClientOutput output = client.output();
         while (output.unreadBytes() + count > limits.clientOutputBytesMax()) {
@@ -433,7 +454,10 @@ public final class Clients {
         return isOpen(client);
     }
 
-    /** A connection that is closing still gets the rest of its large replies. */
+    /**
+     * Returns whether a client still accepts output. A closing connection does so until its large
+     * replies are complete.
+     */
     private static boolean isOpen(Client client) {
         return !client.output().isClosing() || !client.output().largeReplies().isEmpty();
     }
@@ -457,7 +481,7 @@ public final class Clients {
         outputBytes -= client.output().discard();
     }
 
-    /** Returns the time of the last round, in epoch milliseconds. */
+    /** Returns the last clock reading, in epoch milliseconds. */
     long millis() {
         return clock.lastMillis();
     }
@@ -492,8 +516,10 @@ public final class Clients {
     }
 
     /**
-     * Unauthenticated clients come first, so that they cannot displace others, unless they are only
-     * logging in. Stalled clients come before those that are still being served.
+     * Returns the client to evict: the largest by the given measure, after three preferences.
+     * First, unauthenticated clients that hold more than a login needs are chosen, so that they
+     * cannot displace other clients. Second, {@code CLIENT NO-EVICT} clients are spared. Third,
+     * stalled clients are chosen before active clients.
      */
     private Client largest(ToLongFunction<Client> bytes, Predicate<Client> isStalled) {
         return byId.values().stream()

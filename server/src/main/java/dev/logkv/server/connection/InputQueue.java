@@ -7,29 +7,56 @@ import java.util.Map;
 import java.util.SequencedMap;
 
 /**
- * Decides which clients with large unfinished input are read while memory is scarce. Each has a
- * place until its request or transaction has run.
+ * Applies backpressure to clients that send large requests while input memory is scarce.
  *
- * <p>The first is always read, up to its own limit, so half-received requests cannot deadlock. The
- * others share the rest of the total: each is read if all of its current argument fits. A client
- * that stops sending loses its place, and is closed only if its memory is needed.
+ * <p>A request frees its memory only after it has arrived completely and has run. If many clients
+ * sent large requests at once, the partial requests could fill the memory, and none could finish.
+ * The server therefore queues these clients, and stops reading some of their sockets. A client
+ * keeps its place in the queue until its request or transaction has run.
+ *
+ * <p>The client at the head of the queue is always read, up to the per-client input limit, which
+ * rules out a deadlock. The other clients share the rest of the total limit: each is read only if
+ * its buffered input and the rest of its current argument fit there. For example, with a total of
+ * 100 MB and 80 MB per client, the clients behind the head share 20 MB.
+ *
+ * <p>A client that stops sending is <i>stalled</i>. It loses its place, but is disconnected only if
+ * its memory is needed. Timeouts count calls of {@link #tick}, ten per second.
  */
 final class InputQueue {
-    /** The queue is used once all input takes this part of its limit. */
+    /** Queueing starts once the input of all clients exceeds 1/32 of the total limit. */
     private static final int SCARCE_PART = 32;
 
-    /** A waiting client claims none of its first read, or a crowd would be served one by one. */
+    /**
+     * The largest socket read. This much of a waiting client's input is left out of its claim.
+     * Otherwise the first reads of many waiting clients would use up the shared memory, and only
+     * the head of the queue would ever be read.
+     */
     private static final long READ_BYTES = 64 << 10;
 
-    /** A client that is read must send {@link Clients#SMALL_BYTES} in this many ticks. */
-    private static final int PATIENCE_TICKS = 10;
+    /**
+     * The ticks within which a client that is being read must send {@link Clients#SMALL_BYTES}.
+     * Also the ticks after which the head of the queue may have to yield to waiting clients.
+     */
+    private static final int TIMEOUT_TICKS = 10;
 
+    /** A client's entry in the queue. */
     private static final class Place {
+        /** The client's request number when it joined the queue. */
         private final long requestNumber;
+
+        /** The memory that is reserved for this client's input. */
         private long claimedBytes;
+
+        /** True while the client's socket is not read, for lack of shared memory. */
         private boolean waits;
+
+        /** The total bytes received from the client when its timeout last restarted. */
         private long checkedBytes;
+
+        /** The ticks since the client's timeout last restarted. */
         private int idleTicks;
+
+        /** The ticks that the client has spent at the head while other clients waited. */
         private int firstTicks;
 
         Place(Client client) {
@@ -39,13 +66,18 @@ final class InputQueue {
     }
 
     private final long scarceBytes;
+
+    /** The memory that the clients behind the head of the queue share. */
     private final long sharedBytes;
+
     private final SequencedMap<Client, Place> places = new LinkedHashMap<>();
 
-    /** The clients that have lost their place, and how much they had sent by then. */
+    /** Maps each stalled client to the total bytes that it had sent when it lost its place. */
     private final Map<Client, Long> stalled = new HashMap<>();
 
+    /** The total memory that is reserved for the queued clients, including the head. */
     private long claimedBytes;
+
     private boolean hasWaiting;
 
     InputQueue(Limits limits) {
@@ -53,7 +85,12 @@ final class InputQueue {
         sharedBytes = limits.totalBytesMax() - limits.inputBytesMax();
     }
 
-    /** Returns whether a client may be read now, given the input of all clients. */
+    /**
+     * Returns whether the server may read from a client's socket now. While memory is scarce, this
+     * also queues a client with large input, and updates the memory that is reserved for it.
+     *
+     * @param inputBytes the memory that the input of all clients takes
+     */
     boolean admits(Client client, long inputBytes) {
         if (inputBytes <= scarceBytes && places.isEmpty()) {
             return true;
@@ -84,7 +121,7 @@ final class InputQueue {
         return !place.waits;
     }
 
-    /** Releases the place of a client whose request has run, or that has ended. */
+    /** Removes a client from the queue if its request has run, or its input is no longer large. */
     void update(Client client) {
         if (places.isEmpty() && stalled.isEmpty()) {
             return;
@@ -98,7 +135,10 @@ final class InputQueue {
         }
     }
 
-    /** Forgets what an interrupted task has counted. No client may be left. */
+    /**
+     * Resets the total of reserved memory, which an {@code OutOfMemoryError} may have left wrong.
+     * All clients must have been closed.
+     */
     void reset() {
         claimedBytes = 0;
     }
@@ -115,7 +155,10 @@ final class InputQueue {
         return places.isEmpty();
     }
 
-    /** Takes the places of the clients that hardly send, although they could. */
+    /**
+     * Advances the timeouts. Removes the clients that have sent too little although the server was
+     * ready to read, and marks them as stalled.
+     */
     void tick() {
         for (Map.Entry<Client, Place> entry : List.copyOf(places.entrySet())) {
             Client client = entry.getKey();
@@ -126,16 +169,17 @@ final class InputQueue {
                     || received - place.checkedBytes >= Clients.SMALL_BYTES) {
                 place.checkedBytes = received;
                 place.idleTicks = 0;
-            } else if (++place.idleTicks >= PATIENCE_TICKS) {
+            } else if (++place.idleTicks >= TIMEOUT_TICKS) {
                 stalled.put(client, received);
                 leave(client);
             }
         }
-        // A slow sender of a modest request must not reserve the room for the largest one.
+        // Move a slow head to the back, so that it does not keep the head's large allowance while
+        // other clients wait. Do so only if the reservations nearly fit into the shared memory.
         Map.Entry<Client, Place> first = places.firstEntry();
         if (hasWaiting
                 && first != null
-                && ++first.getValue().firstTicks >= PATIENCE_TICKS
+                && ++first.getValue().firstTicks >= TIMEOUT_TICKS
                 && claimedBytes <= sharedBytes + sharedBytes / 2) {
             first.getValue().firstTicks = 0;
             places.putLast(first.getKey(), first.getValue());
@@ -151,6 +195,7 @@ final class InputQueue {
         }
     }
 
+    /** Checks again for each waiting client whether its socket may be read. */
     private void resumeWaiting() {
         hasWaiting = false;
         places.forEach(

@@ -13,52 +13,73 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A reply with {@link DeferredRead}s. A thread of its own produces it, a few pieces ahead of what
- * the client has read. That thread uses only the reply's content and the thread-safe fields; all
- * else is confined to the event loop.
+ * A reply that is too large to buffer, and is streamed from the snapshots of its {@link
+ * DeferredRead}s. A dedicated producer thread writes it in fixed-size pieces, and stays a few
+ * pieces ahead of the client. That thread uses only the reply's content and the thread-safe fields;
+ * all else is confined to the event loop.
  */
 public final class LargeReply {
-    /** A read, and its place among the reply's other bytes. */
+    /** A deferred read, and the offset in the buffered bytes at which its output is inserted. */
     public record Part(int position, boolean resp3, DeferredRead read) {}
 
-    /** A reader must take this much per {@link #PATIENCE_MILLIS}, since it holds a snapshot. */
+    /**
+     * The bytes that a client must read per {@link #TIMEOUT_MILLIS}. A slower client is closed,
+     * because its reply keeps a snapshot open.
+     */
     static final long PROGRESS_BYTES_MIN = 1 << 20;
 
-    static final long PATIENCE_MILLIS = 60_000;
+    static final long TIMEOUT_MILLIS = 60_000;
 
-    /** It fails once its snapshot has blocked writes for this long. Compactions get that time. */
+    /**
+     * How long the reply's snapshot may retain disk space that writes need, before the reply fails.
+     * The delay gives compactions time to free other space.
+     */
     private static final long BLOCKING_MILLIS_MAX = 2_000;
 
     private static final long CHECK_MILLIS = 100;
 
-    /** The output that the transport may hold before the thread waits. */
+    /** The unsent bytes in the transport above which the producer thread waits. */
     private static final long WINDOW_BYTES = 2L * ReplyPieces.PIECE_BYTES;
 
-    /** The pieces that may be on their way to the event loop. */
+    /** The number of pieces that may be in flight from the producer to the event loop. */
     private static final int PIECES_AHEAD = 2;
 
-    /** The thread's buffers and those pieces. It exceeds a backlog, so the next turn waits. */
+    /**
+     * The memory of the producer's buffers and the pieces in flight. It exceeds the threshold of
+     * {@link Client#hasBacklog}, so the client's next requests wait for this reply.
+     */
     static final long BUFFER_BYTES = (PIECES_AHEAD + 3L) * ReplyPieces.PIECE_BYTES;
 
     private final byte[] bytes;
     private final List<Part> parts;
     private final ByteArrayOutputStream following = new ByteArrayOutputStream(0);
+
+    /** One permit for each piece that the producer may pass to the event loop. */
     private final Semaphore room = new Semaphore(PIECES_AHEAD);
+
     private volatile boolean isCancelled;
     private volatile boolean hasSnapshots = true;
     private boolean isStarted;
+
+    /** The permits that are withheld from the producer until the transport drains. */
     private int waitingPieces;
+
     private long deliveredBytes;
     private long checkedBytes;
     private long checkedMillis;
 
-    /** Takes the parts in the order of their positions. */
+    /**
+     * Creates a reply.
+     *
+     * @param bytes the already encoded bytes around the deferred reads
+     * @param parts the deferred reads, sorted by position
+     */
     public LargeReply(byte[] bytes, List<Part> parts) {
         this.bytes = bytes;
         this.parts = parts;
     }
 
-    /** Returns the memory that it takes from the start. */
+    /** Returns the reply's memory, excluding the working memory that its reads allocate later. */
     long bytes() {
         return BUFFER_BYTES
                 + bytes.length
@@ -70,17 +91,20 @@ public final class LargeReply {
         return following;
     }
 
-    /** Returns the work of its thread, which must then run. */
+    /** Marks the reply as started, and returns the producer task, which the caller must run. */
     Runnable start(Client client, Clients clients, Executor loop, InstantSource clock) {
         isStarted = true;
         checkedMillis = clients.millis();
-        waitingPieces = room.drainPermits(); // earlier replies may still fill the transport
+        // Withhold the permits at first, because earlier replies may still fill the transport.
+        waitingPieces = room.drainPermits();
         resume(client.output().unsentBytes());
         var producer = new Producer(client, clients, loop, clock);
         return Shortage.guard(producer::run, producer::fail);
     }
 
-    /** Releases its data, or has its thread do so. Repeating this is harmless. */
+    /**
+     * Cancels the reply. Its snapshots are closed now, or by the producer if started. Idempotent.
+     */
     void cancel() {
         if (!isCancelled) {
             isCancelled = true;
@@ -91,7 +115,7 @@ public final class LargeReply {
         }
     }
 
-    /** Lets the thread continue if the transport has little left to send. */
+    /** Lets the producer continue if the transport has little left to send. */
     void resume(long unsentBytes) {
         if (unsentBytes <= WINDOW_BYTES) {
             room.release(waitingPieces);
@@ -105,10 +129,10 @@ public final class LargeReply {
             checkedBytes = deliveredBytes;
             checkedMillis = millis;
         }
-        return millis - checkedMillis > PATIENCE_MILLIS;
+        return millis - checkedMillis > TIMEOUT_MILLIS;
     }
 
-    /** Any thread may call this. */
+    /** Returns whether the reply's snapshots retain disk space that writes need. Thread-safe. */
     boolean blocksWrites() {
         return hasSnapshots && parts.stream().anyMatch(part -> part.read().blocksWrites());
     }
@@ -118,7 +142,7 @@ public final class LargeReply {
         parts.forEach(part -> part.read().close());
     }
 
-    /** The state of the thread. */
+    /** Writes the reply on its own thread, and passes the pieces to the event loop. */
     private final class Producer {
         private final Client client;
         private final Clients clients;
@@ -162,7 +186,8 @@ public final class LargeReply {
             } finally {
                 closeParts();
             }
-            send(); // the last piece may wait for the client, and needs no snapshot
+            // Send the last piece after closing the snapshots, since it may wait for the client.
+            send();
         }
 
         private void write(byte[] source, int from, int count) {
@@ -190,11 +215,15 @@ public final class LargeReply {
                     });
         }
 
-        /** Working memory counts as unread output, so that all threads together stay bounded. */
+        /**
+         * Charges the growth of a read's working memory to the client's unread output, so that the
+         * output limit bounds all producer threads together.
+         */
         private void use(long size) {
             long more = size - workingBytes;
             if (more > 0) {
-                awaitRoom(); // keeps it from running far ahead of the count
+                // Take a permit, so that allocation cannot outrun the event loop's accounting.
+                awaitRoom();
                 workingBytes = size;
                 post(
                         () -> {
@@ -215,12 +244,15 @@ public final class LargeReply {
             checkActive();
         }
 
-        /** The event loop cannot do this, because its commit may be waiting for that space. */
+        /**
+         * Aborts the reply if its snapshot has blocked writes for too long. The event loop cannot
+         * make this check, because its commit may be waiting for the same disk space.
+         */
         private void checkSpace() {
             long elapsed = Math.abs(clock.millis() - spaceCheckedMillis);
             if (elapsed >= CHECK_MILLIS) {
                 spaceCheckedMillis = clock.millis();
-                // One sample after a long gap must not decide.
+                // Cap the interval, so that one check after a long gap cannot abort the reply.
                 elapsed = Math.min(elapsed, BLOCKING_MILLIS_MAX / 2);
                 blockingMillis = blocksWrites() ? blockingMillis + elapsed : 0;
                 if (blockingMillis > BLOCKING_MILLIS_MAX) {

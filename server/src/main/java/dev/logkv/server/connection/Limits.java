@@ -4,13 +4,15 @@ package dev.logkv.server.connection;
  * The server's limits. The sizes are fractions of its memory, chosen so that the largest request,
  * its copies on the way into the log, and the largest reply fit together.
  *
- * @param clientsMax the number of connections
- * @param bulkBytesMax one argument
- * @param commandBytesMax each of: what one command or transaction writes, its working memory, and
- *     its reply
- * @param totalBytesMax each of: the input of all clients, and their unread output
- * @param roundNanosMax the time after which a round starts no further turn
- * @param shardThreads the threads that run commands beside the event loop
+ * @param clientsMax the maximum number of connections
+ * @param bulkBytesMax the maximum size of one argument
+ * @param commandBytesMax the limit for one command or transaction, applied separately to its
+ *     writes, its working memory and its reply
+ * @param totalBytesMax the limit for all clients together, applied separately to their input and
+ *     their unread output
+ * @param roundNanosMax the time after which a round (a batch of commands that commit together)
+ *     serves no further client
+ * @param shardThreads the number of threads that run commands in addition to the event loop
  */
 public record Limits(
         int clientsMax,
@@ -36,9 +38,7 @@ public record Limits(
                 shardThreads);
     }
 
-    /**
-     * Returns the limit for one client's unread output: the largest reply, and as much before it.
-     */
+    /** Returns the limit for one client's unread output: twice the largest reply. */
     public long clientOutputBytesMax() {
         return 2L * commandBytesMax;
     }
@@ -53,7 +53,7 @@ public record Limits(
         return totalBytesMax / 4 * 3;
     }
 
-    /** Returns the budget of the rank trees of all sorted sets. */
+    /** Returns the memory budget for rank trees, which index positions in large sorted sets. */
     public long rankBytesMax() {
         return totalBytesMax / 4;
     }

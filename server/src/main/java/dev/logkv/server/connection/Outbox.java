@@ -17,13 +17,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The output of a round, which is held back until its commit. If the commit fails, replies that
- * depend on the round's writes become errors, and messages that do are dropped.
+ * Holds back the output of a <i>round</i>, a batch of commands that commit together, until the
+ * commit ends. If the commit fails, replies that depend on the round's writes become errors, and
+ * dependent messages are dropped. Each <i>lane</i>, the serial executor of a store, has one outbox.
  */
 public final class Outbox {
 
     /**
-     * Why output is valid only if the round commits.
+     * Marks output that is valid only if the round commits, with the details for its error reply.
      *
      * @param slot the slot of the command, or {@link Slots#NONE}
      * @param wrote whether the command has changed data
@@ -38,7 +39,7 @@ public final class Outbox {
             Client client, int from, int to, boolean resp3, @Nullable Dependence dependence)
             implements Output {}
 
-    /** A large reply, and an empty one that stands in its place. */
+    /** A large reply, with an empty placeholder that holds its client, protocol and dependence. */
     private record Large(Reply place, LargeReply reply) implements Output {}
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -56,7 +57,10 @@ public final class Outbox {
     private static final byte[] PUSH = {'>'};
     private static final byte[] ARRAY = {'*'};
 
-    /** The errors that send a cluster client to the leader, and that no other client knows. */
+    /**
+     * The error codes that make a Redis Cluster client look for the leader. Sentinel clients do not
+     * understand them.
+     */
     private static final List<String> FAILOVER_CODES =
             List.of("MOVED ", "TRYAGAIN ", "CLUSTERDOWN ", "UNKNOWN ");
 
@@ -72,20 +76,23 @@ public final class Outbox {
     private final List<Output> outputs = new ArrayList<>();
     private final List<Client> written = new ArrayList<>();
 
-    /** The large replies that no client has taken yet. */
+    /** The large replies that have not been handed to their clients yet. */
     private final List<LargeReply> unsent = new ArrayList<>();
 
     /** The number of outputs that {@link #send} has dealt with. */
     private int sentCount;
 
-    /** What the replies have reserved in the {@link OutputQueue}. */
+    /** The bytes that this outbox's replies have reserved in the {@link OutputQueue}. */
     private long reservedBytes;
 
     private long messageBytes;
     private long messages;
     private @Nullable Dependence dependence;
 
-    /** The clients that have replies here, and that the lane therefore pins. */
+    /**
+     * The clients with replies in this outbox. Each is {@linkplain Client#pin pinned} to the lane
+     * until its replies are sent.
+     */
     private final List<Client> holders = new ArrayList<>();
 
     /**
@@ -118,7 +125,7 @@ public final class Outbox {
         return replies;
     }
 
-    /** Sets what the following output depends on; null if it is valid in any case. */
+    /** Sets the dependence of output queued from now on; null if it is valid without the commit. */
     public void setDependence(@Nullable Dependence dependence) {
         this.dependence = dependence;
     }
@@ -130,9 +137,9 @@ public final class Outbox {
         statistics.addError(error);
     }
 
-    /** Queues the reply to a command, which is between two positions. */
+    /** Queues a command's reply, which is the given range of {@link #replies}. */
     public void end(Client client, Command command, int from, int to) {
-        // The confirmations of subscriptions are messages, which cannot be turned off.
+        // Subscription confirmations count as messages, which CLIENT REPLY cannot mute.
         add(
                 client,
                 from,
@@ -142,7 +149,8 @@ public final class Outbox {
     }
 
     /**
-     * Takes back the reply that starts at a position, and passes it to a gather after the commit.
+     * Removes one shard's reply, starting at {@code from}, from the buffer. After the commit,
+     * passes it to the {@link Gather} that merges the replies of all shards.
      */
     public void endPart(Client client, Gather gather, int from, List<LargeReply.Part> deferred) {
         deferred.forEach(part -> gather.defer(part.read()));
@@ -168,7 +176,7 @@ public final class Outbox {
         add(client, new LargeReply(rest, deferred), dependence);
     }
 
-    /** Queues the merged reply of a gather. */
+    /** Queues the merged reply of a command that has run on several shards. */
     public void end(Client client, Gather gather) {
         DeferredRead joined = gather.takeDeferred();
         if (joined == null) {
@@ -179,7 +187,10 @@ public final class Outbox {
         }
     }
 
-    /** Queues an action. It gets the error that a reply in its place would become, or null. */
+    /**
+     * Queues an action to run after the commit. It receives the error reply if it depends on a
+     * commit that failed, and otherwise null.
+     */
     public void afterCommit(Consumer<@Nullable String> action) {
         outputs.add(new Action(action, dependence));
     }
@@ -201,8 +212,8 @@ public final class Outbox {
             reply(client, reply -> replaceWithError(reply.position(), error));
             return;
         }
-        // Only a client that was never served needs an explanation. Many libraries would pass it
-        // to the application, but reconnect silently without it.
+        // Send an error only to a client that has never used this node as the leader. Many client
+        // libraries pass an error to the application, but reconnect silently after a plain close.
         if (!client.session().hasUsedLeader()) {
             error(client, NOT_PRIMARY);
         }
@@ -211,8 +222,9 @@ public final class Outbox {
     }
 
     /**
-     * Returns whether an error must close the connection. That makes every Sentinel client look for
-     * the leader, claims nothing about the outcome, and stops the rest of a pipeline.
+     * Returns whether to close a Sentinel client's connection instead of sending a failover error.
+     * Closing makes the client look for the leader, implies nothing about the command's outcome,
+     * and stops the rest of its pipeline.
      */
     private boolean closesInstead(Client client, String error) {
         return isSentinel
@@ -334,7 +346,10 @@ public final class Outbox {
         holders.addAll(waiting);
     }
 
-    /** Sends nothing more, but passes an error to the remaining actions, on which jobs may wait. */
+    /**
+     * Drops the unsent output. The remaining {@link #afterCommit} actions still run, with the given
+     * error, because other work may be waiting for them.
+     */
     public void abandon(String error) {
         for (; sentCount < outputs.size(); sentCount++) {
             if (outputs.get(sentCount) instanceof Action(Consumer<@Nullable String> action, _)) {
@@ -394,7 +409,7 @@ public final class Outbox {
         return ++messages <= clients.limits().clientOutputBytesMax() / MESSAGE_BYTES;
     }
 
-    /** A muted reply is queued as an empty one, because it may mark a change of protocol. */
+    /** Queues a reply. A muted reply is queued as empty, because it may mark a protocol change. */
     private void add(Client client, int from, int to, boolean muted, @Nullable Dependence basis) {
         if (muted) {
             replies.truncate(from);
@@ -448,7 +463,9 @@ public final class Outbox {
     }
 
     /**
-     * Sends a reply, with those that follow it for the same client. Returns the last one's index.
+     * Sends a reply, and returns the index of the last output that was sent.
+     *
+     * @param joins whether to include the same client's directly following replies in the write
      */
     private int sendReplies(Reply first, int index, boolean joins) {
         Reply last = first;
@@ -470,7 +487,8 @@ public final class Outbox {
         if (!ordersSubscriptions
                 && !client.output().sendsResp3()
                 && !client.session().isSubscribed()) {
-            return; // It has unsubscribed during the commit, and would take this for a reply.
+            // The client unsubscribed during the commit, and would mistake the message for a reply.
+            return;
         }
         write(client, client.output().sendsResp3() ? PUSH : ARRAY, 0, 1);
         for (byte[] part : message.parts()) {

@@ -14,35 +14,57 @@ import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests that were undone because the unread output of all clients leaves no room for their
- * replies. They run again in order as that output is read.
+ * Delays requests with large replies while output memory is scarce.
+ *
+ * <p>Replies stay in memory until their clients read them, and the total is limited. The size of a
+ * reply is known only once its command runs. So while the largest possible reply would not fit, a
+ * request whose reply exceeds {@link Clients#SMALL_BYTES} is undone, and its client waits in this
+ * queue. As output drains, the clients are woken one at a time, in order, and their requests run
+ * again.
+ *
+ * <p>A client that never reads could block the queue forever. While any client waits, every client
+ * with large output must therefore read a quarter of that output by a deadline. A client that
+ * misses the deadline is <i>overdue</i>, and may be closed. Timeouts count calls of {@link #tick},
+ * ten per second.
  */
 public final class OutputQueue {
-    /** While requests wait, each client must read a quarter of its output in this many ticks. */
-    private static final int PATIENCE_TICKS = 50;
+    /** The ticks within which a client must read a quarter of its output while requests wait. */
+    private static final int TIMEOUT_TICKS = 50;
 
-    /** After some have failed to, more of their kind may be waiting ahead of the others. */
-    private static final int SHORT_PATIENCE_TICKS = 10;
+    /**
+     * The shorter timeout after a client has missed its deadline, because more slow readers may be
+     * queued.
+     */
+    private static final int SHORT_TIMEOUT_TICKS = 10;
 
     private final Clients clients;
 
-    /** Up to this much unread output, the largest reply still fits. */
+    /** The most unread output, over all clients, that still leaves room for the largest reply. */
     private final long scarceBytes;
 
     private final long largestReplyBytes;
 
     private final SequencedSet<Client> waiting = new LinkedHashSet<>();
 
-    /** How much the clients with large output must have read when the patience ends. */
+    /**
+     * Maps each client with large output to the {@link ClientOutput#sentBytes} that it must reach
+     * by the next deadline.
+     */
     private final Map<Client, Long> dueBytes = new HashMap<>();
 
-    /** The client that was woken last. Others that come first leave room for its next reply. */
+    /**
+     * The client that has been woken but has not run yet, or null. Room for the largest reply is
+     * set aside for it, so that requests that run earlier cannot take that room.
+     */
     private @Nullable Client woken;
 
-    /** The size of the replies that await a commit, without the small ones. */
+    /** The total size of the replies above {@link Clients#SMALL_BYTES} that await a commit. */
     private long reservedBytes;
 
+    /** The ticks until the next deadline; 0 if there is no deadline. */
     private int ticksLeft;
+
+    /** True if any waiting client has been woken since the last deadline. */
     private boolean hasWoken;
 
     OutputQueue(Clients clients, Limits limits) {
@@ -51,13 +73,18 @@ public final class OutputQueue {
         scarceBytes = limits.totalBytesMax() - largestReplyBytes;
     }
 
-    /** Returns the size above which the reply to a request that runs now must postpone it. */
+    /**
+     * Returns the reply size above which a request that is about to run must be undone and
+     * {@linkplain #postpone postponed}. There is no limit if memory suffices, if the client has
+     * just been woken, or if the request is not safe to postpone.
+     */
     public long replyBytesMax(Client client, Run request) {
         if (client.equals(woken)) {
             woken = null;
         } else if (!hasRoom()
                 && request.gather() == null
-                && !request.command().has(Flag.BLOCKING) // it would pop for a client that has left
+                // A postponed blocking pop might take an element for a disconnected client.
+                && !request.command().has(Flag.BLOCKING)
                 && request.place() != Retry.Place.THREAD
                 && !request.runs(
                         client.session(),
@@ -68,8 +95,9 @@ public final class OutputQueue {
     }
 
     /**
-     * Makes an undone request wait for room. A client in the middle of its turn comes first,
-     * because the others cannot run before it.
+     * Queues a client until there is room for the reply to its undone request. A client that is
+     * {@linkplain Client#isMidTurn in the middle of its turn} goes to the front, because the other
+     * clients of its store cannot run until that turn ends.
      */
     public void postpone(Client client, Run request) {
         if (client.isMidTurn()) {
@@ -82,12 +110,12 @@ public final class OutputQueue {
         client.beginWait(new Waiting(Reason.OUTPUT, 0, () -> waiting.remove(client)));
     }
 
-    /** Counts a reply that is not yet part of its client's output. */
+    /** Reserves memory for a reply that awaits a commit, and so does not count as output yet. */
     void reserve(long bytes) {
         reservedBytes += bytes;
     }
 
-    /** Ends the reservation of replies that have been sent or dropped. */
+    /** Releases the memory reserved for replies that have now been sent or dropped. */
     void release(long bytes) {
         reservedBytes -= bytes;
         resume();
@@ -98,11 +126,15 @@ public final class OutputQueue {
         return clients.outputBytes() + reservedBytes + promisedBytes <= scarceBytes;
     }
 
-    /** Wakes the first client if there is room. Sending its reply wakes the next. */
+    /**
+     * Wakes the first waiting client if there is room for the largest reply. Sending that client's
+     * reply calls this method again, which wakes the next client.
+     */
     void resume() {
         if (!waiting.isEmpty() && woken == null && hasRoom()) {
             Client first = waiting.getFirst();
-            woken = first.hasBacklog() ? null : first; // with a backlog, it does not run yet
+            // Set no room aside for a client that must first read its own earlier replies.
+            woken = first.hasBacklog() ? null : first;
             hasWoken = true;
             first.endWait();
             first.wake();
@@ -113,7 +145,7 @@ public final class OutputQueue {
         return waiting.isEmpty();
     }
 
-    /** Closes the clients that keep the others waiting. */
+    /** Advances the timeout. At the deadline, closes overdue clients and sets the next deadline. */
     void tick() {
         if (waiting.isEmpty()) {
             ticksLeft = 0;
@@ -123,9 +155,11 @@ public final class OutputQueue {
                     .removeIf(due -> due.getKey().output().sentBytes() >= due.getValue());
             closeOverdue();
             if (ticksLeft == 0 && !hasWoken && clients.outputBytes() > scarceBytes) {
-                clients.killForOutput(clients.slowest()); // messages replace what it reads
+                // The queue has not moved for a whole timeout. Clients can meet their deadlines
+                // without freeing memory, if pub/sub messages arrive as fast as they are read.
+                clients.killForOutput(clients.slowest());
             }
-            ticksLeft = dueBytes.isEmpty() ? PATIENCE_TICKS : SHORT_PATIENCE_TICKS;
+            ticksLeft = dueBytes.isEmpty() ? TIMEOUT_TICKS : SHORT_TIMEOUT_TICKS;
             hasWoken = false;
             dueBytes.clear();
             for (Client client : clients.all()) {
@@ -135,11 +169,16 @@ public final class OutputQueue {
                 }
             }
         }
-        woken = null; // it may have ended, or wait for something else
+        // Free the woken client's room: it may have disconnected, or be waiting for something else.
+        woken = null;
         resume();
     }
 
-    /** Closes those that hold the most, and the others only as far as that leaves no room. */
+    /**
+     * Closes the overdue clients with the most unread output (over half as much as the worst), then
+     * further overdue clients until the largest reply fits. Clients with {@code CLIENT NO-EVICT}
+     * come last, and are closed only for lack of room.
+     */
     private void closeOverdue() {
         List<Client> overdue = new ArrayList<>(dueBytes.keySet());
         overdue.sort(

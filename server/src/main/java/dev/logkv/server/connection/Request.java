@@ -11,18 +11,21 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What a lane does for one request of a client. Each kind gives the client one reply. */
+/**
+ * A client's request in the form that a lane (the serial executor of a store) runs. Each kind
+ * produces exactly one reply.
+ */
 public sealed interface Request {
 
     /**
      * A command that has passed its checks.
      *
-     * @param user the user that it was checked for, or null if it must be checked again in its lane
-     * @param slot the slot by which it was routed, or {@link Slots#NONE}
-     * @param shard the slots that this slot's shard had then
+     * @param user the user whose permissions were checked, or null if the lane must check again
+     * @param slot the hash slot by which the request was routed, or {@link Slots#NONE}
+     * @param shard the slot range of the target shard at the time of routing
      * @param nextScanSlot see {@link Caller#nextScanSlot}
-     * @param gather its progress, if it runs on several shards
-     * @param retry null in its first attempt
+     * @param gather the progress of a command that runs on several shards; otherwise null
+     * @param retry the state kept from earlier attempts; null in the first attempt
      */
     record Run(
             Command command,
@@ -43,7 +46,10 @@ public sealed interface Request {
             return parsed.arguments();
         }
 
-        /** Returns whether it runs some kind of command, itself or in its session's transaction. */
+        /**
+         * Returns whether the command matches a predicate; for {@code EXEC}, whether any queued
+         * command does.
+         */
         public boolean runs(ClientSession session, Predicate<Command> kind) {
             Transaction transaction = session.transaction();
             return (transaction != null && command.has(Flag.RUNS_TRANSACTION))
@@ -51,15 +57,16 @@ public sealed interface Request {
                     : kind.test(command);
         }
 
-        /**
-         * Returns whether it was routed to a shard, and runs only {@linkplain Command#isShardLocal
-         * local} commands, for which a {@linkplain ClientSession#copy copy} of its session will do.
-         */
+        /** Returns whether this request was routed to a shard, and {@link #runsOnCopy} holds. */
         public boolean isShardLocal(ClientSession session) {
             return slot != Slots.NONE && runsOnCopy(session);
         }
 
-        /** Returns the same for a request that need not have been routed. */
+        /**
+         * Returns whether this request can run on a {@linkplain ClientSession#copy copy} of its
+         * session, which requires that all its commands are {@linkplain Command#isShardLocal
+         * shard-local}.
+         */
         public boolean runsOnCopy(ClientSession session) {
             return session.isCopyable() && !runs(session, each -> !each.isShardLocal());
         }

@@ -1,18 +1,19 @@
 package dev.logkv.server.connection;
 
 /**
- * What a request keeps between its attempts, once it has parked or was postponed. Only the event
- * loop changes it, except for {@link #giveUp}.
+ * The state that a request keeps when it is undone to run again later: after it has <i>parked</i>
+ * (waited for a disk read), or was postponed for another reason. Only the event loop changes this
+ * state, except for {@link #giveUp}.
  */
 public final class Retry {
-    /** Where a request on one shard runs. It only moves down this list. */
+    /** The thread on which a single-shard request must run. It only changes to a later constant. */
     public enum Place {
         ANY,
-        /** It writes more than a shard thread holds, but perhaps no more than one commit takes. */
+        /** On the event loop, if one commit suffices. The writes exceed a shard thread's memory. */
         LOOP_IF_SMALL,
-        /** It commits in parts, for which the event loop must not wait. */
+        /** On a shard thread, because the event loop must not wait for several commits. */
         THREAD,
-        /** It needs the node, or all of a command's memory. */
+        /** On the event loop, because the request needs node state or the full memory limit. */
         LOOP
     }
 
@@ -26,30 +27,32 @@ public final class Retry {
         this.seed = seed;
     }
 
-    /** Returns the seed of its random choices, so that each attempt makes the same ones. */
+    /**
+     * Returns the seed of the request's random choices, so that each attempt makes the same ones.
+     */
     public long seed() {
         return seed;
     }
 
-    /** Returns how often it has waited. */
+    /** Returns how many times the request has parked. */
     public int parks() {
         return parks;
     }
 
-    /** Returns the time of the attempts that were undone. */
+    /** Returns the total running time of the attempts that were undone. */
     public long undoneNanos() {
         return undoneNanos;
     }
 
-    /** Counts an attempt that was undone. */
+    /** Counts a park, and adds the running time of the undone attempt. */
     public void park(long attemptNanos) {
         parks++;
         countUndone(attemptNanos);
     }
 
     /**
-     * Adds the time of an undone attempt without counting a park. A wait for a rank tree thus does
-     * not use up the parks that the request has for disk reads.
+     * Adds the time of an undone attempt without counting a park. Waiting for a sorted set's rank
+     * tree thus does not count toward the request's limit of parks.
      */
     public void countUndone(long attemptNanos) {
         undoneNanos += attemptNanos;
@@ -63,7 +66,7 @@ public final class Retry {
         place = next;
     }
 
-    /** Records that the request reads more than can be loaded for it. */
+    /** Records that the request's data or rank tree cannot be prepared in the background. */
     public void giveUp() {
         isGivenUp = true;
     }

@@ -4,29 +4,34 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides a client's input into turns. A turn has the requests that begin within {@link #BYTES_MAX}
- * of its start, and had arrived when it was planned. Where more input is queued, the turn ends
- * between two reads from the socket if it can, because one read may be one pipeline.
+ * Divides a client's input into <i>turns</i>: runs of requests that no other client interrupts.
+ * Programs rely on Redis running a short pipeline in this way.
  *
- * <p>All positions count the bytes that the client has sent.
+ * <p>A turn has the requests that begin within {@link #BYTES_MAX} of its start, and had arrived
+ * when it was planned. If more input is queued, the turn ends between two socket reads where
+ * possible, because one read may be one pipeline. All positions are byte offsets in the client's
+ * input stream.
  */
 public final class TurnBounds {
-    /** Redis reads this much from a socket at a time, and runs all of it. */
+    /** The size limit of a turn. Redis reads this much from a socket at a time, and runs it all. */
     public static final int BYTES_MAX = 16 << 10;
 
-    /** The starts of those reads that did not fit into one turn with the reads before them. */
+    /**
+     * The positions at which future turns should end. Each is the start of a socket read that did
+     * not fit into one turn with the reads before it.
+     */
     private final ArrayDeque<Long> cuts = new ArrayDeque<>(0);
 
     private long received;
 
-    // The request that was taken from the input last.
+    // The start and end positions of the most recently taken request.
     private long takenFrom;
     private long takenTo;
 
     private long end;
     private boolean hasYielded;
 
-    // The error for the requests that begin before a position.
+    // Requests that begin before refusedTo are refused with this error.
     private @Nullable String refusal;
     private long refusedTo;
 
@@ -50,7 +55,10 @@ public final class TurnBounds {
         refusedTo = received;
     }
 
-    /** Returns that error if it applies to the request that was taken last; otherwise null. */
+    /**
+     * Returns the error from {@link #refuseReceived} if it applies to the most recently taken
+     * request; otherwise null.
+     */
     public @Nullable String refusal() {
         return takenFrom < refusedTo ? refusal : null;
     }
@@ -70,7 +78,7 @@ public final class TurnBounds {
         received += bytes;
     }
 
-    /** Counts a request that leaves the input. */
+    /** Advances past a request of the given size, which has been taken from the input. */
     void take(long bytes) {
         takenFrom = takenTo;
         takenTo += bytes;
@@ -90,7 +98,7 @@ public final class TurnBounds {
         }
     }
 
-    /** Ends the turn no later than at a position, after which there is no complete request. */
+    /** Shortens the turn to end by the given position, after which no request is complete. */
     void endBy(long position) {
         end = Math.min(end, position);
     }

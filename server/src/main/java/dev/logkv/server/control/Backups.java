@@ -32,9 +32,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The continuous backups of a server: that of its store, or one for each replica, which {@linkplain
- * BackupDuty takes turns} with the others. A thread compares them with the topology, so elections,
- * splits and replaced stores need no case of their own. Thread-safe.
+ * Manages a server's continuous backups: one for a standalone store, or one for each replica on a
+ * cluster node. {@link BackupDuty} decides which replica of a shard uploads, while the other
+ * replicas stand by. A background thread reconciles the running backups with the topology, so
+ * elections, splits and replaced stores need no special handling. Thread-safe.
  */
 public final class Backups implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Backups.class.getName());
@@ -43,7 +44,7 @@ public final class Backups implements AutoCloseable {
     private static final Executor STOPPERS =
             task -> Thread.ofPlatform().daemon().name("logkv-backup-stop").start(task);
 
-    /** The usual lag is a few seconds, besides the interval of the copies. */
+    /** The lag, beyond the backup interval, that causes a warning. A few seconds are normal. */
     private static final Duration LAG_MAX = Duration.ofSeconds(30);
 
     /** How long a shard's backup may stall before the status says so. */
@@ -53,12 +54,12 @@ public final class Backups implements AutoCloseable {
     public record Target(Backup repository, ContinuousBackup.Policy policy) {}
 
     /**
-     * The state of all backups together.
+     * The combined state of all backups.
      *
-     * @param stores how many are being backed up
-     * @param pending how many have not been copied since their backup started, wait for that start,
-     *     or are not known to be protected by another node
-     * @param lagSeconds the greatest lag
+     * @param stores the number of stores that this server is backing up
+     * @param pending the number of stores whose backup has not started, has not finished its first
+     *     copy, or is not known to run on another node
+     * @param lagSeconds the greatest lag of any backup
      * @param warnings why backups fail or are behind, each on one line
      */
     public record Summary(
@@ -70,10 +71,10 @@ public final class Backups implements AutoCloseable {
             long failures,
             List<String> warnings) {}
 
-    /** What a backup is for; it is restarted if any of this changes. */
+    /** The store and shard that a backup covers. The backup restarts if any component changes. */
     private record Source(LogKV store, int shard, SlotRange slots) {}
 
-    /** A backup, with its duty if it is a replica's. */
+    /** A running backup. The duty is null on a standalone server. */
     private record Running(ContinuousBackup backup, @Nullable BackupDuty duty) {}
 
     private final @Nullable Target target;
@@ -88,12 +89,13 @@ public final class Backups implements AutoCloseable {
     private final Map<Source, Running> running = new HashMap<>();
     private final Map<Integer, Long> firstSeenNanos = new HashMap<>();
     private int waiting;
-    private long coveredNanos = System.nanoTime(); // when no shard last lacked a backup
+    // The last time at which every shard had a leader and a backup.
+    private long coveredNanos = System.nanoTime();
     private long earlierBytes;
     private long earlierFailures;
     private @Nullable String startProblem;
 
-    // The thread holds this lock for as long as it runs. It guards the fields below.
+    // The background thread holds this lock for as long as it runs. It guards the fields below.
     private final ReentrantLock watching = new ReentrantLock();
     private final Map<Integer, CompletableFuture<Void>> stopping = new HashMap<>();
     private int firstShards;
@@ -101,7 +103,7 @@ public final class Backups implements AutoCloseable {
     /**
      * Prepares the backups.
      *
-     * @param target null if there are to be none
+     * @param target null to disable backups
      */
     public Backups(@Nullable Target target, Stores stores, @Nullable Cluster cluster) {
         this.target = target;
@@ -157,7 +159,7 @@ public final class Backups implements AutoCloseable {
         return status.hasBackup() && isRecent ? BackupState.ACTIVE : BackupState.BEHIND;
     }
 
-    /** Returns nothing if the server makes no backups. */
+    /** Returns the combined state of all backups, or empty if backups are disabled. */
     public synchronized Optional<Summary> summary() {
         if (target == null) {
             return Optional.empty();
@@ -167,7 +169,8 @@ public final class Backups implements AutoCloseable {
         String reason = "a shard has had no up-to-date backup for ";
         List<String> stalls = new ArrayList<>();
         int active = 0;
-        long unfinished = cluster == null && running.isEmpty() ? 1 : 0; // the server is loading
+        // A standalone server that is still loading counts as one pending backup.
+        long unfinished = cluster == null && running.isEmpty() ? 1 : 0;
         for (Map.Entry<Source, Running> each : running.entrySet()) {
             ContinuousBackup.Status status = each.getValue().backup.status();
             BackupDuty duty = each.getValue().duty;
@@ -217,7 +220,10 @@ public final class Backups implements AutoCloseable {
                 : "the first backup of the store is still being copied, so the backup lacks the writes of the last ";
     }
 
-    /** What happened before this node had the shard, such as a restore, does not count. */
+    /**
+     * Returns a backup's lag, capped at the time for which this node has had the shard. Time before
+     * that, such as during a restore, does not count.
+     */
     private Duration lag(Source source, ContinuousBackup.Status status) {
         Long seen = firstSeenNanos.get(source.shard);
         return seen == null
@@ -226,7 +232,7 @@ public final class Backups implements AutoCloseable {
                         List.of(status.lag(), Duration.ofNanos(System.nanoTime() - seen)));
     }
 
-    /** Returns what is wrong although the newest state can be restored, or "". */
+    /** Returns a warning about a problem that still lets the newest state be restored, or "". */
     private synchronized String notice() {
         return oneLine(
                         running.values().stream()
@@ -254,7 +260,7 @@ public final class Backups implements AutoCloseable {
                             report.addDecimal("backup_lag_seconds", summary.lagSeconds);
                             report.add("backup_uploaded_bytes", summary.uploadedBytes);
                             report.add("backup_failures", summary.failures);
-                            // Clients parse a value with '=' as a list of fields.
+                            // Remove '=', or clients parse the value as a list of fields.
                             report.add(
                                     "backup_error",
                                     summary.warnings.isEmpty()
@@ -264,7 +270,10 @@ public final class Backups implements AutoCloseable {
                         });
     }
 
-    /** Copies the last writes, within the time limit of {@link ContinuousBackup#close}. */
+    /**
+     * Stops the backups, which first copy the last writes within the time limit of {@link
+     * ContinuousBackup#close}.
+     */
     @Override
     public void close() {
         isClosed = true;
@@ -298,6 +307,7 @@ public final class Backups implements AutoCloseable {
         }
     }
 
+    /** Starts and stops backups so that each replica on this node has exactly one. */
     private void reconcile() {
         Target to = Objects.requireNonNull(target);
         Topology topology = Objects.requireNonNull(cluster).topology();
@@ -338,8 +348,7 @@ public final class Backups implements AutoCloseable {
                                     duty));
                 }
             } catch (RuntimeException | OutOfMemoryError e) {
-                if (stores.replicas()
-                        .contains(replica)) { // otherwise its store has just been closed
+                if (stores.replicas().contains(replica)) { // a detached replica is expected to fail
                     problem = "cannot back up shard " + source.shard + ": " + e.getMessage();
                 }
             }
@@ -351,7 +360,10 @@ public final class Backups implements AutoCloseable {
         }
     }
 
-    /** A split gives the upper half of a shard's slots to a new shard. */
+    /**
+     * Returns the shard from which a shard was split, or empty if the shard existed at startup. A
+     * split moves the upper half of the slots, so the parent's range ends just before the child's.
+     */
     private OptionalInt parent(Source source, Topology topology) {
         return topology.shards().stream()
                 .filter(
@@ -366,7 +378,7 @@ public final class Backups implements AutoCloseable {
         replicas.forEach(replica -> firstSeenNanos.putIfAbsent(replica.shard(), System.nanoTime()));
     }
 
-    /** Also counts the shards that have no leader, or lack a backup. */
+    /** Passes the topology to each duty, and counts the shards without a leader or a backup. */
     private synchronized void observeAll(Topology topology) {
         for (Running each : running.values()) {
             if (each.duty != null) {
@@ -394,7 +406,7 @@ public final class Backups implements AutoCloseable {
                                                         .isStandingBy()));
     }
 
-    /** Returns whether there is a new problem. */
+    /** Records why a backup cannot start (null for no problem), and returns whether that is new. */
     private synchronized boolean replaceProblem(@Nullable String problem) {
         boolean isNew = problem != null && !problem.equals(startProblem);
         startProblem = problem;
@@ -409,7 +421,10 @@ public final class Backups implements AutoCloseable {
         running.put(source, backup);
     }
 
-    /** If no thread can be started, the backup stays listed, and the next poll tries again. */
+    /**
+     * Closes a backup on the given executor. If no thread can be started, the backup stays in
+     * {@link #running}, and the next poll tries again.
+     */
     private synchronized void stop(Source source, Executor threads) {
         ContinuousBackup backup = Objects.requireNonNull(running.get(source)).backup;
         ContinuousBackup.Status last = backup.status();

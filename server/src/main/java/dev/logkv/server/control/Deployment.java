@@ -31,7 +31,7 @@ public record Deployment(
         Compactions compactions,
         Backups backups) {
 
-    /** Returns whether clients are served as by Redis Cluster. */
+    /** Returns whether the server acts as a Redis Cluster node, which redirects clients. */
     public boolean redirects() {
         return cluster != null && sentinelName == null;
     }

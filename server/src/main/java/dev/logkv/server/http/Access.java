@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record Access(Set<String> hostNames, boolean isExposed, Acl acl, CommandTable commands) {
     private static final byte[] DEFAULT_USER = Text.bytes(User.DEFAULT_NAME);
+
+    /** The commands that a user must be allowed to run to see the status page. */
     private static final List<String> OF_STATUS = List.of("INFO", "SLOWLOG GET");
 
     /** Returns the answer to a request that is refused, or null if it may proceed. */
@@ -37,7 +39,7 @@ public record Access(Set<String> hostNames, boolean isExposed, Acl acl, CommandT
         if (request.decoderResult().isFailure() || hosts.size() > 1) {
             return Page.text(HttpResponseStatus.BAD_REQUEST, "malformed or oversized request");
         }
-        // Browsers always send the header; the health checks of some load balancers do not.
+        // Allow a missing Host header: browsers always send it, but some load balancers do not.
         if (!hosts.isEmpty() && !isKnown(hosts.getFirst())) {
             return Page.text(
                     HttpResponseStatus.MISDIRECTED_REQUEST,
@@ -85,8 +87,8 @@ public record Access(Set<String> hostNames, boolean isExposed, Acl acl, CommandT
     }
 
     /**
-     * A health check tells little, so any user may make it. Other pages need the commands whose
-     * replies they show.
+     * Returns the commands that a user must be allowed to run to see a page, because the page shows
+     * their replies. Health checks reveal little, and require no command.
      */
     private static List<String> commandsOf(String uri) {
         return switch (uri.split("\\?", 2)[0]) {
@@ -106,7 +108,8 @@ public record Access(Set<String> hostNames, boolean isExposed, Acl acl, CommandT
         Users users = acl.users();
         String[] words = authorization.split(" +", 2);
         if (words.length == 2 && words[0].equalsIgnoreCase("Bearer")) {
-            return users.authenticate(DEFAULT_USER, Text.bytes(words[1])); // the bytes as sent
+            // The token is the password itself, without Base64 encoding.
+            return users.authenticate(DEFAULT_USER, Text.bytes(words[1]));
         }
         String[] pair =
                 words.length == 2 && words[0].equalsIgnoreCase("Basic")
@@ -116,7 +119,7 @@ public record Access(Set<String> hostNames, boolean isExposed, Acl acl, CommandT
             return users.anonymous();
         }
         // Without an ACL file, a user name that the server does not know logs in as the default
-        // user, because released clients may send any name with that user's password.
+        // user, because existing clients may send any name with that user's password.
         boolean isNamed =
                 acl.hasFile() ? !pair[0].isEmpty() : users.find(Text.bytes(pair[0])) != null;
         return users.authenticate(

@@ -42,7 +42,7 @@ final class Health {
     /** How often the event loop calls {@link #beat}. */
     static final long BEAT_SECONDS = 1;
 
-    /** After this long without a beat or a result, the event loop or a shard thread is stuck. */
+    /** The time without progress after which the event loop or a shard thread counts as stuck. */
     private static final long STUCK_SECONDS = 5;
 
     private static final String LOADING = "the server is loading its data";
@@ -71,6 +71,7 @@ final class Health {
         beatNanos = nanos.getAsLong();
     }
 
+    /** Records a heartbeat, which shows that the event loop is making progress. */
     void beat() {
         beatNanos = nanos.getAsLong();
     }
@@ -174,7 +175,8 @@ final class Health {
     }
 
     /**
-     * Checks that this server works and leads. A standalone server leads its only shard.
+     * Checks that this server works, and is the leader of the requested shards. A standalone server
+     * counts as the leader of shard 0.
      *
      * @param query {@code shard=N}, or empty for all shards
      */

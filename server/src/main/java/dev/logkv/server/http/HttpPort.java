@@ -26,14 +26,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The HTTP server. It has its own event loop, so it answers while the commands' is stuck. */
+/**
+ * Serves the status page, metrics and health checks over HTTP. It has its own event loop, so it
+ * answers even while the command event loop is stuck.
+ */
 public final class HttpPort implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HttpPort.class.getName());
 
     private static final int CONNECTIONS_MAX = 64;
     private static final int REQUEST_LINE_BYTES_MAX = 4 << 10;
 
-    /** Has room for the longest password in Base64. */
+    /** The size limit of request headers, which fits the longest password in Base64. */
     private static final int HEADER_BYTES_MAX = 32 << 10;
 
     private final Supplier<Metrics> metricsFactory;
@@ -41,7 +44,7 @@ public final class HttpPort implements AutoCloseable {
     private final Health health;
     private final StatusPage status;
 
-    /** By path. A page is a function of the query. */
+    /** Maps each URL path to a function that builds the page from the query string. */
     private final Map<String, Function<String, Page>> pages;
 
     private final EventLoop loop = EventLoops.start("logkv-http");
@@ -51,7 +54,7 @@ public final class HttpPort implements AutoCloseable {
     private volatile @Nullable Metrics metrics;
 
     /**
-     * Binds an address. The lanes must not have been started.
+     * Binds the HTTP port. Must be called before the server starts running commands.
      *
      * @throws UncheckedIOException if that fails
      */
@@ -152,7 +155,8 @@ public final class HttpPort implements AutoCloseable {
         String[] parts = request.uri().split("\\?", 2);
         String path = parts[0];
         if (refusal != null) {
-            // The image's readiness check may lack the password, and then takes 401 for success.
+            // While loading, answer 503 instead of 401. The container image's readiness check
+            // treats 401 as success if it has no password.
             boolean isUnready =
                     refusal.status().equals(HttpResponseStatus.UNAUTHORIZED)
                             && path.equals("/health/ready")

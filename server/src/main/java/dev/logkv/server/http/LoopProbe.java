@@ -5,9 +5,9 @@ import dev.logkv.server.node.Ticker;
 import java.util.List;
 
 /**
- * Observes the ticks of the commands' event loop. It measures how late they run, which includes
- * pauses of the whole JVM, and copies the slow log, which only that thread may read. A delay that
- * is shorter than the time between two ticks may go unnoticed. Thread-safe.
+ * Samples the command event loop for the status page. At each {@link Ticker} tick, it measures how
+ * late the tick runs, which includes JVM pauses, and copies the slow log, which only the event loop
+ * may read. A delay shorter than the tick interval may go unnoticed. Thread-safe.
  */
 final class LoopProbe {
 
@@ -28,7 +28,9 @@ final class LoopProbe {
         slowCommands = new SlowCommands(List.of(), slowLog.thresholdMicros());
     }
 
-    /** Must be called on the event loop, at the beginning of each tick. */
+    /**
+     * Records the delay, and copies the slow log. Call it on the event loop as each tick begins.
+     */
     synchronized void visit() {
         delayNanosMax = delayNanos();
         try {
@@ -37,7 +39,7 @@ final class LoopProbe {
                             slowLog.entries().stream().limit(ENTRIES_MAX).toList(),
                             slowLog.thresholdMicros());
         } catch (OutOfMemoryError _) {
-            // The earlier copy stays. That is no reason for the loop to close its connections.
+            // Keep the previous copy. Rethrowing would make the loop close all its connections.
         }
     }
 

@@ -75,7 +75,7 @@ final class Metrics implements AutoCloseable {
         }
         for (Counter counter : Counter.values()) {
             String field = lowerCase(counter);
-            // Prometheus ends a counter's name with "total".
+            // Drop the prefix, because Prometheus appends "_total" to a counter's name.
             count(
                     field.replaceFirst("^total_", ""),
                     help(field),
@@ -103,7 +103,7 @@ final class Metrics implements AutoCloseable {
         if (clusterMetrics != null) {
             clusterMetrics.update(stores.replicas());
         }
-        // Series of commands and errors appear on first use; most of them would always be zero.
+        // Register a command's or error's series on first use, since most would always be zero.
         for (Command command : commands.all()) {
             if (isUsed(command) && registered.add("command " + command.name())) {
                 register(command);

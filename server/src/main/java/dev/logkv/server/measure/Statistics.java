@@ -12,40 +12,40 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server's counters and gauges. With one exception, only the event loop writes them, with
- * opaque stores, which cost no more than plain ones. Any thread may read them without waiting; two
- * values need not be from the same point in time. {@code CONFIG RESETSTAT} sets the counters to
- * zero.
+ * The server's counters and gauges. Except for {@link #addInlineRead}, only the event loop writes
+ * them, with opaque stores, which cost no more than plain ones. Any thread may read them without
+ * waiting; two values need not be from the same point in time. {@code CONFIG RESETSTAT} sets the
+ * counters to zero.
  */
 public final class Statistics {
 
     /** A count that only grows. Its name in lower case is its field in {@code INFO}. */
     public enum Counter {
         TOTAL_CONNECTIONS_RECEIVED,
-        /** Connections that were refused, because of {@code maxclients} or a stop. */
+        /** Connections that were refused, because of {@code maxclients} or a shutdown. */
         REJECTED_CONNECTIONS,
         TOTAL_COMMANDS_PROCESSED,
         TOTAL_ERROR_REPLIES,
         TOTAL_NET_INPUT_BYTES,
         TOTAL_NET_OUTPUT_BYTES,
         EXPIRED_KEYS,
-        /** Fields of hashes that were deleted for their deadlines. */
+        /** Hash fields that were deleted because they expired. */
         EXPIRED_SUBKEYS,
         EVICTED_KEYS,
         KEYSPACE_HITS,
         KEYSPACE_MISSES,
         /** Clients that were closed because their input or their unread output exceeded a limit. */
         EVICTED_CLIENTS,
-        /** Rounds that ran at least one command. */
+        /** Rounds (batches of commands that commit together) that ran at least one command. */
         TOTAL_ROUNDS,
         FAILED_COMMITS,
         /** Times that a request has waited for the disk while other clients were served. */
         TOTAL_PARKS,
-        /** Commands and sweeps that have waited for the disk on the event loop, delaying all. */
+        /** Commands and background sweeps that blocked the event loop on a disk read. */
         TOTAL_INLINE_READS,
         /** Reads that a follower has served although no leader had confirmed its data. */
         STALE_READS,
-        /** Short pipelines that other clients have interrupted, because replies were not read. */
+        /** Short pipelines during which other clients ran, because replies were left unread. */
         TOTAL_INTERRUPTED_PIPELINES
     }
 
@@ -82,14 +82,16 @@ public final class Statistics {
     private @Nullable Latencies latencies;
     private volatile Runnable progressListener = () -> {};
 
-    // These are confined to the event loop. A command gets its histogram at its first execution.
+    // Confined to the event loop. A command's histogram is created at its first execution.
     private final LatencySpikes spikes = new LatencySpikes();
     private @Nullable Histogram[] durations = new Histogram[0];
     private boolean tracksDurations = true;
     private List<Command> writeCommands = List.of();
     private long writesBeforeReset;
 
-    /** Starts to measure latencies, which costs readings of the clock. Call it before the start. */
+    /**
+     * Enables latency histograms, which cost extra clock reads. Call it before the server starts.
+     */
     public Latencies measureLatencies() {
         latencies = new Latencies(new Histogram(), new Histogram());
         return latencies;
@@ -100,7 +102,7 @@ public final class Statistics {
         return latencies;
     }
 
-    /** Sets the progress listener. */
+    /** Sets the listener that runs when the event loop calls {@link #reportProgress}. */
     public void onProgress(Runnable listener) {
         progressListener = listener;
     }
@@ -141,7 +143,7 @@ public final class Statistics {
         return samples;
     }
 
-    /** Takes a sample. The event loop calls this at each tick. */
+    /** Samples the command and network counters. The event loop calls this periodically. */
     public void sample(long nanos) {
         samples.add(
                 nanos,
@@ -150,7 +152,7 @@ public final class Statistics {
                 get(Counter.TOTAL_NET_OUTPUT_BYTES));
     }
 
-    /** Counts an inline read. Unlike the other counters, any thread may change this one. */
+    /** Counts a disk read that blocked a command. Unlike other updates, this is thread-safe. */
     public void addInlineRead() {
         counters.incrementAndGet(indexOf(Counter.TOTAL_INLINE_READS));
     }
@@ -163,7 +165,7 @@ public final class Statistics {
         return gauges.getOpaque(indexOf(gauge));
     }
 
-    /** Returns a count of a command. {@link #start} must have been called. */
+    /** Returns one of a command's counters. {@link #start} must have been called. */
     public long get(Command command, CommandCounter counter) {
         return commands.getOpaque(indexOf(command, counter));
     }
@@ -228,11 +230,11 @@ public final class Statistics {
         }
     }
 
-    /** Counts an error reply. The codes are the server's own, so their number is bounded. */
+    /** Counts an error reply under its code, which is the reply's first word. */
     public void addError(String reply) {
         add(Counter.TOTAL_ERROR_REPLIES, 1);
         String code = reply.split(" ", 2)[0];
-        // A script can return any text as an error.
+        // Bound the number and form of the codes, because a script can return any text as an error.
         boolean isListed =
                 errors.containsKey(code)
                         || (errors.size() < ERROR_CODES_MAX && code.matches("\\w{1,32}"));

@@ -5,10 +5,12 @@ import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The time of each round. If the system clock steps back a little, this time stands until the clock
- * has caught up. It follows a jump in either direction, so that one wrong setting cannot freeze it.
- * A jump is logged, and is accepted only if a second reading confirms it, because a single reading
- * far in the future would expire keys for good.
+ * The wall clock that commands see, guarded against changes of the system clock.
+ *
+ * <p>After a small step back, this clock stalls until the system clock has caught up. It follows a
+ * jump of more than five seconds in either direction, so that one wrong setting cannot freeze it. A
+ * jump is logged, and is accepted only if a second reading confirms it, because a single reading
+ * far in the future would expire keys permanently.
  */
 public final class WallClock {
     private static final System.Logger LOG = System.getLogger(WallClock.class.getName());
@@ -28,12 +30,12 @@ public final class WallClock {
         lastNanos = System.nanoTime();
     }
 
-    /** Returns the unchecked clock, which any thread may read. */
+    /** Returns the underlying clock, without the checks for jumps. Any thread may read it. */
     public InstantSource source() {
         return source;
     }
 
-    /** Returns the last reading, which every round renews. */
+    /** Returns the last result of {@link #read}, which runs before each batch of commands. */
     public long lastMillis() {
         return lastMillis;
     }

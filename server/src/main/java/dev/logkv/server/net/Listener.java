@@ -33,8 +33,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The listening sockets of a TCP port, perhaps a Unix socket too, and their connections. Not for
- * use on its event loop.
+ * The listening sockets of a TCP port and an optional Unix socket, with their connections. Some
+ * methods block on the listener's event loop, so do not use this class on that loop.
  */
 public final class Listener {
 
@@ -43,7 +43,7 @@ public final class Listener {
         EVENT
     }
 
-    /** Enough for a fleet of clients that reconnect at once. The kernel may lower it. */
+    /** The accept backlog, sized for many clients reconnecting at once. The kernel may lower it. */
     public static final int BACKLOG = 4096;
 
     /** How long a stopping server waits for clients to read their last replies. */
@@ -51,8 +51,8 @@ public final class Listener {
 
     /**
      * Makes each socket read take at least 16 KiB, if that much has arrived. By default, Netty
-     * shrinks a quiet connection's buffer. A short pipeline would then take several reads, and a
-     * turn may end between two reads.
+     * shrinks a quiet connection's buffer. A short pipeline would then take several reads, and
+     * other clients' commands could run between them.
      */
     private static final RecvByteBufAllocator READS =
             new AdaptiveRecvByteBufAllocator(16 << 10, 16 << 10, 64 << 10).maxMessagesPerRead(16);
@@ -67,10 +67,11 @@ public final class Listener {
      * Binds an address. Connections wait in the backlog until {@link #startAccepting}.
      *
      * @param loop accepts the connections
-     * @param connectionLoops serve them, and call the next two functions
+     * @param connectionLoops serve the connections, and call {@code connectionsMax} and {@code
+     *     protocol}
      * @param tls null for plain connections
-     * @param connectionsMax more connections are closed at once, so that they cannot use up the
-     *     file descriptors that the store needs
+     * @param connectionsMax returns the connection limit. Further connections are closed at once,
+     *     so that they cannot use up the file descriptors that the store needs
      * @param protocol adds the handlers of a new connection
      * @throws UncheckedIOException if the address cannot be bound
      */
@@ -166,7 +167,10 @@ public final class Listener {
         return new UncheckedIOException(message, new IOException(message, cause));
     }
 
-    /** Without a protocol family, the JDK would make 0.0.0.0 mean all IPv6 addresses too. */
+    /**
+     * Returns a factory of sockets in the address's protocol family. Without an explicit family,
+     * the JDK would bind 0.0.0.0 to all IPv6 addresses too.
+     */
     private static ChannelFactory<ServerChannel> socketsFor(InetSocketAddress address) {
         SocketProtocolFamily family =
                 address.getAddress() instanceof Inet4Address
@@ -188,7 +192,7 @@ public final class Listener {
 
     /** Closes a connection at once. An ordinary close under TLS would first wait for the output. */
     public static void abort(Channel channel) {
-        // A close from a handler's context skips that handler.
+        // Close from the first handler's context, which bypasses that handler (TLS, if enabled).
         var first = channel.pipeline().firstContext();
         var _ = first == null ? channel.close() : first.close();
     }
@@ -198,7 +202,8 @@ public final class Listener {
     }
 
     /**
-     * After a failed accept, Netty pauses for a second, or for good if memory lacks for a timer.
+     * Starts accepting connections, and re-enables accepting every second. Netty pauses after a
+     * failed accept, and would never resume if it lacked the memory to schedule its own timer.
      */
     public void startAccepting() {
         Runnable accept = () -> sockets.forEach(socket -> socket.config().setAutoRead(true));

@@ -16,9 +16,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * An event loop that survives an {@link OutOfMemoryError}.
  *
- * <p>Such an error can end a task at any allocation, so nothing is known about the state that the
- * task was changing. The loop therefore runs nothing else until its <i>repairs</i> have discarded
- * that state, and repeats them until memory suffices. The {@link HeapReserve} makes this rare.
+ * <p>Such an error (a <i>shortage</i>) can end a task at any allocation, so nothing is known about
+ * the state that the task was changing. The loop therefore runs nothing else until its
+ * <i>repairs</i>, the actions registered with {@link #onShortage}, have discarded that state, and
+ * repeats them until memory suffices. The {@link HeapReserve} makes this rare.
  *
  * <p>A periodic task continues after any failure, and another thread that submits a task waits for
  * memory instead of losing it.
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class SupervisedLoop extends SingleThreadIoEventLoop {
     private static final System.Logger LOG = System.getLogger(SupervisedLoop.class.getName());
 
-    /** How long {@link #runNested} starts further tasks. */
+    /** The time after which {@link #runNested} starts no further task. */
     private static final long NESTED_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final List<Consumer<OutOfMemoryError>> repairs = new CopyOnWriteArrayList<>();
@@ -46,18 +47,20 @@ public final class SupervisedLoop extends SingleThreadIoEventLoop {
 
     SupervisedLoop(IoEventLoopGroup parent, Executor threads, IoHandlerFactory handlers) {
         super(parent, threads, handlers);
-        Shortage.outlast(_ -> HeapReserve.await(), this); // initializes both while memory lasts
+        // Initialize Shortage and HeapReserve now, since class loading can fail on a full heap.
+        Shortage.outlast(_ -> HeapReserve.await(), this);
     }
 
     /**
-     * Adds a repair, which runs on the loop after the earlier ones. Repeating it must be harmless.
-     * If it fails for another reason than memory, the loop ends.
+     * Registers a repair, which runs on the loop after an {@code OutOfMemoryError}. Repairs run in
+     * registration order, and must be idempotent. If a repair fails for any reason other than
+     * memory, the loop ends.
      */
     public void onShortage(Consumer<OutOfMemoryError> repair) {
         repairs.add(repair);
     }
 
-    /** Returns the failure for which the repairs are running, or null. Only for the loop. */
+    /** Returns the failure for which the repairs are running, or null. Call it only on the loop. */
     public @Nullable OutOfMemoryError repairing() {
         return repairing;
     }
@@ -70,7 +73,8 @@ public final class SupervisedLoop extends SingleThreadIoEventLoop {
     public void runNested() {
         isNested = true;
         try {
-            execute(() -> {}); // so that the poll does not wait
+            // Queue an empty task, so that the poll does not block.
+            execute(() -> {});
             runIo();
             runAllTasks(NESTED_NANOS_MAX);
         } finally {
@@ -82,26 +86,29 @@ public final class SupervisedLoop extends SingleThreadIoEventLoop {
         }
     }
 
-    /** Has the repairs run before the next task. Any thread may call this; it does not allocate. */
+    /** Requests that the repairs run before the next task. Thread-safe, and does not allocate. */
     void report(OutOfMemoryError shortage) {
         damage = shortage;
         wakeup(inEventLoop());
     }
 
     /**
-     * Sets who learns of the loop's end, with the cause if there is one. A listener of its
-     * termination would need a new thread.
+     * Sets the callback for the loop's end, which receives the failure or null. A listener on
+     * Netty's termination future would need a new thread, which may fail to start.
      */
     void onEnd(Consumer<@Nullable Throwable> action) {
         onEnd = action;
     }
 
-    /** Starts the thread, which Netty would leave to the first task. */
+    /** Starts the loop's thread now. Netty would otherwise start it with the first task. */
     void start() {
         execute(() -> {});
     }
 
-    /** The task cannot be cancelled, because a repair schedules it again. */
+    /**
+     * Schedules a periodic task that survives failures. The task cannot be cancelled reliably,
+     * because each repair schedules it again.
+     */
     @Override
     public ScheduledFuture<?> scheduleWithFixedDelay(
             Runnable task, long initialDelay, long delay, TimeUnit unit) {
@@ -151,12 +158,16 @@ public final class SupervisedLoop extends SingleThreadIoEventLoop {
         try {
             super.addTask(task);
         } catch (OutOfMemoryError e) {
-            report(e); // the caller may be a future, which would swallow it
+            // Report the error here, because the caller may be a future that swallows it.
+            report(e);
             throw e;
         }
     }
 
-    /** Netty would only log a task's failure. One wrapper serves all tasks, to save allocations. */
+    /**
+     * Returns the next task in a wrapper that handles its failure, which Netty would only log. All
+     * tasks share one wrapper, to avoid allocations.
+     */
     @Override
     protected @Nullable Runnable pollTask() {
         polled = isNested && damage != null ? null : super.pollTask();
@@ -185,7 +196,8 @@ public final class SupervisedLoop extends SingleThreadIoEventLoop {
             return;
         }
         if (failure instanceof LinkageError) {
-            end(failure); // an earlier shortage has broken that code for good
+            // A class whose initialization ran out of memory is permanently unusable.
+            end(failure);
         } else {
             LOG.log(System.Logger.Level.ERROR, "a task of an event loop has failed", failure);
         }
@@ -196,7 +208,7 @@ public final class SupervisedLoop extends SingleThreadIoEventLoop {
         LOG.log(System.Logger.Level.ERROR, "an event loop cannot continue", cause);
     }
 
-    /** Reports a failure if it is a shortage, and returns whether it is. */
+    /** Requests the repairs if a failure is due to a lack of memory, and returns whether it is. */
     boolean reportIfShortage(Throwable failure) {
         OutOfMemoryError shortage = Shortage.of(failure);
         if (shortage != null) {
@@ -231,7 +243,8 @@ public final class SupervisedLoop extends SingleThreadIoEventLoop {
         }
         if (!isShuttingDown()) {
             for (Periodic periodic : periodics) {
-                var _ = periodic.schedule(periodic.delay); // Netty's queues may have lost it
+                // Reschedule the task, which Netty may have lost when memory ran out.
+                var _ = periodic.schedule(periodic.delay);
             }
         }
         LOG.log(

@@ -42,7 +42,10 @@ public final class Acl {
     private final DenialLog log = new DenialLog();
     private volatile Users users;
 
-    /** The latest load or save. The next one follows it, so that an older file cannot win. */
+    /**
+     * The latest load or save of the ACL file. Each access waits for the previous access, so that
+     * older contents never overwrite newer contents.
+     */
     private CompletableFuture<?> fileAccess = CompletableFuture.completedFuture(true);
 
     Acl(UserSource source, Clients clients, PubSub pubSub, WallClock clock, Executor loop) {
@@ -59,7 +62,7 @@ public final class Acl {
         return users;
     }
 
-    /** Replaces the users. Connections keep theirs until {@link #updateClients}. */
+    /** Replaces the users. Connections keep their old permissions until {@link #updateClients}. */
     public void setUsers(Users next) {
         users = next;
     }
@@ -87,7 +90,7 @@ public final class Acl {
         Client client = Client.of(call);
         User user = users.authenticate(name, password);
         if (user == null) {
-            // An unknown name may be a password in the wrong place.
+            // Do not log an unknown user name: it may be a misplaced password.
             User known = users.find(name);
             recordOf(
                             client,
@@ -108,7 +111,11 @@ public final class Acl {
         authorize(client, command, request, origin, Runnable::run);
     }
 
-    /** The same, with a recorder that decides when and whether a denial enters the log. */
+    /**
+     * Throws unless a client may run a request, whose arity has been checked.
+     *
+     * @param recorder receives the task that logs a denial, and may delay or drop it
+     */
     public void authorize(
             Client client, Command command, byte[][] request, Origin origin, Executor recorder) {
         User user = client.session().user();
@@ -136,8 +143,9 @@ public final class Acl {
     }
 
     /**
-     * Reads the file on another thread, and then replaces all users, or none if that fails. Unlike
-     * a change of one user, it also disconnects the users that are off.
+     * Reads the ACL file on another thread, and then replaces all users atomically. A failure
+     * changes nothing. Unlike {@code ACL SETUSER}, this also disconnects the clients of disabled
+     * users.
      */
     public CompletableFuture<Users> reload(Client requester) {
         CompletableFuture<Users> result =
@@ -159,7 +167,8 @@ public final class Acl {
     public CompletableFuture<Users> save() {
         CompletableFuture<Users> result =
                 fileAccess
-                        .handleAsync((_, _) -> users, loop) // not in the middle of a transaction
+                        // Read the users on the loop, so never in the middle of a transaction.
+                        .handleAsync((_, _) -> users, loop)
                         .thenApplyAsync(
                                 saved -> {
                                     source.write(saved);
@@ -172,14 +181,14 @@ public final class Acl {
     }
 
     /**
-     * Gives each connection its new permissions. It disconnects those whose user is gone, and
-     * subscribers that have lost a channel.
+     * Gives each connection its new permissions. It disconnects clients whose user is gone, and
+     * subscribers that have lost access to a channel.
      *
      * @param requester is logged out instead of being disconnected, so that it gets its reply
      * @param stays selects the users whose connections may stay
      */
     public void updateClients(Users next, Client requester, Predicate<User> stays) {
-        // No client may keep its former permissions.
+        // Retry after an OutOfMemoryError, because no client may keep its former permissions.
         Shortage.outlast(each -> updateEach(each, requester, stays), next);
     }
 

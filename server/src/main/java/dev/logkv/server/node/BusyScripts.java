@@ -14,19 +14,23 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scripts that have run for longer than {@code busy-reply-threshold}, and can be killed.
+ * Tracks <i>busy</i> scripts, which have run for longer than {@code busy-reply-threshold} and can
+ * be killed.
  *
- * <p>As in Redis, a busy script on the event loop polls that loop from within its own command.
- * During such a poll, admission refuses every command that could use data or the interpreter. A
- * busy script on a shard thread needs no poll, and only its shard's clients wait for it.
+ * <p>As in Redis, a busy script on the event loop periodically <i>polls</i> that loop, so that
+ * other clients get answers. During a poll, every command that could use data or the interpreter is
+ * refused with {@code BUSY}. A busy script on a shard thread needs no poll, and delays only its
+ * shard's clients.
  */
 public final class BusyScripts {
     private static final System.Logger LOG = System.getLogger(BusyScripts.class.getName());
 
-    /** The default threshold, and the longest run for which a server that stops waits. */
+    /** The default busy threshold, and the longest that a script may run during a shutdown. */
     private static final long DEFAULT_MILLIS = 5000;
 
-    /** A run of a script that has lasted some milliseconds. Its methods are for its thread. */
+    /**
+     * A script execution that has lasted some milliseconds. Only its own thread calls its methods.
+     */
     public final class Run {
         private final String name;
         private final Call call;
@@ -95,7 +99,10 @@ public final class BusyScripts {
     private Runnable poller = () -> {};
     private @Nullable Run polling;
 
-    /** Sets what runs the event loop from within a task, before the server starts. */
+    /**
+     * Sets the action by which a busy script polls the event loop. Call it before the server
+     * starts.
+     */
     public void setPoller(Runnable action) {
         poller = action;
     }
@@ -106,7 +113,8 @@ public final class BusyScripts {
     }
 
     /**
-     * Raises the threshold to the time limit, so that other clients wait for a script within it.
+     * Raises the busy threshold to at least the script time limit, so that other clients wait for a
+     * script within that limit instead of getting {@code BUSY}.
      */
     public void allow(Duration timeMax) {
         thresholdMillis = Math.max(thresholdMillis, timeMax.toMillis());
@@ -116,12 +124,12 @@ public final class BusyScripts {
         thresholdMillis = millis;
     }
 
-    /** Returns a run, which the caller must end. Any thread may call this. */
+    /** Starts tracking a script execution. The caller must call {@link Run#end}. Thread-safe. */
     public Run begin(String name, Call call) {
         return new Run(name, call);
     }
 
-    /** Returns the error for refused commands during a poll; otherwise null. */
+    /** Returns the {@code BUSY} error while a busy script polls the event loop; otherwise null. */
     public @Nullable String error() {
         return polling == null ? null : polling.error();
     }
@@ -141,7 +149,9 @@ public final class BusyScripts {
         reply.integer(run.millis);
     }
 
-    /** Makes all busy functions or all other busy scripts end, or fails if there are none. */
+    /**
+     * Kills all busy functions, or else all busy {@code EVAL} scripts. Throws if there are none.
+     */
     public void kill(boolean isFunction) {
         String error = "NOTBUSY No scripts in execution right now.";
         boolean hasKilled = false;
@@ -158,7 +168,7 @@ public final class BusyScripts {
         }
     }
 
-    /** Makes long scripts end from now on. Any thread may call this. */
+    /** Aborts long-running scripts from now on, because the server is stopping. Thread-safe. */
     public void stop() {
         isStopping = true;
     }

@@ -12,8 +12,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that all lanes of a server share. It exists for wiring: the server and the factory of
- * lanes take it apart, and pass on only what is used.
+ * The server-wide state that all lanes (the serial executors of the stores) share. Only wiring code
+ * takes this record; other classes receive just the components that they use.
  *
  * @param loop the event loop, to which all of this is confined unless a method says otherwise
  * @param cluster null for a standalone server

@@ -18,12 +18,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code CLIENT PAUSE}: holds back all requests, or those that write or publish. During a pause the
- * server changes no data by itself either: lanes hide expired keys instead of deleting them, and
- * serve no blocked clients.
+ * Implements {@code CLIENT PAUSE}, which holds back either all requests, or only requests that
+ * write or publish. During a pause the server changes no data by itself either: it hides expired
+ * keys instead of deleting them, and serves no blocked clients.
  *
- * <p>A write stall of the store is a pause too, of the requests that write. A commit would wait for
- * it on the event loop, and so delay the reads.
+ * <p>Writing requests are also held back during a write stall of the store. Otherwise their commit
+ * would block the event loop, and so delay reads.
  */
 public final class Pause {
     private final ScheduledExecutorService loop;
@@ -32,7 +32,7 @@ public final class Pause {
     /** The clients with a held request, oldest first. */
     private final Set<Client> held = new LinkedHashSet<>();
 
-    /** Ends the pause; null if there is none. */
+    /** The timer that ends the pause; null if no {@code CLIENT PAUSE} is active. */
     private @Nullable ScheduledFuture<?> timer;
 
     private boolean holdsAll;
@@ -68,7 +68,11 @@ public final class Pause {
         return isStalled && timer == null;
     }
 
-    /** Holds the writers back for as long as a lane asks for that. */
+    /**
+     * Holds back writing requests for as long as the store is stalled.
+     *
+     * @param delayMillis returns the time until the next check, or 0 if writes may proceed
+     */
     public void stallIfNeeded(LongSupplier delayMillis) {
         long millis = isStalled ? 0 : delayMillis.getAsLong();
         if (millis > 0) {
@@ -81,7 +85,10 @@ public final class Pause {
         return timer != null || isStalled;
     }
 
-    /** Holds a request back if it must wait for the end of the pause. Returns whether it must. */
+    /**
+     * Holds a request back if it must wait for the end of the pause. Returns true if the request
+     * was held.
+     */
     public boolean hold(Client client, Run request) {
         boolean isPaused =
                 timer != null
@@ -120,7 +127,7 @@ public final class Pause {
         }
     }
 
-    /** Admits the held requests again. A pause or a stall that continues holds them again. */
+    /** Wakes the held clients. They are held again if a pause or a stall is still active. */
     private void release() {
         for (Client client : List.copyOf(held)) {
             client.endWait();

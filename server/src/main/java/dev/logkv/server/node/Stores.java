@@ -14,19 +14,19 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stores of a server: its only one, or those of a node's replicas. Thread-safe, but outside the
- * event loop a replica's store may be closed at any time.
+ * A standalone server's store, or the stores of a cluster node's replicas. Thread-safe, but callers
+ * outside the event loop may find a replica's store closed at any time.
  */
 public final class Stores {
     private volatile @Nullable LogKV standalone;
     private final List<Replica> replicas = new CopyOnWriteArrayList<>();
 
-    /** Takes the store of a standalone server, or null if there is none. */
+    /** Creates the registry with a standalone server's store, or null if there is no such store. */
     public Stores(@Nullable LogKV standalone) {
         this.standalone = standalone;
     }
 
-    /** Returns null for a node of a cluster, and for a server that is still loading. */
+    /** Returns the standalone store; null on a cluster node, and while the server is loading. */
     public @Nullable LogKV standalone() {
         return standalone;
     }
@@ -69,14 +69,14 @@ public final class Stores {
         return null;
     }
 
-    /** Returns the number of keys that a replica has applied to a database. */
+    /** Returns the key counts of one database in a replica's store. */
     public static Database.Counts counts(Replica replica, int database) {
         return new Keyspace(new Overlay(replica.store(), Long.MAX_VALUE), new SplittableRandom(), 1)
                 .database(database)
                 .counts();
     }
 
-    /** Returns the block cache of a server's stores, which all share one. */
+    /** Returns the statistics of the block cache, which all stores of a server share. */
     public static Stats.Cache cache(List<Stats> stores) {
         return stores.isEmpty()
                 ? new Stats.Cache(0, 0, 0, 0, 0, new Latency(0, 0, 0, List.of()))

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * and once a second while it is idle. Confined to the event loop, except for {@link #start}.
  */
 public final class Ticker {
-    /** The interval of an idle server. */
+    /** The time between two ticks (runs of the periodic task) while the server is idle. */
     public static final long IDLE_MILLIS = 1_000;
 
     private static final long BUSY_MILLIS = 100;
@@ -40,17 +40,23 @@ public final class Ticker {
                         this::idleTick, BUSY_MILLIS, IDLE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Runs an action at the beginning of each tick, while {@link #overdueNanos} refers to it. */
+    /**
+     * Sets an action that runs at the beginning of each tick, when {@link #overdueNanos} still
+     * gives that tick's delay.
+     */
     public void observe(Runnable action) {
         observer = action;
     }
 
-    /** Returns how late the next tick is, or a negative time. Any thread may call this. */
+    /**
+     * Returns how late the next tick is, or a negative value if it is not due yet. Any thread may
+     * call this.
+     */
     public long overdueNanos() {
         return System.nanoTime() - dueNanos;
     }
 
-    /** Uses the short interval for the next two seconds. */
+    /** Ticks ten times a second for the next two seconds. */
     public void keepBusy() {
         ticksLeft = TICKS_UNTIL_IDLE;
         if (timer == null) {
@@ -58,7 +64,7 @@ public final class Ticker {
         }
     }
 
-    /** Replaces the timer, which the event loop may have lost in a lack of memory. */
+    /** Replaces the timer, which the event loop may have lost after an {@code OutOfMemoryError}. */
     public void repair() {
         if (timer != null) {
             timer.cancel(false);

@@ -4,7 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 
-/** The format's checksum: a reflected CRC-64 with the Jones polynomial, which starts at 0. */
+/** The RDB format's checksum: a reflected CRC-64 with the Jones polynomial, which starts at 0. */
 final class Crc64 {
     private static final long POLYNOMIAL = Long.reverse(0xad93d23594c935a9L);
     private static final long[] TABLE = LongStream.range(0, 256).map(Crc64::remainder).toArray();
@@ -12,7 +12,11 @@ final class Crc64 {
 
     private Crc64() {}
 
-    /** Returns the checksum of some bytes. The guard is told of each part that is copied. */
+    /**
+     * Returns the checksum of a memory segment.
+     *
+     * @param guard receives the size of each chunk before it is copied to the heap, and may throw
+     */
     static long of(MemorySegment bytes, LongConsumer guard) {
         long crc = 0;
         for (var input = new RdbInput(bytes, guard); input.remaining() > 0; ) {

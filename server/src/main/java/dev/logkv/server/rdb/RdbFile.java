@@ -9,7 +9,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A cursor over a snapshot of Redis or Valkey. Its methods throw {@link RdbException}. */
+/**
+ * A cursor over an RDB snapshot file of Redis or Valkey. Its methods throw {@link RdbException}.
+ */
 public final class RdbFile {
     private static final int HEADER_BYTES = 9;
     private static final Pattern HEADER = Pattern.compile("(?:REDIS0|VALKEY)(\\d{3})");
@@ -19,9 +21,9 @@ public final class RdbFile {
     public sealed interface Part {}
 
     /**
-     * A key.
+     * A key with its value.
      *
-     * @param deadline in epoch milliseconds, or {@link RdbValue#NO_DEADLINE}
+     * @param deadline the expiry time in epoch milliseconds, or {@link RdbValue#NO_DEADLINE}
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Key(int database, byte[] name, long deadline, RdbValue value) implements Part {}
@@ -30,11 +32,11 @@ public final class RdbFile {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Library(byte[] code) implements Part {}
 
-    /** A fact about the file, such as {@code redis-ver}. */
+    /** A metadata field of the file, such as {@code redis-ver}. */
     public record Property(String name, String value) implements Part {}
 
     /**
-     * What a module stores outside keys.
+     * The auxiliary data that a Redis module stores outside keys.
      *
      * @param hasStrings false if it consists of numbers only
      */
@@ -66,7 +68,7 @@ public final class RdbFile {
         return input.position();
     }
 
-    /** Returns the next record, or null once, at the end. */
+    /** Returns the next record, or null at the end. Do not call it again after the end. */
     public @Nullable Part next() {
         try {
             return read();
@@ -77,14 +79,20 @@ public final class RdbFile {
         }
     }
 
-    /** Checks what follows the last record. Returns false if the file has no checksum. */
+    /**
+     * Verifies the checksum after the last record, and that no data follows. Returns false if the
+     * file has no checksum.
+     */
     public boolean checkEnd() {
         boolean hasChecksum = readChecksum();
         require(input.remaining() == 0, "data follows the snapshot, as in an append-only file");
         return hasChecksum;
     }
 
-    /** Like {@link #checkEnd}, for the start of an append-only file, where commands may follow. */
+    /**
+     * Verifies the checksum like {@link #checkEnd}, but allows data to follow, as commands do in an
+     * append-only file.
+     */
     public boolean readChecksum() {
         MemorySegment covered = content.asSlice(0, position());
         long checksum = version < FIRST_VERSION_WITH_CHECKSUM ? 0 : input.signed(Long.BYTES);

@@ -78,12 +78,12 @@ public final class RequestParser {
         return queuedBytes + chunk.length - position;
     }
 
-    /** Returns the size of that input itself. */
+    /** Returns the length of the unparsed input, without heap overhead. */
     public long unparsedBytes() {
         return queuedBytes() - (long) ARRAY_BYTES * chunks.size();
     }
 
-    /** Returns how many of the appended arrays it has not begun to parse. */
+    /** Returns how many of the appended arrays the parser has not started on. */
     public int queuedChunks() {
         return chunks.size();
     }
@@ -97,7 +97,9 @@ public final class RequestParser {
                 + (lineStart == null ? 0 : lineStart.size());
     }
 
-    /** Returns by how much the rest of the argument in progress will raise the memory. */
+    /**
+     * Returns the additional memory that the current argument needs to reach its declared length.
+     */
     public long announcedBytes() {
         return bulk == null ? 0 : Math.max(0, bulkLength - bulk.length - queuedBytes());
     }
@@ -139,7 +141,8 @@ public final class RequestParser {
         byte[][] request = arguments;
         endRequest();
         if (position == chunk.length) {
-            chunk = EMPTY; // or it would count in addition to the request
+            // Drop the consumed chunk, so that its bytes are not counted twice with the request's.
+            chunk = EMPTY;
             position = 0;
         }
         return request;
@@ -233,7 +236,7 @@ public final class RequestParser {
         return (int) length;
     }
 
-    /** Parses the line after its type byte. */
+    /** Parses the integer after the current line's type byte. */
     private long number(String problem) throws ProtocolException {
         boolean negative = lineFrom + 1 < lineTo && line[lineFrom + 1] == '-';
         int from = lineFrom + (negative ? 2 : 1);
@@ -286,7 +289,7 @@ public final class RequestParser {
         lineTo = to > from && source[to - 1] == '\r' ? to - 1 : to;
     }
 
-    /** Advances to the next chunk if the current one is used up. */
+    /** Returns whether input remains, advancing to the next chunk if the current one is used up. */
     private boolean hasInput() {
         while (position == chunk.length) {
             byte[] following = chunks.poll();

@@ -26,13 +26,14 @@ import dev.logkv.server.resp.ProtocolException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of every request into a lane: it is parsed, looked up, checked, held during a pause, and
- * then queued in its transaction or routed. It touches no stored data.
+ * Prepares each request for a <i>lane</i>, the serial executor of a store. Admission parses the
+ * request, looks up its command, checks arity and permissions, and holds it during a pause. It then
+ * queues the request in the open transaction, or routes it to a lane. It touches no stored data.
  */
 public final class Admission implements Intake {
     private static final Request QUEUED = new Answer(reply -> reply.status("QUEUED"));
 
-    /** Redis's text, which some clients compare in full. */
+    /** The error while the server is loading. Some clients match Redis's exact text. */
     private static final String LOADING = "LOADING Redis is loading the dataset in memory";
 
     private final CommandTable commands;
@@ -106,7 +107,7 @@ public final class Admission implements Intake {
             }
             return router.routeLike(first, new Run(command, request, first.user()));
         } catch (CommandException _) {
-            return null; // its admission will refuse it
+            return null; // admit() will report the error later
         }
     }
 
@@ -136,7 +137,7 @@ public final class Admission implements Intake {
         return checkAndRoute(client, command, request, current);
     }
 
-    /** Repeats only those steps whose result may have changed while a request was held. */
+    /** Admits a request that has waited, repeating only the steps whose result may have changed. */
     @SuppressWarnings("ReferenceEquality") // a reload replaces every user
     private @Nullable Pending readmit(Client client, Pending held, @Nullable Owner current) {
         if (!(held.request() instanceof Run run)) {
@@ -146,16 +147,18 @@ public final class Admission implements Intake {
         Gather gather = run.gather();
         if (busy != null && gather != null) {
             client.input().turn().refuseReceived(busy);
-            gather.fail(busy); // its reply tells whether some shards have been changed
+            // Fail through the gather, whose reply says whether some shards were already changed.
+            gather.fail(busy);
             return new Pending(new Request.Gathered(gather), current == null ? home() : current);
         }
-        // A request on several shards was checked once for all, so that it is not refused halfway.
+        // Check again if the user has changed. A multi-shard request is checked only once, so that
+        // it is not refused halfway.
         boolean isChecked = run.user() != null && run.user() == client.session().user();
         if ((!isChecked && gather == null) || busy != null) {
             return checkAndRoute(client, run.command(), run.parsed(), current);
         }
-        // Outside a lane, the request has waited for a commit, during which leaders may have
-        // changed.
+        // Route again if the client is in no lane: the request has then waited for a commit, during
+        // which leaders may have changed.
         Owner lane = held.lane();
         boolean isRouted =
                 lane != null
@@ -170,8 +173,8 @@ public final class Admission implements Intake {
         try {
             CommandTable.checkArity(command, request.arguments());
             if (current == null && isDenied(client.session(), command, request)) {
-                // Its user may change before its turn, which then checks the whole pipeline. A
-                // request that names no user is checked again when it is readmitted.
+                // Postpone the denial until the client runs, so that its whole pipeline is checked
+                // against the same permissions. The null user makes readmit() repeat the check.
                 return new Pending(new Run(command, request, null), home());
             }
             acl.authorize(client, command, request.arguments(), Acl.Origin.REQUEST);
@@ -216,7 +219,7 @@ public final class Admission implements Intake {
     private void checkBusy(Client client, Command command) {
         String busy = lanes.busyError();
         ClientSession session = client.session();
-        // A subscriber's RESET must not overtake the messages that wait in the script's round.
+        // A subscriber's RESET must not overtake the messages that wait for the script's commit.
         boolean isAllowed =
                 command.has(Flag.WHILE_BUSY)
                         && (command.route() != Route.HOME_LANE
@@ -269,8 +272,9 @@ public final class Admission implements Intake {
         if (command != null) {
             statistics.add(command, CommandCounter.REJECTED_CALLS, 1);
         }
-        // Only a pipeline continues without knowing that its keys are not watched. Any other
-        // connection may return to a pool, whose next user does not expect an abort.
+        // After a refused WATCH, abort the next transaction only if more input is pipelined, since
+        // the client sent that input without seeing the error. Otherwise the connection may return
+        // to a pool, whose next user does not expect an abort.
         if (command != null && command.has(Flag.WATCHES) && client.input().queuedBytes() > 0) {
             session.watched().markDirty();
         }

@@ -16,8 +16,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Holds a read on a follower until the end of a {@linkplain Replica#catchUp catch-up} that began
- * after its arrival. One catch-up is in progress at a time, and serves all reads that precede it.
+ * Delays reads on a follower so that they see all writes acknowledged before they arrived.
+ *
+ * <p>A read waits for a {@linkplain Replica#catchUp catch-up} with the leader that began after the
+ * read arrived. That catch-up must end before the read's <i>round</i> (its batch of commands) takes
+ * its snapshot. One catch-up runs at a time, and serves all reads that arrived before it began.
  */
 final class FollowerReads {
     private final Replica replica;
@@ -25,17 +28,19 @@ final class FollowerReads {
     private final StaleReads staleReads;
     private final Statistics statistics;
 
-    /** The clock of arrivals: the number of catch-ups that the node has begun. */
+    /**
+     * The number of catch-ups that the node has begun: a logical clock for the arrival of reads.
+     */
     private final AtomicLong begun;
 
     private final Set<Client> waiting = new LinkedHashSet<>();
     private boolean isCatchingUp;
 
-    // The last catch-up that has ended, and its result.
+    // The number and result of the last completed catch-up.
     private long ended;
     private Freshness freshness = Freshness.BEHIND;
 
-    // The same, before the round took its snapshot.
+    // The number and result of the last catch-up completed before the current round's snapshot.
     private long endedBeforeRound;
     private Freshness freshnessBeforeRound = Freshness.BEHIND;
 
@@ -58,7 +63,8 @@ final class FollowerReads {
     }
 
     /**
-     * Makes a read wait unless the current round is new enough for it. Returns whether it waits.
+     * Makes a read wait for a catch-up, unless the current round's snapshot is recent enough.
+     * Returns whether the read waits.
      */
     boolean hold(Client client, Run request) {
         if (client.input().arrival(begun.get()) < endedBeforeRound) {
@@ -68,15 +74,16 @@ final class FollowerReads {
         client.input().hold(new Pending(request, null));
         client.beginWait(new Waiting(Reason.CATCH_UP, 0, () -> waiting.remove(client)));
         if (!isCatchingUp) {
-            loop.execute(this::catchUp); // after the round, whose other reads share it
+            // Start the catch-up after this round, so that all of the round's reads share it.
+            loop.execute(this::catchUp);
             isCatchingUp = true;
         }
         return true;
     }
 
     /**
-     * Returns whether the follower serves a read that the current round does not hold, and counts
-     * the read if it may be stale. Otherwise the leader must serve it.
+     * Returns whether this follower may serve a read that {@link #hold} did not delay; if not, the
+     * leader must serve it. Counts the read if it may be stale.
      */
     boolean admit() {
         if (freshnessBeforeRound == Freshness.CUT_OFF && staleReads.areAllowed()) {

@@ -30,12 +30,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@linkplain Lane lanes} of a server, from their start to their stop. A standalone server has
- * only the <i>home</i> lane, with its store. On a node of a cluster, the home lane has no data, so
- * its rounds never wait, and each replica has a lane of its own.
+ * Creates, starts and stops a server's {@linkplain Lane lanes}. A lane runs the commands of one
+ * store serially, in <i>rounds</i> that each commit as one batch. A <i>sweep</i> is a round of
+ * background work, such as expiry.
+ *
+ * <p>A standalone server has only the <i>home</i> lane, with its store. On a cluster node, each
+ * replica has its own lane. The home lane has no data there, so its rounds never wait.
  */
 public final class Lanes {
-    // For how many ticks a node that has handed its shards over still redirects its clients.
+    // How long a stopping node keeps redirecting clients after handing over its shards, in ticks of
+    // 100 ms. The maximum applies while requests are waiting for a leader.
     private static final int REDIRECT_TICKS_MIN = 2;
     private static final int REDIRECT_TICKS_MAX = 30;
 
@@ -49,22 +53,25 @@ public final class Lanes {
     private final Map<Integer, Shard> shards = new HashMap<>();
     private final AtomicLong catchUps = new AtomicLong();
 
-    /** Includes the lanes of detached replicas, until they are idle. */
+    /** The home lane and the replicas' lanes. A detached replica's lane stays until it is idle. */
     private final Set<Lane> all = new LinkedHashSet<>();
 
     private final Set<Lane> detached = new HashSet<>();
     private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
 
-    /** Null unless the lane of a loading server is to be replaced as soon as it is idle. */
+    /** The action that replaces a loading server's home lane once that lane is idle, or null. */
     private @Nullable Runnable endOfLoading;
 
     private Backend homeBackend;
 
-    // A restart replaces these.
+    // restart() replaces the factory and the home lane.
     private LaneFactory factory;
     private Lane home;
 
-    /** Null until a standalone server serves reads beside a large command. */
+    /**
+     * The read-only lane that answers while a large command or a busy script occupies the home
+     * lane. Null until first needed.
+     */
     private @Nullable Lane readers;
 
     private boolean stopRequested;
@@ -97,8 +104,8 @@ public final class Lanes {
                                 home,
                                 node.clients(),
                                 node.pubSub());
-        // Blocked clients whose keys became ready during the pause are served then. The sweep
-        // comes first, or frequent write stalls would starve it.
+        // Schedule a sweep after each pause, or frequent write stalls would starve the sweeps. Its
+        // round also serves the blocked clients whose keys became ready during the pause.
         node.pause().onEnd(() -> all.forEach(Lane::scheduleSweep));
     }
 
@@ -109,7 +116,10 @@ public final class Lanes {
         all.add(home);
     }
 
-    /** Commits the layout marker of a new keyspace, and starts the periodic work. */
+    /**
+     * Commits the layout marker (the format record) of a new keyspace, and starts the periodic
+     * work.
+     */
     public void start() {
         home.commitLayout();
         node.ticker().start(this::tick);
@@ -167,8 +177,8 @@ public final class Lanes {
     }
 
     /**
-     * Ends all lanes without committing their rounds, and closes all connections, since any may
-     * have lost a reply, a message or its turn. Repeating this is harmless.
+     * Ends all lanes without committing their rounds, and closes all connections, since any client
+     * may have lost a reply, a message or its place in a queue. Repeating this is harmless.
      */
     public void abandon() {
         all.forEach(Lane::abandon);
@@ -181,8 +191,9 @@ public final class Lanes {
     }
 
     /**
-     * Replaces the {@linkplain #abandon abandoned} lanes of a standalone server. The new one knows
-     * only the store, as after a crash, and so undoes a command that was committed in part.
+     * Replaces the {@linkplain #abandon abandoned} lanes of a standalone server. The new home lane
+     * starts from the store alone, as after a crash, and so undoes a command that was committed in
+     * part.
      */
     public void restart() {
         threads.awaitIdle();
@@ -245,8 +256,8 @@ public final class Lanes {
     }
 
     /**
-     * Returns the home lane, or the one that serves reads while a large command or a busy script
-     * occupies it.
+     * Returns the home lane, or the read-only lane while a large command or a busy script occupies
+     * the home lane.
      */
     Lane withoutWaiting() {
         if ((home.earlierState() == null && busyError() == null) || stopping) {
@@ -342,7 +353,9 @@ public final class Lanes {
     }
 
     /**
-     * Only the home lane sees keys change, and keeps messages in order with their subscriptions.
+     * Returns whether a request may run in the read-only lane, ahead of a large command. Requests
+     * that involve key tracking, blocking or subscriptions may not: only the home lane sees key
+     * changes, and orders messages with subscription changes.
      */
     private static boolean mayOvertake(Client client, Command command) {
         ClientSession session = client.session();
@@ -350,7 +363,7 @@ public final class Lanes {
             return command.route() != Route.HOME_LANE
                     || (!session.isSubscribed() && session.tracker() == null);
         }
-        // The large command would take effect between this read and the rest of its pipeline.
+        // A pipelined read must wait, or the large command would take effect within its pipeline.
         return command.isDeferrable()
                 && !command.has(Flag.BLOCKING)
                 && session.tracker() == null
@@ -380,7 +393,10 @@ public final class Lanes {
         }
     }
 
-    /** Each round of a sweep also tells a replica's lane whether it still leads. */
+    /**
+     * Runs the periodic work: the shutdown countdown, client timeouts, statistics and sweeps. A
+     * sweep also tells a replica's lane whether it still leads its shard.
+     */
     private void tick() {
         if (stopRequested
                 || node.clients().needsTicks()
@@ -397,7 +413,8 @@ public final class Lanes {
             leaders.retry();
         }
         if (!stopping) {
-            node.loop().execute(node.clients()::closeIdle); // a failure must not skip the sweep
+            // Use separate tasks, so that a failure in any of them cannot skip the sweeps below.
+            node.loop().execute(node.clients()::closeIdle);
             node.loop().execute(node.clients()::tick);
             node.loop().execute(() -> node.statistics().sample(System.nanoTime()));
         }

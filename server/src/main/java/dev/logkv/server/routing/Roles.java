@@ -14,20 +14,20 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A topology in the terms of Redis Cluster, where each slot has a master, and a node is either a
- * master or the replica of one.
+ * Presents a topology as Redis Cluster roles. Raft elects a leader per shard, but Redis clients
+ * expect each node to be either a master or the replica of one master.
  *
  * <p>A node is a master if it leads any shard. Another node is the replica of a master only if it
- * has all of that master's shards, because clients scan a replica in place of its master. The rest
- * are replicas without a master, which clients do not use; as masters without slots, they would get
- * commands such as {@code FLUSHALL}. A shard without a leader gets a stand-in, because clients
- * refuse to start, or fail commands at once, if a slot has no master.
+ * has all of that master's shards, because clients scan a replica in place of its master. The
+ * remaining nodes are replicas without a master, which clients do not use; as masters without
+ * slots, they would get commands such as {@code FLUSHALL}. A shard without a leader gets a stand-in
+ * master, because clients refuse to start, or fail commands at once, if a slot has no master.
  */
 public final class Roles {
     private final Topology topology;
     private final Map<String, Member> members = new HashMap<>();
 
-    /** By shard. */
+    /** The master of each shard, by shard index. */
     private final List<Member> masters = new ArrayList<>();
 
     public Roles(Topology topology) {
@@ -62,7 +62,7 @@ public final class Roles {
         return topology.shards().stream().filter(shard -> master(shard).equals(member)).toList();
     }
 
-    /** Returns the master for whose keys a node answers: itself, another, or null for none. */
+    /** Returns the node itself if it is a master, else the master whose replica it is, or null. */
     public @Nullable Member representedBy(Member member) {
         if (isMaster(member)) {
             return member;
@@ -75,13 +75,16 @@ public final class Roles {
                                         shardsOf(master).stream()
                                                 .allMatch(shard -> copy(shard, member) != null))
                         .toList();
-        // The position among the members spreads the replicas, and is the same on every node.
+        // Choose by member index, which spreads replicas over masters identically on every node.
         return covered.isEmpty()
                 ? null
                 : covered.get(topology.members().indexOf(member) % covered.size());
     }
 
-    /** Returns the same, or else the master of the node's first shard or of shard 0. */
+    /**
+     * Returns {@link #representedBy} if that is not null. Otherwise returns the master of the
+     * node's first shard, or of shard 0 if the node has no shard.
+     */
     public Member nearestMaster(Member member) {
         Member represented = representedBy(member);
         return represented != null
@@ -100,7 +103,10 @@ public final class Roles {
                 .toList();
     }
 
-    /** Returns the sum of a node's applied log indexes. Lettuce reads from no replica with 0. */
+    /**
+     * Returns a node's replication offset: the sum of its applied log indexes. The Lettuce client
+     * does not read from a replica whose offset is 0.
+     */
     public long offset(Member member) {
         return topology.shards().stream().mapToLong(shard -> offset(shard, member)).sum();
     }
@@ -124,11 +130,12 @@ public final class Roles {
     }
 
     /**
-     * With a reachable majority an election is under way, and a follower holds commands until it
-     * ends. Without one, a leader can only be among the nodes that this one cannot reach.
+     * Chooses the node to present as the master of a shard without a known leader. If a majority is
+     * reachable, an election is under way, so this picks a reachable follower, which holds commands
+     * until the election ends. Otherwise it picks an unreachable node, since only those can lead.
      *
-     * <p>This node names itself last. It may have lost only its own link to the leader, and another
-     * follower then redirects the clients there.
+     * <p>This node picks itself last. It may have lost only its own link to the leader, in which
+     * case another follower can redirect clients to that leader.
      */
     private Member standIn(Shard shard) {
         List<Member> assigned =

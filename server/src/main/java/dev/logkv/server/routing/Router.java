@@ -29,7 +29,10 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Decides where a request runs on a node of a cluster: in which lane, or on which other node. */
+/**
+ * Routes a request on a cluster node: to a local {@link Lane}, which runs one shard's commands in
+ * batches called rounds, or to another node with a {@code MOVED} error.
+ */
 final class Router {
     private final Cluster cluster;
     private final Lanes lanes;
@@ -58,7 +61,7 @@ final class Router {
             leaders.hold(client, request);
             return null;
         }
-        // All checks use one topology, and the lane compares its slots with those in that one.
+        // Read the topology once, so that all checks, including that of the lane's slots, agree.
         Topology topology = cluster.topology();
         int shards = topology.shards().size();
         if (request.command().route().spansShards() && shards > 1) {
@@ -74,7 +77,10 @@ final class Router {
                 : routeToSlot(client, at(topology, request, slot, 0), current);
     }
 
-    /** Returns a request with its slot if that is in the shard of another; otherwise null. */
+    /**
+     * Returns {@code request} routed to the shard of {@code other}, or null if its keys are not in
+     * that shard.
+     */
     @Nullable Run routeLike(Run other, Run request) {
         int slot =
                 RequestSlots.of(
@@ -85,7 +91,8 @@ final class Router {
     }
 
     /**
-     * See {@link Stretch#fanOut}. A stop in a fanout would drop the replies after the first gap.
+     * Tries to split a pipeline among shards; see {@link Stretch#fanOut}. A stopping node does not,
+     * because a shutdown midway would drop all replies after the first unfinished request.
      */
     boolean fanOut(Client client, Pending first, CommandTable commands) {
         return !lanes.isStopRequested()
@@ -112,8 +119,9 @@ final class Router {
     }
 
     /**
-     * Subscriptions change only in the home lane, which confirms them at once, so that messages
-     * from any lane can rely on them. Other commands stay where they need not wait for long.
+     * Returns the lane for a command without keys. Subscriptions change only in the {@linkplain
+     * Lanes home lane}, which confirms them at once, so that messages from any lane can rely on
+     * them. Other commands may stay in the current lane, to avoid waiting for its commit.
      */
     private Owner laneWithoutKeys(Client client, Command command, @Nullable Owner current) {
         boolean stays =
@@ -152,17 +160,20 @@ final class Router {
         return awaitLeader(shard, client, request);
     }
 
-    /** Only a round finds out whether a replica leads, so from outside the lane is just tried. */
+    /**
+     * Returns whether a lane may take a request. A lane learns whether it leads only during a
+     * round, so outside a round the answer is optimistic.
+     */
     private boolean mayServe(Lane lane, boolean isInRound, Client client, Run request) {
         Command command = request.command();
         if (isInRound) {
-            // A follower does not see keys change, so it could not end a wait.
+            // A follower gets no key events, so it could never wake a blocking read.
             return !lane.isFollower()
                     || (allowsStaleRead(client, command)
                             && !command.asksToBlock(request.arguments())
                             && !lane.hasUnfinishedCommand());
         }
-        // The commit of a deposed leader may take long.
+        // Do not queue behind the commit of a deposed leader, which may take long.
         return !lane.isCommitting()
                 || leaders.moved(request.slot()) == null
                 || allowsStaleRead(client, command);
@@ -182,7 +193,8 @@ final class Router {
             return routeNextPart(topology, client, request, gather, current);
         }
         Command command = request.command();
-        // No node would cover such a shard, and the merged replies would be wrong.
+        // Wait for the election of a local shard without a leader. No node would answer for that
+        // shard, so the merged replies would be incomplete.
         Optional<Topology.Shard> leaderless =
                 topology.shards().stream()
                         .filter(
@@ -192,7 +204,8 @@ final class Router {
                                                         || shard.assigned()
                                                                 .contains(topology.self())))
                         .findFirst();
-        // A master answers only for its own shards, so it waits even with READONLY.
+        // Only a READONLY read on a node that leads no shard skips the wait. A master answers only
+        // for the shards that it leads, so it must wait.
         if (leaderless.isPresent()
                 && (!(client.session().isReadOnly() && command.has(Flag.READONLY))
                         || topology.shards().stream()
@@ -242,7 +255,8 @@ final class Router {
     }
 
     /**
-     * Redirects to any leader, or waits for one. No lane may run the request for its shard alone.
+     * Redirects a command on all keys to any leader, or waits for an election, when this node
+     * answers for no shard. Running it in one lane would give a partial result.
      */
     private @Nullable Pending redirectAllKeys(Client client, Run request) {
         for (Topology.Shard shard : cluster.topology().shards()) {
@@ -269,12 +283,16 @@ final class Router {
         return covered.map(Topology.Shard::firstSlot).sorted().toList();
     }
 
-    /** A replica that does not lead sees no events, so it cannot serve watched keys. */
+    /**
+     * Returns whether a follower may serve a command. A follower gets no key events, so it cannot
+     * serve a transaction with watched keys.
+     */
     private boolean allowsStaleRead(Client client, Command command) {
         ClientSession session = client.session();
         Transaction transaction = session.transaction();
         if (!session.isReadOnly()) {
-            // Clients such as Jedis scan the replicas too, and do not follow a redirection there.
+            // Allow scans and library listings even without READONLY. Clients such as Jedis scan
+            // replicas too, and do not follow redirections when they do.
             boolean listsLibraries = command.has(Flag.ON_LIBRARIES) && command.has(Flag.READONLY);
             return !isSentinel
                     && (command.route() == Route.BY_CURSOR || listsLibraries)

@@ -109,7 +109,10 @@ public final class ScriptCommands {
         call.reply().ok();
     }
 
-    /** Unlike in Redis, a script that has written can be killed too, because it is undone. */
+    /**
+     * Kills the busy scripts or functions. Unlike in Redis, a script that has written can be killed
+     * too, because its writes are undone.
+     */
     private void kill(Call call, boolean isFunction) {
         busyScripts.kill(isFunction);
         call.reply().ok();
@@ -119,7 +122,7 @@ public final class ScriptCommands {
         return Objects.requireNonNull(scripts, "admission has checked this");
     }
 
-    /** Returns the index after the last of a number of keys. */
+    /** Validates a {@code numkeys} argument, and returns the argument index after the last key. */
     static int endOfKeys(Call call, long count) {
         if (count > call.count() - 3) {
             throw new CommandException("ERR Number of keys can't be greater than number of args");

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One run of a script: its input, and the commands that it calls inside its own. */
+/** One execution of a script. It supplies the script's input, and runs its nested commands. */
 final class ScriptInvocation implements Interpreter.Invocation {
 
     private final ScriptRules rules;
@@ -29,7 +29,7 @@ final class ScriptInvocation implements Interpreter.Invocation {
     private final boolean readOnly;
     private final ReplyBuffer replies;
 
-    /** Null while the run is short. */
+    /** Tracks this execution in {@link BusyScripts}; null until the first {@link #whileRunning}. */
     private BusyScripts.@Nullable Run longRun;
 
     ScriptInvocation(
@@ -82,7 +82,8 @@ final class ScriptInvocation implements Interpreter.Invocation {
                     rules.check(command, request, readOnly, slot());
 
                     execution.runNested(command, request, replies, Acl.Origin.SCRIPT);
-                    if (command.has(Flag.PUBLISHES)) { // the message waits for the script's end
+                    // Charge a message to the memory budget: it is buffered until the script ends.
+                    if (command.has(Flag.PUBLISHES)) {
                         call.keyspace().overlay().budget().retain(RequestParser.heapBytes(request));
                     }
                 });
@@ -116,14 +117,20 @@ final class ScriptInvocation implements Interpreter.Invocation {
         replies.clear();
     }
 
-    /** A function without keys was given any shard, whose keys it must not come to rely on. */
+    /**
+     * Returns the hash slot against which nested commands are checked. A function without keys gets
+     * no slot, because it runs on an arbitrary shard and must not rely on that shard's keys.
+     */
     private int slot() {
         return keys.isEmpty() && call.command().has(Flag.CALLS_FUNCTION)
                 ? Slots.NONE
                 : execution.slot();
     }
 
-    /** Returns what an action writes, or its ordinary error. */
+    /**
+     * Runs an action, and returns the reply that it writes. A command error becomes an error reply,
+     * unless the error aborts the whole script.
+     */
     private ByteBuffer answer(boolean resp3, Runnable action) {
         replies.truncate(0);
         replies.begin(resp3);

@@ -28,20 +28,22 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node's compiled scripts, by SHA-1. Those from {@code SCRIPT LOAD} stay until they are
- * flushed. Those that only {@code EVAL} has brought are evicted, least recently used first, so that
- * a client that generates its scripts cannot exhaust the memory.
+ * The node's cache of compiled scripts, by SHA-1. Scripts from {@code SCRIPT LOAD} stay until they
+ * are flushed. Scripts cached only by {@code EVAL} are evicted in LRU order, so that a client that
+ * generates scripts cannot exhaust the memory.
  *
- * <p>Shard threads look scripts up, under this object's lock, and run them in the {@link
- * InterpreterPool}. Only the event loop adds or removes one.
+ * <p>Shard threads look scripts up under this object's lock, and run them in the {@link
+ * InterpreterPool}. Only the event loop adds or removes scripts.
  */
 public final class Scripts {
     private static final int EVICTABLE_MAX = 1000;
 
-    /** The estimated memory of a compiled script, besides that for the length of its source. */
+    /** The estimated memory overhead of a compiled script, which is added to its source length. */
     private static final int SCRIPT_BYTES = 1024;
 
-    /** The code is kept only if shard threads may run the script. */
+    /**
+     * A cached script. Its source, {@code code}, is null unless shard threads may run the script.
+     */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Compiled(
             Interpreter.Script script, byte @Nullable [] code, ScriptHeader header, long bytes) {}
@@ -57,14 +59,15 @@ public final class Scripts {
     private final Map<String, Compiled> loaded = new HashMap<>();
     private final SequencedMap<String, Compiled> evictable = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** Takes the reply to each command that a script calls. */
+    /** The buffer for the replies to commands that a script calls on the event loop. */
     private final ReplyBuffer replies;
 
     private long loadedBytes;
     private long evictableBytes;
 
     /**
-     * The limit of a command applies to the loaded scripts, to the others, and to a nested reply.
+     * Creates an empty cache. {@link Limits#commandBytesMax} separately limits the loaded scripts,
+     * the evictable scripts, and the reply to a nested command.
      *
      * @param factory creates an interpreter with the memory limit divided by its argument
      */
@@ -176,7 +179,8 @@ public final class Scripts {
     public void run(Call call, String sha, List<byte[]> keys, List<byte[]> arguments) {
         Compiled compiled = find(sha);
         if (compiled == null) {
-            Execution.of(call).requireLoop(); // an EVAL may have lost its script just now
+            // Retry on the event loop: an EVAL's script may have just been evicted or flushed.
+            Execution.of(call).requireLoop();
 
             throw new CommandException("NOSCRIPT No matching script. Please use EVAL.");
         }
@@ -203,7 +207,7 @@ public final class Scripts {
         }
     }
 
-    /** Runs a script or a function, in the same way. */
+    /** Runs a compiled script or function on the event loop, and writes its reply. */
     void run(
             Call call,
             String name,
@@ -229,13 +233,15 @@ public final class Scripts {
             writeReply(call, script.run(invocation));
         } catch (ScriptException e) {
             if (e.isOutOfMemory()) {
-                Execution.of(call).requireLoop(); // a shard thread has only a share of the limit
+                // Retry on the event loop, since a shard thread has only part of the memory limit.
+                Execution.of(call).requireLoop();
             }
             failures.logAbort(name, client, e);
             throw CommandException.abort(String.valueOf(e.getMessage()));
         } finally {
-            User user = session.user(); // users may have been reloaded during a busy script
-            restoreSession.run(); // a script's SELECT does not outlast it
+            // Keep the current user, because the ACL may have been reloaded while the script ran.
+            User user = session.user();
+            restoreSession.run(); // undoes any SELECT by the script
             session.setUser(user);
             invocation.end();
         }

@@ -21,7 +21,7 @@ public interface Interpreter extends AutoCloseable {
     /** The valid names of libraries and functions. */
     Pattern NAME = Pattern.compile("\\w+");
 
-    /** The error for any other name. */
+    /** The error for a name that does not match {@link #NAME}. */
     String INVALID_NAME =
             "Library names can only contain letters, numbers, or underscores(_) and must be at least one character long";
 
@@ -92,7 +92,7 @@ public interface Interpreter extends AutoCloseable {
 
         /**
          * Lets the server act during a long run, on the script's thread. The interpreter calls it
-         * within a second, and then every few milliseconds. It must not start a script.
+         * within a second, and then every few milliseconds. This method must not start a script.
          *
          * @param elapsed how long the script has run, which is less than its time limit
          * @throws ScriptException to abort the script
@@ -110,8 +110,8 @@ public interface Interpreter extends AutoCloseable {
     Script compile(String sha, byte[] source);
 
     /**
-     * Runs the code of a library, and returns the functions that it registers. Their names differ
-     * in more than case. The caller closes their scripts.
+     * Runs the code of a library, and returns the functions that it registers. Their names are
+     * unique, ignoring case. The caller closes their scripts.
      *
      * @param source as for {@link #compile}
      * @throws ScriptException if it does not compile, fails, or exceeds a limit

@@ -7,9 +7,13 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's copy of one shard. Its {@link #commit} succeeds only if a majority has fsynced the
- * effects, and the round saw all earlier commits. A round without changes needs no fsync, but the
- * same proof, which is how reads are linearizable. It fails with {@link NotCommittedException}.
+ * This node's copy of one shard. The server runs commands on it in <i>rounds</i>, batches that
+ * commit together.
+ *
+ * <p>A {@link #commit} succeeds only if a majority has fsynced the round's writes, and the round
+ * saw all earlier commits. Otherwise it fails with {@link NotCommittedException}. A read-only round
+ * needs no fsync, but must also prove that it saw all earlier commits, which makes reads
+ * linearizable.
  */
 public interface Replica extends Committer {
     /** The reserved bucket with the cluster's own records. */
@@ -28,7 +32,9 @@ public interface Replica extends Committer {
      */
     @Nullable Lead beginRound(long millis);
 
-    /** Raises the time that the current round commits with, because its requests use that time. */
+    /**
+     * Advances the current round's commit timestamp to a later time that its requests have used.
+     */
     default void advanceRound(long millis) {}
 
     /** Brings a follower up to date. The result completes on any thread. Calls do not overlap. */
@@ -48,7 +54,7 @@ public interface Replica extends Committer {
     }
 
     /**
-     * Returns the slots as of the last applied entry, or null if they are always those of the
+     * Returns the shard's hash slots as of the last applied entry, or null if they always match the
      * topology. Any thread may call this.
      */
     default @Nullable SlotRange slots() {
@@ -56,8 +62,8 @@ public interface Replica extends Committer {
     }
 
     /**
-     * Returns a count of the other replicas that are known to have fsynced and applied all that
-     * this one has applied by now. The count rises as they catch up, and is cheap to read.
+     * Returns a live count of the other replicas that are known to have fsynced and applied every
+     * entry that this replica had applied at this call. The count is cheap to read.
      */
     default IntSupplier trackReplication() {
         return () -> 0;
@@ -71,7 +77,7 @@ public interface Replica extends Committer {
         return false;
     }
 
-    /** Returns null if the shard never splits. */
+    /** Returns the interface for splitting this shard, or null if the shard never splits. */
     default @Nullable Splitting splitting() {
         return null;
     }
@@ -90,20 +96,22 @@ public interface Replica extends Committer {
      * A listener that the applying thread calls before it writes a commit to the replica's store.
      */
     interface Observer {
-        /** The changes become the store's next write after a sequence number. */
+        /**
+         * Reports the changes that will be the store's next write after the given sequence number.
+         */
         void beforeApply(long sequence, List<Effects.Changes> changes);
 
-        /** The store has not accepted the changes that were reported last. */
+        /** Reports that writing the changes of the last {@link #beforeApply} has failed. */
         void applyFailed();
     }
 
     /** How a {@link #catchUp} has ended. */
     enum Freshness {
-        /** The store has every write that was acknowledged before it began. */
+        /** The store has every write that was acknowledged before the catch-up began. */
         CURRENT,
         /**
-         * It lacks writes that a leader has, has not caught up since its start, or has stopped.
-         * Reads are redirected.
+         * The replica lacks writes that a leader has, has not caught up since its start, or has
+         * stopped. Reads are redirected.
          */
         BEHIND,
         /**

@@ -2,7 +2,7 @@ package dev.logkv.server.spi;
 
 import java.io.Serial;
 
-/** A script does not compile, has exceeded a limit or was killed. It has no effects. */
+/** Thrown if a script does not compile, exceeds a limit or is killed. Its writes are undone. */
 public final class ScriptException extends RuntimeException {
     @Serial private static final long serialVersionUID = 1;
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param self this node's id
  * @param members in the order in which they joined
  * @param shards by index. After a split, that is not the order of their slots
- * @param settings the replicated parameters of {@code CONFIG}, and the cluster's own
+ * @param settings the replicated parameters of {@code CONFIG}, and the cluster's internal settings
  */
 public record Topology(
         UUID clusterId,
@@ -24,7 +24,7 @@ public record Topology(
     public static final int SLOTS = 16_384;
     public static final int SHARDS_MAX = 256;
 
-    /** The setting that has the {@link #format}. On disk: never change. */
+    /** The name of the setting that holds the {@link #format}. It is stored, so never change it. */
     public static final String FORMAT = "format";
 
     /**
@@ -57,12 +57,12 @@ public record Topology(
     }
 
     /**
-     * A node.
+     * A node of the cluster.
      *
      * @param id 40 hexadecimal digits
      * @param isReachable whether it answers this node; if not, the numbers are old or zero
      * @param isLeaving whether it is being removed
-     * @param headroomBytes how much more data its disk takes
+     * @param headroomBytes how much more data fits on its disk
      * @param clockOffsetMillis how far its clock is ahead of this node's
      * @param zone empty if it has none
      * @param isStopping whether it has begun to shut down
@@ -80,10 +80,10 @@ public record Topology(
             boolean isStopping,
             long fsyncMillis,
             List<String> unreached) {
-        /** A disk whose fsyncs take this long is slow, and its node leads only if no other can. */
+        /** The fsync time from which a disk counts as slow. Its node leads only if no other can. */
         public static final long SLOW_FSYNC_MILLIS = 500;
 
-        /** A disk whose fsync has been waiting for this long hangs. */
+        /** The duration of an unfinished fsync from which a disk counts as hung. */
         public static final long HUNG_FSYNC_MILLIS = 5_000;
 
         /** Creates a member without a zone, whose disk and connections work. */
@@ -175,7 +175,7 @@ public record Topology(
      * @param snapshotBytes the size of the snapshot that it is receiving, or 0
      * @param isCurrent whether it has proven that it keeps up: it hears from the leader, and since
      *     its node's start it has applied all that the leader had applied a few seconds ago
-     * @param backup as last reported, however long ago
+     * @param backup the last reported backup state, which may be old
      */
     public record Copy(
             String member,
@@ -206,7 +206,7 @@ public record Topology(
                     BackupState.UNKNOWN);
         }
 
-        /** Creates a replica that is current if it votes. */
+        /** Creates a replica that counts as current if it is a leader or a follower. */
         public Copy(
                 String member,
                 Role role,
@@ -224,26 +224,26 @@ public record Topology(
                     role == Role.LEADER || role == Role.FOLLOWER);
         }
 
-        /** Returns whether it is being opened or waits for a snapshot, which look the same. */
+        /** Returns whether the replica is opening or awaits a snapshot; the two look the same. */
         public boolean isStarting() {
             return role == Role.COPYING && snapshotBytes <= 0;
         }
 
-        /** Returns whether it runs and has a vote. */
+        /** Returns whether the replica is running and has a vote. */
         public boolean votes() {
             return role == Role.LEADER || role == Role.FOLLOWER;
         }
     }
 
-    /** What a replica does. */
+    /** A replica's role in its shard's Raft group. */
     public enum Role {
         LEADER,
         FOLLOWER,
-        /** It has the data, but does not vote yet, or no longer. */
+        /** The replica has the data, but is not a voting member. */
         LEARNER,
-        /** It is being opened, or needs or is receiving a snapshot. */
+        /** The replica is being opened, or needs or is receiving a snapshot. */
         COPYING,
-        /** It should vote, but its node is unreachable or does not have it. */
+        /** The replica should vote, but its node is unreachable or does not host it. */
         DOWN
     }
 }

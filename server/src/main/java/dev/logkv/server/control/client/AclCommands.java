@@ -88,7 +88,10 @@ public final class AclCommands {
         writeAll(call.reply(), acl.users().all().stream().map(text).toList());
     }
 
-    /** The buckets come last, because some clients read Redis's fields by position. */
+    /**
+     * Handles {@code ACL GETUSER}. The extra field {@code buckets} comes last, because some clients
+     * read Redis's fields by position.
+     */
     private void getUser(Call call) {
         User user = acl.users().find(call.argument(2));
         ReplyBuffer reply = call.reply();
@@ -228,7 +231,10 @@ public final class AclCommands {
         call.reply().integer(removed.size());
     }
 
-    /** As in Redis, a user that is turned off keeps its connections. */
+    /**
+     * Replaces the users, and updates the connections unless the command is undone. As in Redis, a
+     * disabled user keeps its connections.
+     */
     private void replaceUsers(Call call, Users next) {
         Users previous = acl.users();
         Client requester = Client.of(call);

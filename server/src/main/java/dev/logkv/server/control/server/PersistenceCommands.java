@@ -23,8 +23,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Redis's commands on its snapshot and its append-only file. The store is both, so a save is an
- * fsync of its log, and a rewrite is a flush, after which a restart has no log to replay.
+ * Implements Redis's commands for RDB snapshots and the append-only file (AOF). The store replaces
+ * both files. A save therefore fsyncs the store's log, and an AOF rewrite flushes the memtables,
+ * after which a restart has no log to replay.
  */
 public final class PersistenceCommands {
     private final Deployment deployment;
@@ -74,7 +75,7 @@ public final class PersistenceCommands {
                 .runs(self, PersistenceCommands::awaitSync);
     }
 
-    /** Writes the fields of {@code INFO} by which tools await these commands. */
+    /** Writes the {@code INFO} fields that tools poll to see whether a save or rewrite is done. */
     void writeInfo(Report report) {
         report.add("rdb_changes_since_last_save", Math.max(0, statistics.writes() - savedWrites));
         report.add("rdb_bgsave_in_progress", saving.isDone() ? 0 : 1);
@@ -123,7 +124,8 @@ public final class PersistenceCommands {
     }
 
     private void awaitSync(Call call) {
-        call.integer(1); // a malformed number has another error
+        // Parse first, so that a malformed number does not get the range error below.
+        call.integer(1);
         boolean wantsLocal =
                 call.integer(1, 0, 1, "ERR value is out of range, value must between 0 and 1") == 1;
         long replicas = call.nonNegative(2);

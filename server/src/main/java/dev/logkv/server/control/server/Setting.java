@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 public record Setting(List<String> names, Supplier<String> getter, Consumer<String> setter) {
     private static final Pattern MEMORY = Pattern.compile("(?i)(\\d{1,19})(?:([kmg])(b?)|b?)");
 
-    /** Returns a setting that accepts only the value that it has. */
+    /** Returns a read-only setting, which refuses any value but its current one. */
     static Setting fixed(String name, Supplier<String> value, String reason) {
         return new Setting(
                 List.of(name),
@@ -47,7 +47,7 @@ public record Setting(List<String> names, Supplier<String> getter, Consumer<Stri
         return number(name, Setting::parseInteger, min, max, getter, setter);
     }
 
-    /** Returns a size in bytes, which may be given with a unit such as {@code mb}. */
+    /** Returns a setting for a size in bytes, which may be given with a unit such as {@code mb}. */
     static Setting memory(
             String name, long min, long max, LongSupplier getter, LongConsumer setter) {
         return number(name, Setting::parseMemory, min, max, getter, setter);
@@ -91,7 +91,10 @@ public record Setting(List<String> names, Supplier<String> getter, Consumer<Stri
         return Long.parseLong(text);
     }
 
-    /** {@code k} is 1,000 and {@code kb} is 1,024; likewise {@code m} and {@code g}. */
+    /**
+     * Parses a size with an optional unit: {@code k} is 1,000 and {@code kb} is 1,024; likewise
+     * {@code m} and {@code g}.
+     */
     private static long parseMemory(String text) {
         String problem = "argument must be a memory value";
         Matcher parts = MEMORY.matcher(text);

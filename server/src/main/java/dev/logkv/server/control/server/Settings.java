@@ -57,7 +57,11 @@ public final class Settings {
                 .toList();
     }
 
-    /** Throws {@link IllegalArgumentException} for an invalid value. */
+    /**
+     * Parses a value of {@code notify-keyspace-events}.
+     *
+     * @throws IllegalArgumentException if the value is invalid
+     */
     static NotificationClasses parseNotifications(String text) {
         NotificationClasses classes = NotificationClasses.parse(text);
         if (classes == null) {
@@ -93,7 +97,8 @@ public final class Settings {
                 Setting.integer(
                         "maxclients",
                         1,
-                        clients.limits().clientsMax(), // more may exhaust the file descriptors
+                        // Exceeding the startup limit could exhaust the file descriptors.
+                        clients.limits().clientsMax(),
                         clients::countMax,
                         clients::setCountMax),
                 Setting.integer(
@@ -228,7 +233,10 @@ public final class Settings {
         }
     }
 
-    /** These tune Redis's encodings in memory, which no command's result depends on. */
+    /**
+     * Returns the settings that tune Redis's in-memory encodings. They are accepted for
+     * compatibility, and have no effect.
+     */
     private static List<Setting> encodingThresholds() {
         return List.of(
                 listpack("hash-max-listpack-entries", 0, 512),

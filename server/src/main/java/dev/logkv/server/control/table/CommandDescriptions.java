@@ -11,7 +11,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Writes a row of the command table in the forms of {@code COMMAND INFO} and {@code DOCS}. */
+/** Writes a command's metadata as replies to {@code COMMAND INFO} and {@code COMMAND DOCS}. */
 final class CommandDescriptions {
     private CommandDescriptions() {}
 
@@ -72,7 +72,10 @@ final class CommandDescriptions {
         return flags;
     }
 
-    /** Some cluster clients learn from these that every master must get a library. */
+    /**
+     * Writes Redis's command tips, which tell cluster clients to send changes of function libraries
+     * to every master.
+     */
     private static void writeTips(ReplyBuffer reply, Command command) {
         List<String> tips =
                 command.has(Flag.ON_LIBRARIES) && command.has(Flag.WRITE)
@@ -113,7 +116,8 @@ final class CommandDescriptions {
                     1,
                     keys.countedStep());
         }
-        if (keys.search() != null) { // clients then ask COMMAND GETKEYS
+        // Report the key positions as unknown, so that clients ask COMMAND GETKEYS.
+        if (keys.search() != null) {
             beginKeySpecification(reply, others);
             writeSearch(reply, "unknown", List.of());
             reply.bulk("find_keys");

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Redis's flags for what a command does to a key. They follow from the permission that the key
- * needs, and a written key counts as updated unless a table here has another kind of change. Only
- * {@code COMMAND} reports the flags; the server itself uses the permissions.
+ * Derives Redis's key flags, which say what a command does to a key, from the permission that the
+ * key needs. A written key gets {@code update}, unless this class's tables list other flags for the
+ * command. Only {@code COMMAND} reports the flags; the server itself uses the permissions.
  */
 final class KeyFlags {
     /** The flags of the keys that are only written, by command. */
@@ -40,7 +40,7 @@ final class KeyFlags {
 
     private KeyFlags() {}
 
-    /** Returns the flags of the key with an index among the keys of a request. */
+    /** Returns the flags of one key of a request. The index counts keys, not arguments. */
     static List<String> of(Command command, byte[][] request, int index) {
         String name = command.name();
         Permission permission = command.access().permissions().of(request, index);
