@@ -37,7 +37,8 @@ public final class Main {
         EarlyCollection.start();
         int exitCode = run(args, streams);
         if (PlainGet.of(args) != null) {
-            // Nothing needs cleanup, and System.exit would first look up a logger.
+            // A simple get needs no cleanup, so halt: System.exit would first spend time looking up
+            // a logger.
             Runtime.getRuntime().halt(exitCode);
         }
         System.exit(exitCode);

@@ -37,8 +37,8 @@ final class WindowsArguments {
     /**
      * Returns the arguments that the user has typed.
      *
-     * @param args those of {@code main}. The script passes none, so a child process that has some
-     *     ignores the variables that it has inherited
+     * @param args the arguments of {@code main}. The script passes no arguments, so if there are
+     *     any, this is a child process and the inherited variables are ignored
      * @throws CommandFailure if an argument has been changed, or may have been
      */
     static String[] restore(String[] args, Map<String, String> environment) {
@@ -51,8 +51,9 @@ final class WindowsArguments {
             return args;
         }
         List<String> words = split(line.replaceFirst(END + "$", ""));
-        // A program such as PowerShell starts a script with this line. It has the arguments as
-        // they were before cmd.exe took some of their characters for operators.
+        // A program such as PowerShell starts the script with "cmd /c". That command line has the
+        // original arguments, so comparing with it shows whether cmd.exe has interpreted some of
+        // their characters as operators.
         Matcher call =
                 Pattern.compile("(?is)\\S+ +/c +\"\"[^\"]*logkv\\.cmd\"(.*)\"")
                         .matcher(environment.getOrDefault(CMD_LINE, ""));
@@ -110,7 +111,10 @@ final class WindowsArguments {
         return result;
     }
 
-    /** Returns the matching files in name order, or else the pattern, for the command to report. */
+    /**
+     * Returns the matching files in name order. If nothing matches, returns the pattern itself,
+     * which the command then reports as a missing file.
+     */
     private static List<String> expand(String pattern) {
         var file = new File(pattern);
         var names = new ArrayList<String>();

@@ -14,37 +14,45 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces the time and memory limits of a run, and aborts it.
+ * Enforces the time and memory limits of a <em>run</em>, which is one execution or compilation of a
+ * Lua script.
  *
  * <p>An abort installs {@code lua_error} as the hook for every instruction, call and return, so the
  * script cannot make another step. A watchdog thread does that at the deadline, which Lua allows:
- * {@code lua_sethook} is made for signal handlers. It repeats it until the run ends, because the
- * script's thread may overwrite the hook at the same time.
+ * {@code lua_sethook} is made for signal handlers. The watchdog keeps reinstalling the hook until
+ * the run ends, because the script's thread may overwrite the hook at the same time.
  *
  * <p>Before the deadline, the watchdog regularly <i>interrupts</i> a long run: the next {@link
- * #check} calls {@link Interpreter.Invocation#whileRunning}. A hook brings Lua code to that check.
+ * #check} calls {@link Interpreter.Invocation#whileRunning}. A hook makes running Lua code call
+ * {@code check} too.
  *
  * <p>Lua 5.1 cannot collect garbage when an allocation fails. So a full collection is run whenever
  * half of the remaining memory has been used.
  */
 final class Guard implements AutoCloseable {
-    /** Java code compares the heap with the limit after allocating this much. */
+    /**
+     * The bytes that Java code may allocate in Lua's heap between two checks of the memory limit.
+     */
     private static final int CHECK_BYTES = 64 << 10;
 
-    /** Runs that leave the heap larger by this much are followed by a full collection. */
+    /**
+     * The heap growth that triggers a full collection after a run. {@link #finish} lowers this
+     * threshold for a small memory limit, and raises it for a large heap.
+     */
     private static final int GARBAGE_BYTES_MAX = 8 << 20;
 
     /** The most registers that a Lua function can have. */
     private static final int REGISTERS_MAX = 250;
 
-    // How often the watchdog looks during a run, and at least between runs.
+    // The watchdog's polling interval. It is the minimum during a run, and backs off towards the
+    // maximum while no script runs.
     private static final long WATCH_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long WATCH_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     /** The highest time limit for compiling and for loading a library, which no client can kill. */
     private static final long COMPILE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
-    /** Far beyond any real limit, and safe to add to. */
+    /** Stands for "no limit". It is small enough that adding to it cannot overflow. */
     private static final long UNLIMITED = Long.MAX_VALUE / 4;
 
     private final long main;
@@ -64,7 +72,7 @@ final class Guard implements AutoCloseable {
      */
     private volatile long interruptedNanos;
 
-    // Written under this object's lock, by the script's thread.
+    // The script's thread writes the next four fields, under this object's lock.
     private long running; // the Lua thread that executes, or 0 between runs
     private long startNanos;
     private Interpreter.@Nullable Invocation invocation; // null unless a script runs
@@ -93,13 +101,17 @@ final class Guard implements AutoCloseable {
                         .start(() -> watch(inspect));
     }
 
-    /** Starts a compilation, which for a library includes the run of its own code. */
+    /**
+     * Starts enforcing the limits for a compilation.
+     *
+     * @param loads whether a function library is loaded, which also runs its top-level code
+     */
     synchronized void startCompiling(boolean loads) {
         start(null);
         isLoading = loads;
     }
 
-    /** Starts a run. */
+    /** Starts enforcing the limits for a run. The invocation is null for a compilation. */
     synchronized void start(Interpreter.@Nullable Invocation started) {
         invocation = started;
         isLoading = false;
@@ -111,7 +123,10 @@ final class Guard implements AutoCloseable {
         running = main;
     }
 
-    /** Ends a run, whose values are no longer referenced. */
+    /**
+     * Ends a run, and collects garbage if needed. The caller must have released the run's Lua
+     * values.
+     */
     void finish() {
         boolean aborted;
         synchronized (this) {
@@ -125,8 +140,8 @@ final class Guard implements AutoCloseable {
         }
         ceilingBytes = UNLIMITED;
         collectAtBytes = UNLIMITED;
-        // Garbage that stays raises the ceiling of the next run. A large heap is collected less
-        // often.
+        // Bound the leftover garbage: the next run's limit is relative to the heap size at its
+        // start, so garbage would raise it. A large heap is collected less often.
         long garbageMax = Math.max(Math.min(GARBAGE_BYTES_MAX, memoryBytes / 4), settledBytes / 2);
         if (aborted || usedBytes() - settledBytes > garbageMax) {
             collectFully();
@@ -139,12 +154,15 @@ final class Guard implements AutoCloseable {
         running = thread;
     }
 
-    /** Installs the allocator for Lua code. */
+    /** Installs the allocator that enforces the memory limit, before Lua code runs. */
     void enterLua() {
         Native.call(Api.SETALLOCF, main, limitedAllocator, 0);
     }
 
-    /** Installs the allocator for Java code, which must not fail. */
+    /**
+     * Installs Lua's default allocator before Java code runs, whose allocations must not be
+     * refused.
+     */
     void enterJava() {
         Native.call(Api.SETALLOCF, main, defaultAllocator.address(), 0);
     }
@@ -190,7 +208,8 @@ final class Guard implements AutoCloseable {
     }
 
     /**
-     * Fails if the whole heap exceeds the limit. Otherwise each run could retain that much more.
+     * Throws if Lua's whole heap exceeds the memory limit even after a full collection. A run's own
+     * limit covers only growth, so retained data could otherwise grow with every run.
      */
     void limitRetained() {
         if (usedBytes() > memoryBytes) {
@@ -269,16 +288,17 @@ final class Guard implements AutoCloseable {
     }
 
     /**
-     * A {@code lua_Hook} that collects garbage if that is due, and checks the run, between two
-     * instructions.
+     * A {@code lua_Hook} that runs between two instructions. It collects garbage if a collection is
+     * due, and calls {@link #check}.
      */
     long onStep(long thread) {
         try {
             enterJava();
             clearHook(thread);
             if (usedBytes() > collectAtBytes) {
-                // During a hook, Lua cuts the function's frame to 20 slots above the last value.
-                // The collector would then shrink the stack below the function's registers.
+                // Reserve stack space first. During a hook, Lua cuts the function's frame to 20
+                // slots above the last value. The collector would then shrink the stack below the
+                // function's registers.
                 Native.call(Api.CHECKSTACK, thread, REGISTERS_MAX);
                 collect();
             }
@@ -290,7 +310,10 @@ final class Guard implements AutoCloseable {
         return 0;
     }
 
-    /** Each collection only halves Lua's string table and concatenation buffer. */
+    /**
+     * Collects garbage repeatedly until the heap stops shrinking, because one collection only
+     * halves Lua's string table and concatenation buffer.
+     */
     private void collectFully() {
         long before;
         do {
@@ -321,7 +344,8 @@ final class Guard implements AutoCloseable {
             abort(outOfTime());
         } else if (elapsed >= WATCH_NANOS_MIN && invocation != null) {
             interruptedNanos = elapsed;
-            // Any other hook either raises an error, which must not be lost, or checks too.
+            // Do not replace an installed hook: it either raises an error, which must not be lost,
+            // or calls check() anyway.
             if ((int) Native.call(Api.GETHOOKMASK, running) == 0) {
                 Native.call(Api.SETHOOK, running, stepHook, Api.ON_COUNT, 1);
             }
@@ -342,7 +366,7 @@ final class Guard implements AutoCloseable {
                 TimeUnit.NANOSECONDS.timedWait(this, wait);
             }
         } catch (InterruptedException _) {
-            // closed
+            // close() has interrupted this thread to end it.
         }
     }
 }

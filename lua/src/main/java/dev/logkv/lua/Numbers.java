@@ -13,8 +13,8 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 
-/** Conversions of numbers with the results of C, which Redis's scripts depend on. */
-@SuppressWarnings("restricted") // the purpose of this module
+/** Number conversions that give the same results as C, because Redis scripts depend on them. */
+@SuppressWarnings("restricted") // calling native code is this module's purpose
 final class Numbers {
     private static final MemorySegment STRTOD = Native.libc("strtod");
     private static final MemorySegment FORMAT = Arena.global().allocateFrom("%.*g");
@@ -30,7 +30,7 @@ final class Numbers {
     /** The significant digits that identify any double. */
     static final int EXACT_DIGITS = 17;
 
-    /** A number, and the length of its text; 0 if there is none. */
+    /** A parsed number and the count of bytes consumed, which is 0 if the text is not a number. */
     record Parsed(double value, long length) {}
 
     private Numbers() {}
@@ -86,7 +86,7 @@ final class Numbers {
         }
     }
 
-    /** Reads an unsigned integer. Of more than eight bytes, the low ones count. */
+    /** Reads an unsigned integer. If it has more than eight bytes, returns its low 64 bits. */
     static long readInteger(MemorySegment source, long offset, int byteCount, boolean isBigEndian) {
         long value = 0;
         for (int i = 0; i < byteCount; i++) {
@@ -103,7 +103,8 @@ final class Numbers {
     }
 
     static double unsigned(long value) {
-        // The lowest bit is kept for rounding.
+        // Halve a value of 2^63 or more, convert it, and double it. Keeping the lowest bit makes
+        // the result round correctly.
         return value >= 0 ? (double) value : 2 * (double) (value >>> 1 | (value & 1));
     }
 }

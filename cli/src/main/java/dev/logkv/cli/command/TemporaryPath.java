@@ -37,7 +37,8 @@ public final class TemporaryPath implements AutoCloseable {
         String random = Long.toHexString(ThreadLocalRandom.current().nextLong());
         var file = new TemporaryPath(other.resolveSibling(other.getFileName() + suffix + random));
         try {
-            Files.createFile(file.path); // only after the hook is registered
+            // Create the file after the hook is registered, so that a signal cannot leak it.
+            Files.createFile(file.path);
         } catch (IOException e) {
             file.removeHook();
             throw e;
@@ -49,14 +50,18 @@ public final class TemporaryPath implements AutoCloseable {
         return path;
     }
 
-    /** Sets an action that stops what writes to the path. It may run twice, on any thread. */
+    /**
+     * Sets an action that runs before the deletion, to stop any code that still writes to the path.
+     * The action may run twice, on any thread.
+     */
     public void beforeDeleting(Runnable action) {
         release = action;
     }
 
     /**
-     * Deletes what killed processes have left: the directories beside this one that have its owner
-     * and a prefix, and were last changed before a time. Failures are ignored.
+     * Deletes temporary directories that killed processes have left behind: the siblings of this
+     * path that have the same owner, are named {@code prefix} plus a number, and were last modified
+     * earlier than {@code before}. Failures are ignored.
      */
     public void deleteAbandoned(String prefix, Instant before) {
         try (var others = Files.newDirectoryStream(path.resolveSibling(""), prefix + "[0-9]*")) {

@@ -38,7 +38,8 @@ final class Glob {
     }
 
     private static List<Path> matches(Path directory, String part) throws IOException {
-        // Java's syntax has groups in braces, negates only with '!', and has no named classes.
+        // Translate to Java's glob syntax, which treats braces as groups, negates only with '!',
+        // and lacks named classes such as [:digit:].
         String glob = part.replaceAll("(?<!\\\\)[{}]", "\\\\$0").replace("[^", "[!");
         if (glob.contains("[:")) {
             throw CommandFailure.usage("cannot expand " + part + ": write a range, such as [0-9]");

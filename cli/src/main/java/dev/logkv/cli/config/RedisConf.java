@@ -66,7 +66,10 @@ final class RedisConf {
         return conf;
     }
 
-    /** Returns the last directive of each name, and of each user. */
+    /**
+     * Returns the directives by name. If a name is repeated, the last directive wins. Each {@code
+     * user} directive has its own key, {@code "user NAME"}.
+     */
     Map<String, Directive> directives() {
         return directives;
     }
@@ -98,8 +101,8 @@ final class RedisConf {
         }
         List<Path> files = Glob.expand(directory, name);
         if (files.isEmpty()) {
-            // Redis continues. But version 0.4.0 searched the working directory, where a match may
-            // hold the password.
+            // Redis ignores an include without matches. Fail instead if it matches in the process's
+            // working directory: LogKV 0.4.0 read that file, and it may set the password.
             if (!isIncluded || !Glob.expand(Path.of(""), name).isEmpty()) {
                 throw CommandFailure.badInput(
                         "there is no file %s, seen from %s"

@@ -18,8 +18,8 @@ import java.util.function.BiConsumer;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * The settings that the arguments of {@code redis-server} stand for. Each directive is applied,
- * named as unnecessary, or refused.
+ * Translates the arguments and configuration files of {@code redis-server} into LogKV's settings.
+ * Each directive is applied, reported as unnecessary, or refused.
  */
 public final class RedisSettings {
 
@@ -45,7 +45,8 @@ public final class RedisSettings {
         this.schema = schema;
         RedisConf conf = RedisConf.read(arguments, streams);
         directives = conf.directives();
-        // Version 0.4.0 ignored all but the last 'dir'. A store that it created there stays in use.
+        // LogKV 0.4.0 used only the last 'dir', without resolving it against earlier 'dir' lines.
+        // Keep using a store that it created in that directory.
         Path last = Path.of(value("dir", ""));
         boolean isOld =
                 Files.exists(last.resolve(STORE))
@@ -73,9 +74,13 @@ public final class RedisSettings {
         return directory.toAbsolutePath().normalize();
     }
 
-    /** Fails for a server without a password if an unreadable secret is the likely cause. */
+    /**
+     * Throws a specific error if the server probably lacks a password because a secret could not be
+     * read. Call this only for a server that needs a password and has none.
+     */
     public void checkSecretWasRead() {
-        String problem = System.getenv("_LOGKV_SECRET_PROBLEM"); // from the image's start script
+        // set by the container image's start script
+        String problem = System.getenv("_LOGKV_SECRET_PROBLEM");
         if (problem != null) {
             throw CommandFailure.usage("the server has no password, and " + problem);
         }
@@ -102,7 +107,8 @@ public final class RedisSettings {
     }
 
     /**
-     * Passes on the name and the rules of each {@code user} line, and adds its origin to an error.
+     * Calls the action with the name and the ACL rules of each {@code user} directive. If the
+     * action rejects a directive, the error says where that directive was given.
      */
     public void forEachUser(BiConsumer<String, List<String>> action) {
         for (Directive user : users) {
@@ -115,7 +121,7 @@ public final class RedisSettings {
         }
     }
 
-    /** Returns the lines for the log about the directives that are not applied as they are. */
+    /** Returns log messages about the directives that were ignored or adapted. */
     public List<String> notes() {
         var lines = new ArrayList<>(notes);
         if (!unnecessary.isEmpty()) {
@@ -131,11 +137,16 @@ public final class RedisSettings {
         return settings;
     }
 
-    /** Adds the settings that follow from Redis's behavior, unless a source has them. */
+    /**
+     * Adds the defaults that make the server behave like Redis, such as enabled scripts, and
+     * translates {@code maxmemory}.
+     *
+     * @param all the settings from all sources, which take precedence over these defaults
+     */
     void complete(Map<String, Setting> all) {
         all.putIfAbsent("scripts", setting("scripts", Schema.YES, "redis-server"));
         if (Objects.requireNonNull(all.get("scripts")).values().contains(Schema.YES)) {
-            // Redis never aborts a script, and this is the highest limit.
+            // Redis never aborts a script, so use the highest time limit that LogKV accepts.
             all.putIfAbsent("script-time", setting("script-time", "1d", "redis-server"));
             if (!parameters.containsKey("lua-time-limit")) {
                 parameters.putIfAbsent("busy-reply-threshold", "5000");
@@ -148,7 +159,7 @@ public final class RedisSettings {
                 policy != null && !policy.values().getFirst().equalsIgnoreCase("noeviction");
         long bytes = memory == null ? 0 : bytesOf(memory);
         if (memory != null && bytes > 0 && evicts && !all.containsKey(MAX_DISK)) {
-            // The data takes about half of the directory.
+            // Double the limit, because live data can fill only about half of max-disk.
             String size = Math.max(MAX_DISK_MIB_MIN, 2 * Math.ceilDiv(bytes, 1 << 20)) + "M";
             all.put(MAX_DISK, setting(MAX_DISK, size, memory.origin()));
             notes.add("'maxmemory' is applied as 'max-disk " + size + "', half of which is data");
@@ -156,7 +167,7 @@ public final class RedisSettings {
             notes.add(
                     "'maxmemory' has no effect: the data is on disk, and 'max-disk' limits its size");
         } else if (evicts && settings.containsKey(POLICY) && !all.containsKey(MAX_DISK)) {
-            all.remove(POLICY); // Redis would not evict either
+            all.remove(POLICY); // without a size limit, Redis would not evict either
             unnecessary.add(POLICY);
         }
     }
@@ -233,7 +244,7 @@ public final class RedisSettings {
                     unnecessary.add(name);
                 }
             }
-            case "maxmemory" -> {} // it depends on the other sources
+            case "maxmemory" -> {} // handled in complete(), once all settings are known
             default -> addOther(directive);
         }
     }

@@ -30,9 +30,10 @@ public final class OneLineLoggers extends System.LoggerFinder {
     }
 
     /**
-     * From now on, starts each line with the time in UTC and the level, and includes INFO.
+     * Switches to the server's log format, which starts each line with the UTC time and the level.
+     * Other libraries' INFO messages are then printed too.
      *
-     * @param least the lowest level that is shown of LogKV's own loggers
+     * @param least the lowest level to print for LogKV's own loggers
      */
     public static void useServerFormat(Level least) {
         ownLevel = least;
@@ -52,7 +53,7 @@ public final class OneLineLoggers extends System.LoggerFinder {
         IS_THREAD_MUTED.set(muted);
     }
 
-    /** Prints a message, followed by its exception unless it already contains that one's text. */
+    /** Prints a message. Appends the exception unless the message already contains its text. */
     public static void print(Level level, @Nullable String message, @Nullable Throwable thrown) {
         if (isMuted || Objects.equals(IS_THREAD_MUTED.get(), true)) {
             return;
@@ -71,7 +72,8 @@ public final class OneLineLoggers extends System.LoggerFinder {
                         : "logkv: ";
         System.err.println(prefix + KeyText.onOneLine(isSaid ? text : text + ": " + thrown));
         if (isServer && level == Level.ERROR && thrown != null && isBug(thrown)) {
-            thrown.printStackTrace(System.err); // a server cannot be run again with --debug
+            // Print the trace now: a server's failure may not recur in a rerun with --debug.
+            thrown.printStackTrace(System.err);
         }
     }
 

@@ -33,7 +33,9 @@ import picocli.CommandLine.ParentCommand;
         })
 public final class BucketsCommand implements Callable<Integer> {
 
-    /** The name of the option. Shell scripts set it by default. */
+    /**
+     * The option that prints only names. It is the default in scripts run by {@code logkv shell}.
+     */
     public static final String NAMES = "--names";
 
     @ParentCommand private CommandContext context;

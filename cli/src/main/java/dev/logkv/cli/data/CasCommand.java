@@ -94,8 +94,8 @@ public final class CasCommand implements Callable<Integer> {
             Bucket target = bucket.create(db);
             byte[] keyBytes = text.key(keyField, isNew);
             byte[] present = isNew ? null : target.get(keyBytes);
-            // The write happens only over the expected value, so that supplies the omitted
-            // components.
+            // Take the components that NEXT omits from the expected value. The write succeeds only
+            // if that value matches the stored one.
             byte[] base = wanted == null ? null : text.value(wanted, false);
             byte[] nextBytes = text.mergingWith(_ -> base).merged(keyBytes, nextField);
             Instant oldExpiry = isNew ? null : Expiries.of(target, keyBytes);

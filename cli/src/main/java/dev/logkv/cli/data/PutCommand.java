@@ -79,7 +79,10 @@ public final class PutCommand implements Callable<Integer> {
         return ExitCodes.OK;
     }
 
-    /** Reads at most one byte more than the limit, which is enough for the store to reject it. */
+    /**
+     * Returns the value from the argument, or from standard input for "-". Reads at most one byte
+     * more than the maximum value size, which is enough for the store to reject the value.
+     */
     private Field valueField() throws IOException {
         return value.equals(STANDARD_INPUT)
                 ? new Field(

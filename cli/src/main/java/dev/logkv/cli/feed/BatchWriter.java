@@ -35,7 +35,10 @@ final class BatchWriter {
     /** A pending operation that must be alone in its batch. */
     private @Nullable BatchLine alone;
 
-    /** Whether the store has Redis keys that a batch must not touch. A feed replicates them. */
+    /**
+     * Whether writes to the buckets reserved for Redis keys are refused. False if the store has no
+     * Redis keys, or if the input is a change feed, which replicates those buckets too.
+     */
     private boolean hasRedisKeys;
 
     private final Map<String, BucketText> texts = new HashMap<>();
@@ -49,7 +52,7 @@ final class BatchWriter {
      * Creates a writer.
      *
      * @param applied the replication state, or null if the batches do not come from a change feed
-     * @param keepsExpiry whether a put without an expiry takes that of the overwritten entry
+     * @param keepsExpiry whether a put without an expiry keeps the expiry of the overwritten entry
      */
     BatchWriter(
             LogKV db,
@@ -90,7 +93,8 @@ final class BatchWriter {
                     alone = line;
                     texts.clear();
                     if (line instanceof BatchLine.Clear) {
-                        // Any codecs now come from the file, which is then a feed of stored bytes.
+                        // A clear also drops the recorded codecs. The rest of the file holds
+                        // already encoded bytes, so stop converting.
                         lines.convertWith(_ -> BucketText.RAW);
                     }
                 }
@@ -124,7 +128,10 @@ final class BatchWriter {
                 .mergingWith(overwrites.in(bucket)::value);
     }
 
-    /** Adds a change to the batch. The changes of a feed are replicated as they are. */
+    /**
+     * Adds a change to the batch. Unless the change comes from a change feed, it first passes
+     * through {@link Overwrites}, which may give it the overwritten entry's expiry.
+     */
     private void add(Change change) {
         changes.add(applied == null ? overwrites.in(change.bucket()).add(change) : change);
     }
@@ -160,8 +167,7 @@ final class BatchWriter {
             clear();
         }
         if (applied != null) {
-            changes.forEach(
-                    change -> db.bucket(change.bucket())); // the source has all these buckets
+            changes.forEach(change -> db.bucket(change.bucket())); // create missing buckets
         }
         db.write(
                 batch -> {
@@ -186,7 +192,7 @@ final class BatchWriter {
             applied.checkReplaceable();
             applied.beginSnapshot();
         } else {
-            // First, because the replication state is invalid from here on.
+            // Drop the replication state first, because the deletions below invalidate it.
             db.dropBucket(AppliedChanges.BUCKET);
         }
         db.bucketNames().stream()
@@ -204,7 +210,10 @@ final class BatchWriter {
         return applied == null ? null : applied.incompleteness();
     }
 
-    /** Returns whether {@link #run} should have started a new copy, but the input was empty. */
+    /**
+     * Returns whether {@link #run} was to replicate a change feed into a store that is not yet a
+     * replica, but the input was empty.
+     */
     boolean hasBegunNoCopy() {
         return applied != null && !hasRead && !applied.isCopy();
     }

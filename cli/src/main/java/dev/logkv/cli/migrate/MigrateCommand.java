@@ -23,8 +23,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
 /**
- * The {@code migrate} command. It names no class of the server, because the help loads it without
- * that jar.
+ * The {@code migrate} command. This class must not refer to the server module's classes, because
+ * {@code logkv --help} loads it without the server's jar.
  */
 @Command(
         name = "migrate",
@@ -261,7 +261,10 @@ public final class MigrateCommand implements Callable<Integer> {
         }
     }
 
-    /** Anything else is taken for a URL, which may contain a password and is never printed. */
+    /**
+     * Returns whether the source argument names an RDB file. Any other source is treated as a URL,
+     * which may contain a password and is never printed.
+     */
     private boolean isFile() {
         return !source.contains("://") && (source.endsWith(".rdb") || new File(source).exists());
     }

@@ -15,21 +15,28 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** The result of a migration. Every problem is printed at once, and only the first are kept. */
+/**
+ * The result of a migration. Every problem is printed immediately, but only the first {@link
+ * #LISTED_MAX} are kept for the JSON output.
+ */
 final class Report {
     static final String CONTENT_DIFFERS = "the content differs";
 
-    /** How often a command was refused, and why at first. */
+    /**
+     * How often the target refused a command, and the reason for the first refusal.
+     *
+     * @param isAccepted whether the user tolerates this with {@code --accept-refused}
+     */
     record Tally(String command, long count, String reason, boolean isAccepted) {}
 
     /** The kinds of problems. Their names are in the JSON output. */
     enum Kind {
         NOT_COPIED("not copied"),
-        /** Copied, but it does not behave as in the source. */
+        /** The data was copied, but behaves differently in the target. */
         DEGRADED("copied with a loss"),
         DIFFERS("differs"),
         NOT_IDLE("not idle"),
-        /** The source may lack writes of its master. */
+        /** The source is a replica, and may lack some of its master's writes. */
         STALE("may be stale"),
         /** The target refuses one of the application's commands. */
         REFUSED("refused"),
@@ -45,7 +52,10 @@ final class Report {
 
     private static final int LISTED_MAX = 1000;
 
-    /** Beyond this many problems, a key may be reported by both the copy and the verification. */
+    /**
+     * The maximum number of problems remembered to suppress duplicates. Beyond it, a key may be
+     * reported by both the copy and the verification.
+     */
     private static final int REMEMBERED_MAX = 50_000;
 
     private record Problem(
@@ -56,9 +66,11 @@ final class Report {
             String reason) {}
 
     /**
-     * What happened after the snapshot of {@code --follow}.
+     * Statistics of {@code --follow}, which replicates the source's writes after the initial
+     * snapshot.
      *
-     * @param lengthCheckedKeys the large keys that the last pass has compared only by length
+     * @param lengthCheckedKeys the number of large keys that the final verification compared only
+     *     by length
      */
     record Following(
             long commands,
@@ -67,6 +79,7 @@ final class Report {
             long cutoverNanos,
             List<Tally> refused) {}
 
+    /** Identifies a reported problem by its kind and a digest of its subject. */
     private record Mark(Kind kind, UUID subject) {}
 
     private final ProgressReporter progress;
@@ -89,7 +102,10 @@ final class Report {
         this.progress = progress;
     }
 
-    /** Reports a problem, unless it repeats or follows from an earlier one. */
+    /**
+     * Reports a problem, unless its subject was already reported with the same kind or as not
+     * copied. Problems of the source as a whole are always reported.
+     */
     void add(Kind kind, Subject subject, String reason) {
         if (!subject.equals(Subject.SOURCE) && !isNew(kind, subject.digest())) {
             return;
@@ -107,7 +123,12 @@ final class Report {
         }
     }
 
-    /** Reports the source's write commands, if it has run any. The hint ends the message. */
+    /**
+     * Reports a problem if the source ran write commands during the migration.
+     *
+     * @param writes the number of calls of each write command
+     * @param hint text to append to the message
+     */
     void addWrites(Map<String, Long> writes, String hint) {
         if (!writes.isEmpty()) {
             String calls =

@@ -21,9 +21,11 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Loads Redis's functions and replays the commands of its append-only file, on a private server.
- * That server's clock stays at the snapshot's time, or at the latest delivery of a stream entry,
- * because a later command may extend a deadline that has passed by now.
+ * Loads Redis's functions and replays the commands of its append-only file, on a temporary server.
+ *
+ * <p>Keys must not expire during the replay, because a later command may extend an expiry time that
+ * has passed by now. The server's clock is therefore frozen at the snapshot's time. It advances
+ * only when a command records a later delivery time for a stream entry.
  */
 final class SavedCommands {
     /** How long a write may wait for a slow disk. */
@@ -46,13 +48,14 @@ final class SavedCommands {
                         });
     }
 
-    /** The commands of a file, which begin after a snapshot of some length. */
+    /** A file of commands. They start at {@code offset}, after any snapshot in the same file. */
     record Part(Path file, long offset) {}
 
     /**
-     * Runs all commands, or throws. Returns their number.
+     * Loads the libraries, replays all commands, and returns the number of commands. Throws if a
+     * command fails.
      *
-     * @param savedMillis the time of the snapshot that the store has
+     * @param savedMillis the time of the snapshot that was loaded into the store
      */
     static long run(
             LogKV store,
@@ -65,7 +68,7 @@ final class SavedCommands {
         var clock = new AtomicLong(savedMillis);
         template.port(0).password(password).clock(() -> Instant.ofEpochMilli(clock.get()));
         var all = new Databases(null, null, List.of());
-        OneLineLoggers.setThreadMuted(true); // the server would report its clock
+        OneLineLoggers.setThreadMuted(true); // the server would warn about its frozen clock
         try (LogKVServer server = LogKVServer.start(store, template.build());
                 var migration =
                         new Migration(
@@ -108,7 +111,10 @@ final class SavedCommands {
         }
     }
 
-    /** Applies the complete commands and transactions, and returns whether that is all. */
+    /**
+     * Applies all complete commands and transactions. Returns false if the input ends inside a
+     * command or transaction.
+     */
     private boolean replay(RespInput input, long length, Path file) throws IOException {
         var pending = new ArrayList<Replicated>();
         boolean isInTransaction = false;
@@ -117,7 +123,7 @@ final class SavedCommands {
         while (input.position() < length) {
             try {
                 String header = input.line();
-                if (!header.startsWith("#")) { // a timestamp
+                if (!header.startsWith("#")) { // lines with '#' are timestamp annotations
                     pending.add(Replicated.read(header, input, ElementLimit.BYTES_MAX));
                     String name = pending.getLast().name();
                     isInTransaction =
@@ -146,9 +152,10 @@ final class SavedCommands {
                         ? 0
                         : Math.max(command.requestBytes(), ElementLimit.BYTES_MAX + 1));
         if (command.name().equals("MULTI") || command.name().equals("EXEC")) {
-            return; // the server has no other client
+            return; // no isolation is needed, because the server has no other client
         }
-        // A delivery cannot be in the future. Redis's clock had reached its time, too.
+        // Advance the clock to a stream entry's delivery time, which must not be in the future.
+        // Redis's clock had also reached that time when it logged the command.
         if (command.deliveryMillis() > clock.get()) {
             writes.flush();
             clock.set(command.deliveryMillis());

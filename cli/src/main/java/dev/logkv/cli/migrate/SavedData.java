@@ -46,7 +46,7 @@ public final class SavedData {
     /**
      * Loads all files, or throws. Returns a summary.
      *
-     * @param template has the options of the store and of a scratch server
+     * @param template the options for the store and for the temporary server that replays commands
      */
     public static String load(
             List<Path> files, Path directory, ServerOptions.Builder template, Streams streams)
@@ -117,7 +117,10 @@ public final class SavedData {
         }
     }
 
-    /** Precedes each element, so a stop need not wait for the end of a large value. */
+    /**
+     * Checks for an interrupt, and enforces the size limit. The RDB parser calls this before each
+     * element, so a shutdown need not wait for the end of a large value.
+     */
     private void beforeAllocating(long bytes) {
         streams.checkInterrupted();
         ElementLimit.check(bytes);

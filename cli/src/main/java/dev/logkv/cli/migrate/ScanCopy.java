@@ -51,13 +51,17 @@ final class ScanCopy {
         losses = new SourceLosses(from);
     }
 
-    /** Failures before the first write are not retried: they are probably mistakes. */
+    /**
+     * Copies all selected data, and then verifies it. Failures before the first write are not
+     * retried, because they probably come from wrong arguments.
+     */
     void run() {
         long keyCount = databases.sourceKeyCount(from);
         boolean hasBuckets = databases.isAll() && from.isLogKV();
         List<byte[]> buckets = hasBuckets ? from.buckets() : List.of();
         List<byte[]> replaced = hasBuckets ? to.buckets() : List.of();
-        // A new server with only its health counter is empty, and must not replace a full one.
+        // A source whose only key is the health counter counts as empty, so that a new server
+        // cannot replace a target that has data.
         boolean hasKeys = keyCount > (databases.includes(0) && writes.counterValue() > 0 ? 1 : 0);
         boolean isOccupied =
                 migration.checkContent(
@@ -97,7 +101,9 @@ final class ScanCopy {
         checkSource(link);
     }
 
-    /** Copies or compares only some keys. The target may have any others, and may be in use. */
+    /**
+     * Copies or compares only the matching keys. The target may have other keys, and may be in use.
+     */
     void run(Match match) {
         report.isPartial = true;
         var link = new MasterLink(source, progress, report);
@@ -169,9 +175,12 @@ final class ScanCopy {
     }
 
     /**
-     * Returns the number of equal keys. Equal counts prove that the target has no other keys, but
-     * only if none can have expired, and no health check can have added one. Otherwise the target
-     * is scanned too.
+     * Compares one database on both sides, reports differences, and returns the number of equal
+     * keys.
+     *
+     * <p>The target is also scanned for extra keys, unless equal key counts rule them out. The
+     * counts are conclusive only if no key can have expired, and no health check can have added a
+     * key.
      */
     private long verify(Destination copy, int database) {
         ScannedKeys keys = keys(database);
@@ -207,10 +216,10 @@ final class ScanCopy {
     }
 
     /**
-     * Visits those of the target's keys that the source may lack. Looking up all of them would read
-     * the source in random order, which is slow if its data exceeds the page cache.
+     * Visits the target's keys that the source may lack. Looking up every target key would read the
+     * source in random order, which is slow if its data exceeds the page cache.
      *
-     * @param sums has the source's names
+     * @param sums the sums to which all of the source's key names were added
      */
     private void forEachPossibleExtra(NameSums sums, ToLongFunction<List<byte[]>> visitor) {
         var scan = new KeyScan(target, null, progress);
@@ -285,7 +294,10 @@ final class ScanCopy {
         return sum;
     }
 
-    /** With a Redis source, the target's buckets are not part of the migration. */
+    /**
+     * Returns the buckets to verify: the source's, and if the source is LogKV, also the target's.
+     * With a Redis source, the target's buckets are not part of the migration.
+     */
     private Collection<byte[]> allBuckets() {
         Set<byte[]> names = new TreeSet<>(Arrays::compareUnsigned);
         names.addAll(sourceBuckets());
@@ -295,7 +307,10 @@ final class ScanCopy {
         return names;
     }
 
-    /** A node lists only the buckets of the shards that it leads. */
+    /**
+     * Returns the source's bucket names. Throws a retryable failure if a shard changed its leader
+     * meanwhile, because each node lists only the buckets of the shards that it leads.
+     */
     private List<byte[]> sourceBuckets() {
         Map<Integer, Endpoint> owners = source.refresh().owners();
         List<byte[]> buckets = from.buckets();

@@ -10,12 +10,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects writes to the source by the servers' counts of commands. Unlike a replication offset,
- * those are not changed by expiry.
+ * Detects writes to a migration's source by comparing its per-command call counts before and after
+ * the copy. Unlike a replication offset, a master's counts do not change when keys expire.
  *
- * <p>The counts do not name keys, but a health check's {@code INCR} can still be told from an
- * application's: if the health counter has grown by exactly the number of {@code INCR} calls, none
- * of them was for another key. Any other command that raises the counter is itself reported.
+ * <p>A health check may keep incrementing one key, the <em>health counter</em>. The counts do not
+ * name keys, but if that counter has grown by exactly the number of {@code INCR} calls, no call was
+ * for another key. Any other command that raises the counter is itself reported.
  */
 final class SourceWrites {
 
@@ -31,7 +31,10 @@ final class SourceWrites {
     private final byte @Nullable [] counter;
     private final Inventory inventory;
 
-    /** Whether it is a replica with deadlines, which counts its master's expiry as commands. */
+    /**
+     * Whether the source is a replica that may have expiring keys. Its call counts then include the
+     * deletions that its master sends for expired keys.
+     */
     private final boolean countsExpiry;
 
     private final Map<Endpoint, Counts> before = new HashMap<>();
@@ -52,7 +55,7 @@ final class SourceWrites {
         source.topology().masters().forEach(master -> before.put(master, counts(master)));
     }
 
-    /** Returns how often each write command was called since. */
+    /** Returns the number of calls of each write command since this object was created. */
     SortedMap<String, Long> since() {
         SortedMap<String, Long> writes = new TreeMap<>();
         for (Endpoint master : source.topology().masters()) {

@@ -29,7 +29,10 @@ public final class BoundArguments {
         return prefix != null || from != null || to != null;
     }
 
-    /** Parses the bounds, and returns their range in any bucket. */
+    /**
+     * Parses the bounds, and returns a function that encodes them as a key range for a given
+     * bucket.
+     */
     public Function<BucketText, Range> range(Function<String, Field> parser) {
         Field start = prefix == null ? null : parser.apply(prefix);
         Field lower = from == null ? null : parser.apply(from);
@@ -37,7 +40,10 @@ public final class BoundArguments {
         return text -> text.range(start, lower, upper);
     }
 
-    /** Returns the range of an index that the bounds select, or else that of one index key. */
+    /**
+     * Returns the range of index entries whose index key is {@code equal}, or if {@code equal} is
+     * null, the range that the bounds select.
+     */
     Range range(IndexReader index, @Nullable String equal) {
         byte[] start = BucketText.indexBound(index, equal == null ? prefix : equal, equal == null);
         byte[] lower = BucketText.indexBound(index, from, false);

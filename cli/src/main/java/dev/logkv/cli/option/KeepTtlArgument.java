@@ -2,7 +2,9 @@ package dev.logkv.cli.option;
 
 import picocli.CommandLine.Option;
 
-/** The option {@code --keep-ttl} of the commands that store a file. */
+/**
+ * The option {@code --keep-ttl} of the commands that write the entries of an input file to a store.
+ */
 public final class KeepTtlArgument {
 
     @Option(

@@ -46,7 +46,7 @@ public final class RangeArguments {
     @Option(names = "--limit", paramLabel = "N", description = "At most N entries.")
     private long limit = Long.MAX_VALUE;
 
-    /** Checks the options, before the store is opened. */
+    /** Validates the options and returns their selection. Call this before opening the store. */
     public Selection select(
             BucketArguments bucket, HexArgument hex, JsonArgument json, Streams streams) {
         String name = index;

@@ -19,7 +19,10 @@ import tools.jackson.core.JsonGenerator;
 /** Writes the JSON form of the keys and values of a typed bucket. Thread-safe. */
 public final class TypedJson {
 
-    /** A decimal with more places is written with an exponent, so that its text stays short. */
+    /**
+     * The most decimal places that are written in plain notation. A decimal with more gets an
+     * exponent, so that its text stays short.
+     */
     private static final int PLAIN_SCALE_MAX = 64;
 
     private final StoredCodecs codecs;
@@ -41,8 +44,9 @@ public final class TypedJson {
     /**
      * Returns an entry as a JSON object.
      *
-     * @param isExport whether to mark a record that lacks a component, as an older release's does.
-     *     An import then restores it exactly, and does not keep a later value of that component
+     * @param isExport whether to add {@code "merge": false} if the record lacks a component, as one
+     *     written by an older program may. An import then restores the record exactly, instead of
+     *     keeping the overwritten record's value for that component
      */
     public String entry(byte[] key, byte[] value, @Nullable Instant expiry, boolean isExport) {
         return text(

@@ -24,18 +24,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs the code that an AOT cache should have, while the launcher has the JVM record it. One cache
- * has the code of a standalone server. The other adds that of two nodes between which a shard
- * changes its leader.
+ * The training run for the JVM's ahead-of-time (AOT) cache: it exercises the server while the JVM
+ * records the code in use. The launcher makes two caches. For standalone servers, the training is a
+ * {@link WarmUp}. For cluster nodes, it also starts two nodes and moves a shard's leadership
+ * between them.
  *
  * <p>A slow machine must not fail the training. Nodes have many fixed timeouts, for joining,
  * committing and closing, and a JVM that is still loading classes can miss any of them. The
  * training therefore starts again after a failure, with those classes loaded and its own timeouts
- * doubled. A defect fails every attempt, or exceeds {@link #TIMEOUT}, unless {@link
- * #tolerateSlowness} takes it for slowness.
+ * doubled. A real bug still fails every attempt or exceeds {@link #TIMEOUT}, unless {@link
+ * #tolerateSlowness} mistakes it for slowness.
  */
 final class CacheTraining {
-    /** The system property with which the launcher asks for the cache of nodes. */
+    /** The system property that the launcher sets to train the cache for cluster nodes. */
     private static final String FOR_NODES = "logkv.cache.forNodes";
 
     /** The limit for all attempts together. One attempt usually takes a few seconds. */
@@ -44,7 +45,10 @@ final class CacheTraining {
     /** The factor for the timeouts of the fifth and last attempt. */
     private static final int SCALE_MAX = 16;
 
-    /** A repeated warm-up takes about three seconds. A machine that exceeds this time is slow. */
+    /**
+     * The warm-up time from which a machine counts as slow. Once the classes are loaded, a warm-up
+     * normally takes about three seconds.
+     */
     private static final Duration SLOW_WARM_UP = Duration.ofSeconds(10);
 
     /**
@@ -121,11 +125,13 @@ final class CacheTraining {
     }
 
     /**
-     * Runs the nodes, and ignores a repeated refusal or timeout if the machine is slow. The cache
-     * then has the code that has run so far. Waiting would not help: a leader never hands over to a
-     * node whose reports take two seconds, or whose fsyncs take half a second.
+     * Runs the two-node part of the training. On a slow machine, a refusal or timeout is ignored
+     * from the second attempt on, and the cache gets only the code that has run so far. Longer
+     * timeouts would not help: a leader never hands over to a node whose status reports take two
+     * seconds, or whose fsyncs take half a second.
      *
-     * @param warmUpTime how long the requests and the rehearsal of this attempt have taken
+     * @param warmUpTime how long this attempt's warm-up took, which shows whether the machine is
+     *     slow
      */
     static void tolerateSlowness(Attempt nodes, int scale, Duration warmUpTime)
             throws IOException, InterruptedException {
@@ -138,7 +144,10 @@ final class CacheTraining {
         }
     }
 
-    /** Runs a node's rehearsal of Raft, whose timeouts are short because a real start waits. */
+    /**
+     * Runs the Raft warm-up (an election and some replication), and ignores its timeouts. They are
+     * short because that warm-up normally delays a node's start.
+     */
     private static void rehearse(Path directory) {
         try {
             WarmUp.rehearseRaft(directory);
@@ -156,8 +165,8 @@ final class CacheTraining {
             String password = UUID.randomUUID().toString();
             ServerOptions founding = node(ports, password, scale).clusterInit(1).build();
             try (LogKVServer founder = LogKVServer.start(first.path(), founding)) {
-                // The first node accepts a write only as the leader, which is certain while it
-                // is alone. So this write precedes the start of the second node.
+                // Write before the second node starts: only the leader accepts writes, and the
+                // first node is sure to be the leader only while it is alone.
                 Duration timeout = STEP_TIME_MAX.multipliedBy(scale);
                 retry(founder, timeout, "SET", "key", "value");
                 int port = founder.address().getPort();

@@ -23,12 +23,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files that a server's first start adds to the directory of a Redis: the store, the scratch
- * directory of its load, and the receipt. Closing removes them unless the start has succeeded,
- * because the image of Redis 8 does not repair the permissions of a directory with unknown files.
+ * Manages the files that a server creates when it first starts in a Redis data directory: the
+ * store, a scratch directory into which Redis's data is loaded, and the <em>receipt</em>, a file
+ * that identifies Redis's files at that time.
  *
- * <p>Nothing is removed unless {@link #begin} was called. A lock on the receipt excludes other
- * first starts.
+ * <p>Closing removes these files unless the start has succeeded, so that the user can go back to
+ * Redis: its version 8 container image does not repair the permissions of a directory with unknown
+ * files. Nothing is removed unless {@link #begin} was called. A file lock on the receipt excludes
+ * concurrent first starts.
  */
 final class FirstStart implements Closeable {
     private final Path store;
@@ -36,7 +38,11 @@ final class FirstStart implements Closeable {
     /** The locked receipt; null before {@link #begin}. */
     private @Nullable FileChannel lock;
 
-    /** The receipt of a store that the user has moved away, and may move back; null if none. */
+    /**
+     * The receipt's content before this start, or null if there was no receipt. It is restored
+     * after a failure, because it belongs to a store that the user has moved away and may move
+     * back.
+     */
     private byte @Nullable [] oldReceipt;
 
     private boolean createsDirectory;
@@ -91,7 +97,7 @@ final class FirstStart implements Closeable {
         Files.move(scratch(), store, ATOMIC_MOVE);
         Directories.sync(store.resolveSibling(""));
         hasLoaded = true;
-        discardsStore = createsDirectory; // in case it does not open
+        discardsStore = createsDirectory; // remove the store again if it fails to open
     }
 
     /**
@@ -110,7 +116,7 @@ final class FirstStart implements Closeable {
         }
     }
 
-    /** Keeps the store, whatever happens later. */
+    /** Marks the start as successful, so that {@link #close} keeps the store. */
     void succeed() {
         hasSucceeded = true;
     }
@@ -122,7 +128,8 @@ final class FirstStart implements Closeable {
         }
         try (FileChannel channel = lock) {
             if (discardsStore && EngineTools.writerOf(store) == null) {
-                Files.move(store, scratch(), ATOMIC_MOVE); // a kill must not leave half a store
+                // Rename before deleting, so that a kill cannot leave a partly deleted store.
+                Files.move(store, scratch(), ATOMIC_MOVE);
                 Directories.sync(store.resolveSibling(""));
             }
             Directories.deleteTree(scratch());

@@ -5,11 +5,12 @@ import java.util.Optional;
 
 /**
  * How a server's memory is divided. The launcher sizes the heap, and the server derives its other
- * limits from the heap; scripts get what that leaves. All sizes are in bytes.
+ * limits from the heap; scripts get the remaining memory. All sizes are in bytes.
  *
  * @param limit the container's limit, or the machine's memory
- * @param heap includes the block cache, requests and the transfers of backups
- * @param replicas those of a node, or 0 for a standalone server
+ * @param heap the maximum heap size, which covers the block cache, requests and the transfers of
+ *     backups
+ * @param replicas the number of shard replicas on a cluster node, or 0 for a standalone server
  * @param script the limit of one script, or 0 without scripts
  */
 record MemoryPlan(
@@ -17,26 +18,29 @@ record MemoryPlan(
 
     private static final long MIB = 1 << 20;
 
-    /** Classes, compiled code, the JIT compiler's working memory and thread stacks. */
+    /**
+     * The JVM's own memory: classes, compiled code, the JIT compiler's working memory and stacks.
+     */
     private static final long JVM_BYTES = 80 * MIB;
 
-    /** What Ratis and gRPC add to that, with their direct buffers. */
+    /** The extra memory that Ratis and gRPC need on a cluster node, including direct buffers. */
     private static final long NODE_BYTES = 56 * MIB;
 
     private static final long REPLICA_BYTES = 8 * MIB;
     private static final long S3_BYTES = 24 * MIB;
 
-    /** With less, the kernel keeps evicting the JVM's own code and the active log segment. */
+    /**
+     * The minimum memory left for the page cache. With less, the kernel keeps evicting the JVM's
+     * own code and the active log segment.
+     */
     private static final long PAGE_CACHE_BYTES_MIN = 24 * MIB;
 
-    /**
-     * Unread replies are in direct buffers, and the server limits them to this part of the heap.
-     */
+    /** The server limits unread replies, which are in direct buffers, to 1/4 of the heap size. */
     private static final int REPLIES_PART_OF_HEAP = 4;
 
     /**
-     * Scripts get about this part of the limit in any case, since the other parts rarely all peak
-     * at once.
+     * The script limit is not lowered below about 1/32 of all memory, even if the plan then does
+     * not fit, because the other consumers rarely all peak at once.
      */
     private static final int SCRIPT_PART_MIN = 32;
 
@@ -109,8 +113,9 @@ record MemoryPlan(
     }
 
     /**
-     * The limit applies to a run on the event loop, to what functions retain, and to the runs on a
-     * node's shard threads together. The overhead of malloc adds a quarter.
+     * Returns the most memory that Lua can use. The script limit applies separately to the script
+     * on the event loop, to the data that functions retain, and on a cluster node to all scripts on
+     * shard threads together. The overhead of malloc adds a quarter.
      */
     private long lua() {
         return script * (replicas == 0 ? 2 : 3) * 5 / 4;

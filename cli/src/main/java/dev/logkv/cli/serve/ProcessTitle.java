@@ -17,13 +17,15 @@ final class ProcessTitle {
 
     private ProcessTitle() {}
 
-    /** Erases all that follows an option's name. Returns false if the system does not allow it. */
+    /**
+     * Erases all arguments after an option's name. Returns false if the system does not allow it.
+     */
     static boolean eraseAfter(String option) {
         try {
             String arguments = Files.readString(Path.of("/proc/self/cmdline"), ISO_8859_1);
             int found = arguments.indexOf("\0" + option);
             if (found < 0) {
-                return true; // a program has called the command
+                return true; // called from Java code, so the process list lacks the option
             }
             String stat = Files.readString(Path.of("/proc/self/stat"), ISO_8859_1);
             String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
@@ -33,7 +35,7 @@ final class ProcessTitle {
                 var secret = new byte[arguments.length() - kept];
                 memory.readFully(secret);
                 if (!arguments.endsWith(new String(secret, ISO_8859_1))) {
-                    return false; // an emulator has reported another address
+                    return false; // the address is wrong, as can happen under an emulator
                 }
                 memory.seek(memory.getFilePointer() - secret.length);
                 memory.write(new byte[secret.length]);

@@ -17,27 +17,32 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the files of a Redis whose directory or volume a server has been given. For a plain {@code
- * serve}, they are no reason to refuse the start, because {@code logkv migrate} needs that very
- * server as its target.
+ * Finds Redis's snapshots and append-only files in a server's directory or volume. Without {@code
+ * --as-redis-server}, these files cause only a warning: the server must still start, so that {@code
+ * logkv migrate} can copy their data into it.
  */
 final class RedisFiles {
     private static final String NAMES = "{*.rdb,*.aof,appendonlydir}";
 
-    /** The image keeps the store in this subdirectory of its volume. */
+    /** The container image keeps the store in this subdirectory of its volume. */
     private static final String IMAGE_DIRECTORY = "store";
 
     private static final Pattern MANIFEST_LINE =
             Pattern.compile("file (\\S+) seq \\d+ type ([bih])(?: .*)?|#.*|");
 
-    /** The variable in which the image lists directories, one on each line. */
+    /**
+     * The environment variable in which the container's start script lists other directories with
+     * Redis data, one per line.
+     */
     private static final String OTHER_VOLUMES = "_LOGKV_REDIS_DIRECTORIES";
 
     private static final int FILES_SHOWN = 3;
 
     private RedisFiles() {}
 
-    /** Returns a warning if there are such files where a server keeps its data. */
+    /**
+     * Returns a warning if the store's directory or its container volume holds Redis data files.
+     */
     static Optional<String> warning(Path directory) {
         Path absolute = directory.toAbsolutePath().normalize();
         List<Path> files = new ArrayList<>(filesIn(absolute));
@@ -48,7 +53,8 @@ final class RedisFiles {
         if (files.isEmpty()) {
             return Optional.empty();
         }
-        // A snapshot beside an append-only file is older than that.
+        // Suggest migrating from the file only for a lone snapshot. An append-only file beside it
+        // would have newer data.
         String remedy =
                 files.size() == 1 && files.getFirst().toString().endsWith(".rdb")
                         ? "run 'logkv migrate " + files.getFirst()
@@ -64,7 +70,9 @@ final class RedisFiles {
                                 remedy));
     }
 
-    /** Warns of the volumes in which the image's start script has found other files of Redis. */
+    /**
+     * Logs a warning for each other volume in which the container's start script found Redis data.
+     */
     static void warnOfOtherVolumes() {
         System.getenv()
                 .getOrDefault(OTHER_VOLUMES, "")
@@ -81,13 +89,17 @@ final class RedisFiles {
         return Stream.concat(snapshot(redis).stream(), appendOnly(redis).stream()).toList();
     }
 
-    /** Returns Redis's snapshot, or the parts of its append-only file in order, or nothing. */
+    /**
+     * Returns the files to load: the parts of the append-only file in order if it exists and is
+     * enabled, otherwise the snapshot if it exists.
+     */
     static List<Path> toLoad(RedisSettings redis) throws IOException {
         List<Path> snapshot = snapshot(redis);
         List<Path> log = appendOnly(redis);
         String setting = redis.value("appendonly", "");
         if (setting.isEmpty() && lastModified(log) > lastModified(snapshot)) {
-            // The setting may just have been removed, or a copy may have changed the times.
+            // Let the user choose: 'appendonly' may just have been removed from the settings, or
+            // copying the files may have changed their modification times.
             throw CommandFailure.usage(
                     log.getLast()
                             + " is newer than Redis's snapshot; give '--appendonly yes' to load it, or '--appendonly no'");
@@ -118,7 +130,7 @@ final class RedisFiles {
             if (!entry.matches()) {
                 throw CommandFailure.badInput(manifest + " has the unexpected line " + line);
             }
-            if (entry.group(2) != null && !entry.group(2).equals("h")) { // history
+            if (entry.group(2) != null && !entry.group(2).equals("h")) { // 'h' marks obsolete parts
                 files.add(
                         entry.group(2).equals("b") ? 0 : files.size(),
                         parts.resolve(entry.group(1)));
@@ -127,7 +139,10 @@ final class RedisFiles {
         return files;
     }
 
-    /** Only names count, since the files may belong to another user. */
+    /**
+     * Returns the sorted entries of a directory that are named like Redis data files. Their content
+     * is not checked, because they may belong to another user.
+     */
     static List<Path> filesIn(Path directory) {
         var files = new ArrayList<Path>();
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, NAMES)) {

@@ -21,8 +21,9 @@ import java.util.List;
 
 /**
  * Creates a server's store from the files of the Redis that it replaces. The store is built under
- * another name, so it is either complete or absent. Redis's files stay unchanged, and a receipt
- * beside the store identifies those that existed when it was created.
+ * another name, so it is either complete or absent. Redis's files stay unchanged, and a
+ * <em>receipt</em> file beside the store identifies them as they were when the store was created,
+ * so that later writes by Redis are detected.
  */
 final class RedisImport {
     private final FirstStart start;
@@ -38,8 +39,8 @@ final class RedisImport {
     }
 
     /**
-     * Returns the files to load, which is none if there is a store already. It then checks that
-     * Redis's files are unchanged.
+     * Returns the Redis files to load. If the store already exists, checks that Redis has not
+     * changed its files since, and returns an empty list.
      */
     List<Path> filesToLoad() throws IOException {
         if (DiskStores.holdsStore(store)) {
@@ -63,7 +64,8 @@ final class RedisImport {
         }
         if (Files.isWritable(store.resolveSibling(""))) {
             start.begin();
-            start.writeReceipt(List.of()); // so that files that appear later are noticed
+            // Write an empty receipt, so that Redis files that appear later are detected.
+            start.writeReceipt(List.of());
         }
         RedisFiles.warnOfOtherVolumes();
         RedisFiles.warning(store).ifPresent(ServerLog::warn);
@@ -88,6 +90,7 @@ final class RedisImport {
         }
     }
 
+    /** Throws if Redis's files differ from the receipt. Returns whether there are any files. */
     private boolean checkUnchanged(List<Path> files) throws IOException {
         if (!Files.readAllLines(receipt).containsAll(identities(files))) {
             throw CommandFailure.unusable(
@@ -127,7 +130,11 @@ final class RedisImport {
         }
     }
 
-    /** A snapshot ends with its checksum, and a log grows. A copy may have other times. */
+    /**
+     * Returns a line for each file with its name, length and last 16 bytes. That detects changes,
+     * because a snapshot ends with its checksum and an append-only file grows. Modification times
+     * are not used, because copying a file may change them.
+     */
     private static List<String> identities(List<Path> files) throws IOException {
         var lines = new ArrayList<String>();
         for (Path file : files) {

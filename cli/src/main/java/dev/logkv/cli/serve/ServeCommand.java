@@ -91,7 +91,7 @@ public final class ServeCommand implements Callable<Integer> {
 
     private final StoreArguments store = new StoreArguments();
 
-    /** Adds the {@link ServeOption}s, and then those of the store. */
+    /** Adds every {@link ServeOption} to the command, followed by the store's options. */
     static final class Rows implements IModelTransformer {
         @Override
         public CommandSpec transform(CommandSpec command) {
@@ -148,7 +148,11 @@ public final class ServeCommand implements Callable<Integer> {
         }
     }
 
-    /** Reports a failure itself, because after a signal the process ends when this returns. */
+    /**
+     * Runs the server, or only checks its settings, and returns the exit code. Failures are printed
+     * here instead of thrown, because after a signal the process ends as soon as this method
+     * returns.
+     */
     private int serve(ServeArguments arguments, SettingsReport report, StopSignal stop)
             throws Exception {
         try {

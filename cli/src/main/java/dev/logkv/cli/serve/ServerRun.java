@@ -61,7 +61,10 @@ final class ServerRun {
 
     private static final int PORT_DEFAULT = 6379;
 
-    /** A node that takes longer to stop is halted, which loses nothing: its Raft log is fsynced. */
+    /**
+     * The time limit for a cluster node's shutdown. The JVM is then halted, which loses nothing
+     * because the Raft log is fsynced.
+     */
     private static final long NODE_STOP_SECONDS = 30;
 
     private final ServeArguments given;
@@ -92,9 +95,9 @@ final class ServerRun {
     }
 
     /**
-     * Returns when the server has stopped and the store is closed.
+     * Runs the server, and returns once it has stopped and the store is closed.
      *
-     * @param origins those of the settings that are not on the command line
+     * @param origins log lines that say where the settings came from, except for command-line flags
      */
     static void run(
             ServeArguments given,
@@ -107,7 +110,7 @@ final class ServerRun {
         boolean isMember = ClusterProvider.isMember(store.directory());
         boolean isNode = isMember || given.foundsOrJoins();
         if (isNode) {
-            limitNameCaches(); // before the first lookup
+            limitNameCaches(); // must precede the first DNS lookup
             JitDirectives.addForNode();
         }
         ServerSettings settings =
@@ -157,7 +160,10 @@ final class ServerRun {
         return options;
     }
 
-    /** Serves the store. If that has to be loaded from Redis's files, the ports open first. */
+    /**
+     * Serves the store, after creating it from Redis's files if necessary. The ports are already
+     * open during that load, and clients get {@code LOADING} errors.
+     */
     private void replaceRedis(RedisImport redis, Streams streams) throws IOException {
         List<Path> files = redis.filesToLoad();
         if (files.isEmpty()) {
@@ -177,14 +183,14 @@ final class ServerRun {
                 server.awaitClose(); // throws if the server has failed
                 return;
             }
-            // The server is listed again, so that it closes before its store.
+            // The server is a resource of this try too, so that it closes before its store.
             try (Stores.Session session = openStore();
                     var _ = firstStart.watch(session.db());
                     server) {
                 warnIfFull(session.db());
                 server.serve(session.db());
                 if (streams.isInterrupted()) {
-                    server.awaitClose(); // it has ended during the last steps of the load
+                    server.awaitClose(); // the server stopped just as the load was finishing
                 } else {
                     serveUntilStopped(server, session.db(), warmUp);
                 }
@@ -293,8 +299,8 @@ final class ServerRun {
     }
 
     /**
-     * A node's name may resolve late, or to a new address. The JDK and gRPC would cache it for 30
-     * s.
+     * Shortens DNS caching, because a node's host name may become resolvable late, or get a new
+     * address. By default, the JDK and gRPC cache an address for 30 s.
      */
     private static void limitNameCaches() {
         Security.setProperty("networkaddress.cache.ttl", "2");
@@ -302,7 +308,11 @@ final class ServerRun {
         System.getProperties().putIfAbsent("networkaddress.cache.ttl", "2");
     }
 
-    /** Returns the latch that starts the limit. By then, no thread or memory may be left. */
+    /**
+     * Starts a thread that halts the JVM if the node's shutdown takes too long, and returns the
+     * latch that starts its timer. The thread is created in advance, because the process may be out
+     * of threads or memory at shutdown.
+     */
     private static CountDownLatch limitStop() {
         var stopping = new CountDownLatch(1);
         Runtime runtime = Runtime.getRuntime();
@@ -390,7 +400,10 @@ final class ServerRun {
         }
     }
 
-    /** Fails if an address cannot be bound, so that no empty store is left behind. */
+    /**
+     * Throws if an address cannot be bound. Called before a store is created, so that a failed
+     * start leaves no empty store behind.
+     */
     private static void checkFree(String option, InetSocketAddress address) {
         try (var socket = new ServerSocket()) {
             socket.bind(address);
@@ -439,7 +452,7 @@ final class ServerRun {
         try (Cursor cursor = db.scan(Range.all())) {
             return cursor.next();
         } catch (LogKVException.Corruption _) {
-            return true; // the store has logged it, and the other keys can still be served
+            return true; // the store has logged the corruption, and can serve the other keys
         }
     }
 

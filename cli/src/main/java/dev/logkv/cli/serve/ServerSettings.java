@@ -38,7 +38,7 @@ import java.util.function.Consumer;
  * The checked settings of the {@code serve} command.
  *
  * @param bind the address of a standalone server
- * @param clientsMax as given, or lower if the process may not open as many files
+ * @param clientsMax the configured client limit, lowered if the limit on open files requires it
  * @param protection describes the encryption and authentication
  */
 record ServerSettings(
@@ -56,10 +56,16 @@ record ServerSettings(
      */
     private static final int DESCRIPTORS_RESERVED = 256;
 
-    /** What cold reads take at a low limit: the files that stay open, and one for each loader. */
+    /**
+     * The minimum number of file descriptors reserved for disk reads: for the files that the engine
+     * keeps open, and one for each thread that loads uncached data.
+     */
     private static final long DESCRIPTORS_OF_READS_MIN = 128;
 
-    /** Above this limit, the engine keeps a quarter of the excess open too, up to a maximum. */
+    /**
+     * If the limit on open files exceeds this value, the engine uses a quarter of the excess for
+     * reads too, up to {@link #DESCRIPTORS_OF_READS_MAX}.
+     */
     private static final int DESCRIPTORS_LOW_LIMIT = 16_384;
 
     private static final int DESCRIPTORS_OF_READS_MAX = 8_192;
@@ -160,7 +166,8 @@ record ServerSettings(
         if (!given.has(SCRIPTS) || given.has(SCRIPT_MEMORY)) {
             return plan;
         }
-        // Redis does not limit the memory of a script.
+        // Redis does not limit a script's memory, so its replacement gets the largest limit that
+        // fits.
         return given.redis().isPresent() ? plan.withLargestScript() : plan.withDefaultScript();
     }
 
@@ -196,7 +203,10 @@ record ServerSettings(
         }
     }
 
-    /** Returns as many of the wanted clients as a limit on open files allows. */
+    /**
+     * Returns the client limit: {@code wanted}, or less with a warning if the limit on open files
+     * is too low.
+     */
     static int clientsMax(int wanted, long descriptorsMax, Consumer<String> warnings) {
         if (wanted < 1) {
             throw CommandFailure.usage("--max-clients is " + wanted + "; must be at least 1");

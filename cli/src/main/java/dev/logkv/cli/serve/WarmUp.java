@@ -24,8 +24,9 @@ import java.util.function.LongSupplier;
 
 /**
  * Runs requests on a scratch server, so that the JVM compiles their code before heavy traffic
- * arrives. A standalone server warms up while it already serves its clients. A node warms up before
- * it starts, and meanwhile {@linkplain ClusterProvider#warmUp rehearses Raft}.
+ * arrives. A standalone server warms up while it already serves its clients. A cluster node warms
+ * up before it starts, and meanwhile runs a {@linkplain ClusterProvider#warmUp rehearsal}: a Raft
+ * election and some replication on loopback ports.
  *
  * <p>The scratch server listens on a free loopback port, with a random password, and keeps its data
  * in a temporary directory. It shares nothing but the process with the real server. The warm-up is
@@ -36,14 +37,15 @@ final class WarmUp implements AutoCloseable {
     static final String PREFIX = "logkv-warm-up";
 
     /**
-     * The real server's input that ends a warm-up: about a thousand small requests. Heavy traffic
-     * sends that at once, and then warms the server up itself. Health checks and a trickle do not.
+     * The warm-up ends once the real server has received this many bytes, about a thousand small
+     * requests. Heavy traffic reaches the threshold at once, and warms up the server by itself.
+     * Health checks and light traffic stay below it.
      */
     static final long TRAFFIC_BYTES = 32 << 10;
 
     /**
-     * Clients that were waiting for the server get this long to show whether they bring heavy
-     * traffic.
+     * The delay before a standalone server's warm-up, which is skipped if heavy traffic arrives in
+     * that time.
      */
     private static final Duration DELAY = Duration.ofSeconds(1);
 
@@ -57,13 +59,20 @@ final class WarmUp implements AutoCloseable {
 
     private static final Duration ABANDONED_AFTER = Duration.ofMinutes(10);
 
-    /** This many exchanges take the request path through the optimizing compiler. */
+    /**
+     * The number of round trips after which the JIT compiler has fully optimized the request path.
+     */
     private static final int EXCHANGES = 60_000;
 
-    /** Small, so that flushes and compactions run too. */
+    /**
+     * The scratch store's log segment size. It is small so that flushes and compactions run too.
+     */
     private static final long SEGMENT_BYTES = 1 << 20;
 
-    /** Small, so that the scratch server fits beside the real one in the smallest container. */
+    /**
+     * The scratch server's memory budget. It is small so that both servers fit in the smallest
+     * container.
+     */
     private static final long MEMORY_BYTES = Math.min(16 << 20, Runtime.getRuntime().maxMemory());
 
     private static final Executor THREADS =
@@ -76,7 +85,7 @@ final class WarmUp implements AutoCloseable {
     /**
      * Prepares a warm-up.
      *
-     * @param template has the real server's options that choose code, such as its compression
+     * @param template the real server's options that affect which code runs, such as compression
      */
     WarmUp(ServerOptions.Builder template) {
         this.template = template;
@@ -85,12 +94,12 @@ final class WarmUp implements AutoCloseable {
     /**
      * Starts to warm up beside a standalone server, and returns at once.
      *
-     * @param receivedBytes the real server's input so far
-     * @return completes when the warm-up has ended
+     * @param receivedBytes supplies the number of bytes that the real server has received
+     * @return a future that completes when the warm-up has ended
      */
     CompletableFuture<?> startBeside(LongSupplier receivedBytes) {
-        long earlierBytes =
-                receivedBytes.getAsLong(); // clients may have polled during the first load
+        // Ignore earlier traffic: clients may have polled while Redis's files were loading.
+        long earlierBytes = receivedBytes.getAsLong();
         BooleanSupplier isNeedless =
                 () ->
                         stopRequest.isDone()
@@ -115,8 +124,9 @@ final class WarmUp implements AutoCloseable {
     }
 
     /**
-     * Warms up while the process serves nothing, and returns a line for the log. It mutes all
-     * threads, because the real node inherits some of Ratis's.
+     * Warms up while the process serves nothing, and returns a line for the log. Logging is muted
+     * globally instead of per thread, because the real node reuses some of Ratis's threads, which
+     * would otherwise stay muted.
      *
      * @param rehearsal runs beside the requests, in the scratch directory
      * @param waitMax after this time, the warm-up is abandoned
@@ -152,7 +162,10 @@ final class WarmUp implements AutoCloseable {
         await(ended, STOP_WAIT_MAX);
     }
 
-    /** Returns a line for the log. A failure only ends the warm-up. */
+    /**
+     * Runs the warm-up, and returns its outcome as a log message. A failure is reported in the
+     * message instead of thrown.
+     */
     private String attempt(Consumer<Path> rehearsal, BooleanSupplier isNeedless) {
         long startNanos = System.nanoTime();
         try {
@@ -171,7 +184,7 @@ final class WarmUp implements AutoCloseable {
      * Runs the requests and the rehearsal, and returns the number of requests.
      *
      * @param timeMax limits the requests, including the start of their server
-     * @param isNeedless is asked before each round of requests, and ends them by returning true
+     * @param isNeedless polled between groups of requests; true stops the requests
      */
     long runInScratchDirectory(
             Consumer<Path> rehearsal, Duration timeMax, BooleanSupplier isNeedless)
@@ -208,7 +221,8 @@ final class WarmUp implements AutoCloseable {
         String password = UUID.randomUUID().toString();
         ServerOptions options =
                 template.port(0).password(password).memoryBytes(MEMORY_BYTES).build();
-        // With the shared resources, the real store's metrics would count this one's cache hits.
+        // Give the scratch store its own resources. Otherwise its cache hits would appear in the
+        // real store's metrics.
         Options storeOptions =
                 options.storeOptions()
                         .segmentBytes(SEGMENT_BYTES)

@@ -28,7 +28,10 @@ final class PlainCommands {
     private final LogKV db;
     private final Output out;
 
-    /** Valid until a full command runs, which may drop a bucket or change its codecs. */
+    /**
+     * The cached text converters, by bucket name. Cleared whenever a command goes through picocli,
+     * because that command may drop a bucket or change its codecs.
+     */
     private final Map<String, BucketText> texts = new HashMap<>();
 
     PlainCommands(LogKV db, Output out) {
@@ -88,7 +91,7 @@ final class PlainCommands {
             }
             byte[] value = text.merged(key, field(words, 2));
             if (text.takeIncomplete()) {
-                return NOT_PLAIN; // the full command warns of that too
+                return NOT_PLAIN; // the full command warns that the record lacks components
             }
             bucket.put(key, value, Durability.BUFFERED);
             return ExitCodes.OK;

@@ -227,7 +227,8 @@ public final class ExportCommand implements Callable<Integer> {
                         progress.update(entries.incrementAndGet());
                         context.streams().checkInterrupted();
                     });
-            // Makes the result an independent store, which no later apply may replace.
+            // End by dropping the replication state, so that applying the export creates an
+            // independent store, not a replica that a later apply could replace.
             lines.change(new Change.DropBucket(AppliedChanges.BUCKET));
             lines.commit(snapshot.sequence(), snapshot.sequence(), false, db.storeId(), null);
         }

@@ -237,7 +237,7 @@ public final class ImportCommand implements Callable<Integer> {
                     };
             exitCode = end.run(bulk ? loading : work);
         } finally {
-            if (!bulk) { // a load reports only once it is committed
+            if (!bulk) { // a bulk load reports its overwrites above, and only if it commits
                 overwrites.report(context.streams());
             }
         }
@@ -250,7 +250,10 @@ public final class ImportCommand implements Callable<Integer> {
         return exitCode;
     }
 
-    /** A number can be appended only to text or bytes. */
+    /**
+     * Rejects an {@code --on-duplicate} rule that appends a number to keys, unless the bucket's
+     * keys are text or bytes.
+     */
     private void checkNumbering() {
         boolean appends = onDuplicate == OnDuplicate.NUMBER || onDuplicate == OnDuplicate.ORDERED;
         StoredCodecs codecs = appends ? text.codecs() : null;

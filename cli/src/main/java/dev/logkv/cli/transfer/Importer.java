@@ -67,7 +67,7 @@ final class Importer {
     private long skipped;
     private @Nullable String firstProblem;
 
-    /** Receives the first key and value of the current file; null once it has. */
+    /** The listener for the current file's first key and value; null once it has been called. */
     private @Nullable BiConsumer<byte[], byte[]> onFirst;
 
     /**
@@ -96,7 +96,7 @@ final class Importer {
         this.onStored = onStored;
     }
 
-    /** Sets the listener for the next record. */
+    /** Sets a listener that is called once, with the key and value of the next record. */
     void onFirst(BiConsumer<byte[], byte[]> listener) {
         onFirst = listener;
     }
@@ -137,11 +137,11 @@ final class Importer {
         commit();
     }
 
-    /** Adds a record to the batch, and returns whether that is full. */
+    /** Adds a record to the batch, and returns whether the batch should be committed now. */
     private boolean add(RecordReader records) throws BadRecordException {
         byte[] value = records.value();
         if (value.length >= BATCH_BYTES) {
-            commit(); // a failure to store it must not lose the earlier records
+            commit(); // first, so that a failure on the large value loses no earlier record
             BadRecordException.checkValue(records.place(), value.length);
         }
         if (buckets.changesAt(records)) {

@@ -5,10 +5,10 @@ import dev.logkv.engine.index.Rows.IndexRow;
 /**
  * A declared index, together with the stored index that holds its entries.
  *
- * @param row the stored row as of the start or the end of the build
+ * @param row the index's metadata row as of the start or the end of the build
  * @param prefix the bytes with which the keys of its entries start
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared
+@SuppressWarnings("ArrayRecordComponent") // equals and hashCode may use the array's identity
 record ActiveIndex(IndexDeclaration declared, IndexRow row, byte[] prefix) {
 
     ActiveIndex(IndexDeclaration declared, IndexRow row) {

@@ -14,12 +14,20 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way in which a view of a typed bucket reads and writes: in the current state, or through a
+ * Routes the reads and writes of a typed bucket's view: to the store's current state, or through a
  * snapshot, a transaction or a batch. Thread-safe.
+ *
+ * <p>A write normally runs in a transaction, so that a record and its index entries change
+ * atomically. The transaction watches the bucket's <em>codec row</em>, a metadata entry that is
+ * rewritten when an index is added or the codecs change, so it conflicts with such a change. A
+ * <em>direct write</em> is the fast path without a transaction.
  */
 final class BucketAccess<K, V> {
 
-    /** Aborts a direct write that a new index or new codecs have overtaken. */
+    /**
+     * Aborts a direct write if a concurrent change of indexes or codecs makes a transaction
+     * necessary.
+     */
     private static final class NeedsTransaction extends IllegalStateException {
         private static final long serialVersionUID = 1;
     }
@@ -87,7 +95,9 @@ final class BucketAccess<K, V> {
         }
     }
 
-    /** Returns an index if it can be read without any check, otherwise null. */
+    /**
+     * Returns the active index if it is built and this handle already trusts it, otherwise null.
+     */
     @Nullable ActiveIndex ifAccepted(IndexTrust index) {
         return index.ifAccepted(lifecycle.indexes.layout());
     }
@@ -117,7 +127,7 @@ final class BucketAccess<K, V> {
 
     /**
      * Tries a write without a transaction, which is possible while the bucket has no index and its
-     * records have no unknown components.
+     * records have no components unknown to these codecs.
      *
      * @param write receives a precondition, which it must run under the store's write lock
      * @return the result of the write, or null if nothing was written and a transaction is needed
@@ -145,9 +155,11 @@ final class BucketAccess<K, V> {
     }
 
     /**
-     * Runs a write without a result, which a batch can take.
+     * Runs a write that returns no result. In a batch view, the write is deferred until the batch
+     * commits.
      *
-     * @param ignoresExpiry whether its effect is the same if a record expires while it runs
+     * @param ignoresExpiry true if the write has the same effect when a record expires meanwhile,
+     *     so that the expiry need not cause a conflict
      */
     void write(boolean ignoresExpiry, Consumer<IndexedWriter> operation) {
         if (batch != null) {
@@ -167,7 +179,7 @@ final class BucketAccess<K, V> {
                 bucket.host().ignoringExpiry(writer.transaction(), () -> operation.apply(writer));
     }
 
-    /** Runs a write in this view's transaction, or else in one of its own. */
+    /** Runs a write in this view's transaction, or else in a new transaction. */
     <R extends @Nullable Object> R update(Function<IndexedWriter, R> operation) {
         if (isCurrent()) {
             return bucket.host()
@@ -205,7 +217,9 @@ final class BucketAccess<K, V> {
         return snapshot == null && transaction == null;
     }
 
-    /** Returns a bucket as this view reads it. */
+    /**
+     * Returns a reader of the target bucket that uses this view's snapshot or transaction, if any.
+     */
     BucketReader reader(Bucket target) {
         if (isCurrent()) {
             return target;
@@ -215,7 +229,12 @@ final class BucketAccess<K, V> {
                 : requireNonNull(transaction).reader(target);
     }
 
-    /** Refuses a method that only the current state supports. */
+    /**
+     * Throws if this view belongs to a transaction, a batch or a snapshot, or if the bucket was
+     * migrated since the handle was opened.
+     *
+     * @param method the calling method's name, for the error message
+     */
     void checkWhole(String method) {
         codecs.check(bucket.history());
         if (batch != null || !isCurrent()) {

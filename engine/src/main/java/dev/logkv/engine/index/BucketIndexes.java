@@ -14,19 +14,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Keeps the {@link Layout} of one bucket, and applies the decisions of {@link IndexPolicy} to that
- * layout and to the stored rows. Thread-safe: every change holds the bucket's metadata lock.
+ * Keeps one bucket's {@link Layout}, the list of indexes that writers maintain, and applies the
+ * decisions of {@link IndexPolicy} to that layout and to the indexes' metadata rows. Thread-safe:
+ * every change holds the bucket's metadata lock.
  *
- * <p>The invariant is that <em>a stored index whose row has the store's token has seen every write
- * to the bucket</em> since its build began. Each kind of writer keeps it:
+ * <p>The invariant is that <em>a stored index whose row has the store's {@linkplain Host#token
+ * token} has seen every write to the bucket</em> since its build began. Each kind of writer keeps
+ * it:
  *
  * <ul>
  *   <li>A typed write maintains every index in the layout, whichever handle has declared it, and
  *       first drops the stored indexes that no handle has declared.
- *   <li>A write of bytes is refused while the layout has an index. Otherwise it first revokes the
- *       tokens of the bucket's indexes.
- *   <li>An older release removes the store's token when it opens the store for writing. A restored
- *       or repaired store never had one.
+ *   <li>A raw write, through the untyped API, is refused while the layout has an index. Otherwise
+ *       it first revokes the tokens of the bucket's indexes.
+ *   <li>A LogKV release without index support removes the store's token when it opens the store for
+ *       writing. A restored or repaired store never had one.
  * </ul>
  *
  * <p>A new index must not miss a write that is in progress. The new layout is therefore published
@@ -38,7 +40,7 @@ final class BucketIndexes {
     private final StoredBucket bucket;
     private final Host host;
 
-    /** Always empty in a read-only store. */
+    /** The indexes that writers currently maintain. Always empty in a read-only store. */
     private volatile Layout layout = new Layout(List.of(), false);
 
     BucketIndexes(StoredBucket bucket) {
@@ -79,7 +81,10 @@ final class BucketIndexes {
         }
     }
 
-    /** Returns the rows of the stored indexes that a write must drop, given the active ones. */
+    /**
+     * Returns the rows of the stored indexes that are not among the given active indexes, by name.
+     * They must be dropped before a write.
+     */
     private Map<String, IndexRow> undeclared(List<ActiveIndex> indexes) {
         var declared = new HashMap<String, IndexDeclaration>();
         indexes.forEach(active -> declared.put(active.name(), active.declared()));
@@ -123,7 +128,7 @@ final class BucketIndexes {
         synchronized (bucket) {
             bucket.checkExists();
             host.refuseWrites(bucket.records(), true);
-            bucket.entries(); // creates the bucket of the entries
+            bucket.entries(); // creates the internal bucket for index entries, if it is missing
             long token = host.ensureToken();
             Map<String, IndexRow> rows = bucket.rows();
             var toCompare = new ArrayList<ActiveIndex>();
@@ -153,9 +158,9 @@ final class BucketIndexes {
     }
 
     /**
-     * Compares indexes with the records, activates the correct ones, and returns the others. No
-     * write may commit between the comparison and the activation. The layout therefore sends all
-     * writers to {@link #dropUndeclared}, where they wait for the metadata lock.
+     * Compares indexes with the records, activates the correct indexes, and returns the incorrect
+     * ones. No write may commit between the comparison and the activation. The layout therefore
+     * sends all writers to {@link #dropUndeclared}, where they wait for the metadata lock.
      */
     private List<IndexDeclaration> compare(List<ActiveIndex> indexes, long token) {
         layout = new Layout(layout.indexes(), true);
@@ -175,7 +180,8 @@ final class BucketIndexes {
                 bucket.write(batch -> bucket.putRow(batch, index.name(), row));
                 layout = layout.with(new ActiveIndex(declared, row));
             } else {
-                if (!declared.codecs().isTrial()) { // a migration is expected to change the keys
+                // no warning in a migration, where keys may change
+                if (!declared.codecs().isTrial()) {
                     host.warn(
                             declared
                                     + " has missed a write or a change of its codecs, and is rebuilt");
@@ -204,8 +210,8 @@ final class BucketIndexes {
         }
         Map<String, IndexRow> old = bucket.rows();
         old.keySet().retainAll(indexes.stream().map(IndexDeclaration::name).toList());
-        // The old indexes are revoked first. Writers stop maintaining them before their deletion,
-        // and a crash may come in between.
+        // Revoke the old indexes' tokens first. Writers stop maintaining these indexes before they
+        // are deleted, and a crash in between must not leave them trusted.
         bucket.write(
                 batch ->
                         old.forEach(
@@ -236,8 +242,8 @@ final class BucketIndexes {
     }
 
     /**
-     * Returns the named indexes that still need a build. An index starts again if its stored part
-     * cannot be kept, which happens after a bulk load or a failed reset.
+     * Returns the named indexes that still need a build. An index is emptied first if its partial
+     * build cannot be trusted, which happens after a bulk load or a failed reset.
      */
     List<ActiveIndex> prepareBuild(List<String> names) {
         synchronized (bucket) {
@@ -258,7 +264,7 @@ final class BucketIndexes {
         }
     }
 
-    /** Opens indexes to queries, after the last step of their build was committed. */
+    /** Makes indexes available to queries, after the last step of their build was committed. */
     void markBuilt(List<ActiveIndex> indexes) {
         synchronized (bucket) {
             bucket.checkExists();

@@ -6,10 +6,12 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
- * A reentrant lock that virtual threads on Java 21 can take inside their own monitors. A thread
- * that waits inside a monitor keeps its carrier, and such threads can occupy all carriers. The
- * holder therefore keeps its carrier too, by running inside a monitor. Waiters poll, because the
- * first thread in the queue may have no carrier.
+ * The reentrant lock that serializes a bucket's index builds, migrations and other long changes.
+ *
+ * <p>A plain lock could deadlock on Java 21. There, a virtual thread that waits inside a monitor
+ * pins its carrier thread, and enough such waiters leave no carrier for the lock holder. The holder
+ * therefore pins its own carrier, by running inside a monitor. Waiters poll, because the first
+ * thread in the lock's queue may have no carrier to run on.
  */
 final class ChangeLock {
 
@@ -21,7 +23,9 @@ final class ChangeLock {
     <R> R call(Supplier<R> action) {
         boolean isInterrupted = false;
         for (boolean isLocked = lock.tryLock(); !isLocked; ) {
-            try (var ignored = SpareCarriers.watch()) { // the holder may run application code
+            // Allow spare carriers during the wait: the lock holder may run application code that
+            // needs another virtual thread.
+            try (var ignored = SpareCarriers.watch()) {
                 isLocked = lock.tryLock(POLL_MILLIS, TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
                 isInterrupted = true;

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts stored records with a sequence of migrations. Each migration decodes the bytes that its
- * predecessor has encoded, exactly as if a release of its own had stored them. Immutable.
+ * predecessor has encoded, exactly as if the migrations had run one at a time and stored their
+ * results. Immutable.
  */
 final class Conversion<K> {
 
@@ -17,11 +18,13 @@ final class Conversion<K> {
 
         /** Returns the converted value, or null if the migration drops the record. */
         byte @Nullable [] convert(byte[] key, byte[] stored) {
-            // The codecs get copies, because a value may share its bytes with the function.
+            // Decode copies: a decoded value may share the array, and the migration's function may
+            // modify the value.
             var resolution = new Resolution();
             Object old = from.decode(stored.clone(), resolution);
             if (resolution.hasUnknown()) {
-                // Throws and names the unknown component, which the function would lose.
+                // Decode strictly, which throws an error that names the unknown component. The
+                // migration would otherwise silently lose that component.
                 old = from.values.decode(stored.clone());
             }
             KeyCodec<?> keys = migration.keyCodec();
@@ -44,7 +47,10 @@ final class Conversion<K> {
         return links.getFirst().migration.number();
     }
 
-    /** Returns the {@link History.Run#number} of a run of this conversion. */
+    /**
+     * Returns the number to record as {@link History.Run#number}: the target migration number,
+     * negated if this conversion chains several migrations.
+     */
     int runNumber() {
         return links.size() > 1 ? -to().migration : to().migration;
     }

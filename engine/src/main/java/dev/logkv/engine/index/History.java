@@ -13,28 +13,30 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a store has recorded about the schemas of a bucket. On disk: never change it; see
- * docs/format/typed-buckets.md.
+ * The recorded schemas and migration state of a typed bucket. This record is an on-disk format and
+ * must not change; see docs/format/typed-buckets.md.
  *
- * @param schemas all that may be stored; the last is that of the latest writable open
- * @param migration the number of the last migration that the bucket has had, or 0
+ * @param schemas all schemas that stored records may have; the last is from the latest writable
+ *     open
+ * @param migration the number of the last completed migration, or 0
  * @param run the last migration that has begun, or null
  */
 public record History(List<CodecRow> schemas, int migration, @Nullable Run run) {
 
     /**
-     * A run of a migration.
+     * The progress of one rewrite of a bucket's records by one or more migrations.
      *
-     * @param number the bucket's migration once this is complete, negated if the run chains several
-     *     functions. Release 0cce96be, which would apply only the first, then refuses to resume it
+     * @param number the bucket's migration number once the run is complete, negated if the run
+     *     chains several functions. Release 0cce96be, which would apply only the first, then
+     *     refuses to resume it
      * @param function the number of the first migration whose function it applies
      * @param target the schemas that it writes
      * @param store the id of the store in which it began
-     * @param earlier the {@code sequence} of the run before it in that store, or 0
+     * @param earlier the {@code sequence} of the previous run in that store, or 0
      * @param sequence the last sequence number of that store before it began
      * @param next the first key that it has not rewritten, or null once it is complete
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // equals is never called
     public record Run(
             int number,
             int function,
@@ -53,8 +55,9 @@ public record History(List<CodecRow> schemas, int migration, @Nullable Run run) 
             Codec.ofRecord(MethodHandles.lookup(), History.class);
 
     /**
-     * Stands for the values in the row of codecs once a migration has begun. No codec has this
-     * schema, so release 045537da refuses the bucket.
+     * The placeholder that replaces the value schema in the bucket's codec row once a migration has
+     * begun. It matches no codec, so LogKV release 045537da, which knows no migrations, refuses to
+     * open the bucket.
      */
     private static final String MIGRATED = "migrated";
 
@@ -69,7 +72,8 @@ public record History(List<CodecRow> schemas, int migration, @Nullable Run run) 
         CodecRow row = Rows.CODECS.decode(codecs);
         byte[] stored = rows.getLast();
         History history = stored == null ? null : CODEC.decode(stored);
-        // Release 045537da leaves the history behind when it changes or drops the bucket.
+        // Ignore a history that disagrees with the codec row. LogKV release 045537da does not
+        // update the history when it changes or drops the bucket.
         return history != null && history.summary().equals(row) ? history : of(row.bare(), 0);
     }
 
@@ -77,7 +81,10 @@ public record History(List<CodecRow> schemas, int migration, @Nullable Run run) 
         return new History(List.of(schema), migration, null);
     }
 
-    /** Adds the puts of this history and of the row of codecs, which typed transactions watch. */
+    /**
+     * Adds this history and the bucket's codec row to a batch. Typed write transactions watch the
+     * codec row, so any that are running will conflict with the batch.
+     */
     void write(Batch batch, Bucket types, String bucket) {
         batch.put(types, Rows.key(bucket, ""), Rows.CODECS.encode(summary()));
         batch.put(types, Rows.historyKey(bucket), CODEC.encode(this));
@@ -110,7 +117,9 @@ public record History(List<CodecRow> schemas, int migration, @Nullable Run run) 
                 .orElseThrow();
     }
 
-    /** Returns whether a release with these schemas has had the bucket open before. */
+    /**
+     * Returns whether the history contains these key and value schemas, ignoring their annotations.
+     */
     boolean has(CodecRow schema) {
         return schemas.stream().map(CodecRow::plain).anyMatch(schema.plain()::equals);
     }
@@ -123,7 +132,11 @@ public record History(List<CodecRow> schemas, int migration, @Nullable Run run) 
         return new History(List.copyOf(all), migration, run);
     }
 
-    /** Returns this history with a migration at a key, or after it if the key is null. */
+    /**
+     * Returns a copy of this history with a migration's progress updated.
+     *
+     * @param next the first key that is not yet rewritten, or null if the migration is complete
+     */
     History migrating(Run begun, byte @Nullable [] next) {
         var at = begun.at(begun.sequence, next);
         return next == null

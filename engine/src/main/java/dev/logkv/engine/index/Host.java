@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 /** What typed buckets need from their store beyond its public API. Thread-safe. */
 public interface Host {
 
-    /** The token of an index that a write may have bypassed, and of a store without a token. */
+    /**
+     * The absence of a {@link #token}. In an index's metadata, it means that a write may have
+     * bypassed the index.
+     */
     long NO_TOKEN = 0;
 
     /** The kinds of writes, each of which has its own limit on a full disk. */
@@ -33,15 +36,16 @@ public interface Host {
     /** Returns the store's default durability. */
     Durability durability();
 
-    /** Returns the time of the expiry clock. */
+    /** Returns the current time of the clock by which entries expire. */
     Instant now();
 
     /** Returns whether the store was opened read-only. */
     boolean isForReading();
 
     /**
-     * Returns the store's token, or {@link #NO_TOKEN}. It is a random number that stays the same
-     * for as long as only releases that know of indexes write to this directory.
+     * Returns the store's index token, or {@link #NO_TOKEN}. The token is a random number, and an
+     * index whose metadata has the same number has seen every write. The store loses its token when
+     * a LogKV release without index support opens it for writing.
      */
     long token();
 
@@ -49,24 +53,28 @@ public interface Host {
     long ensureToken();
 
     /**
-     * Makes a bucket refuse writes through its ordinary handle, or accept them again. A bucket that
-     * this was never called for reports its first write to {@code TypedBuckets}.
+     * Makes a bucket refuse writes through its untyped handle, or accept them again. Until this
+     * method is called for a bucket, that bucket reports its first write to {@code TypedBuckets}.
      */
     void refuseWrites(Bucket bucket, boolean refuses);
 
-    /** Returns a handle whose writes are neither refused nor reported. */
+    /**
+     * Returns an internal handle for a bucket that bypasses {@link #refuseWrites}: its writes are
+     * neither refused nor reported to {@code TypedBuckets}.
+     */
     Bucket unguarded(Bucket bucket);
 
     /**
      * Writes a batch with the default durability, even from the body of a transaction. It does not
-     * wait for transactions with priority.
+     * wait for starved transactions that have been given priority over other writers.
      */
     void write(Consumer<Batch> operations);
 
     /**
-     * Puts one row at once, even from the body of a transaction.
+     * Writes one metadata entry immediately, even if called from the body of a transaction.
      *
-     * @param cause the write that needs this row, whose reserved disk space the row may use
+     * @param cause the kind of write that needs this entry. On a full disk, the entry may use the
+     *     space reserved for that kind
      */
     void putRow(Bucket bucket, byte[] key, byte[] value, WriteKind cause, Durability durability);
 
@@ -95,7 +103,8 @@ public interface Host {
     /**
      * Runs a bulk load, and returns the number of its entries.
      *
-     * @param installer receives the rest of the load once the source has ended, and runs it
+     * @param installer called once the source has ended, with the action that completes the load;
+     *     it must run that action and return its result
      */
     long load(Bucket bucket, Consumer<Load> source, ToLongFunction<LongSupplier> installer);
 
@@ -103,15 +112,21 @@ public interface Host {
     void observe(Bucket handle, KeyObserver observer);
 
     /**
-     * Marks the running transaction body as a step of a build or a migration, which may read
+     * Marks the running transaction body as a step of an index build or a migration, which may read
      * outside its transaction.
      */
     void enterPass();
 
-    /** Runs a step of a migration's trial, in which the function must not read the bucket. */
+    /**
+     * Runs a step of a migration's dry run, and meanwhile forbids the migration's function to read
+     * the bucket.
+     */
     void migrating(Bucket bucket, Runnable step);
 
-    /** Adds an operation to a batch, which is then committed as a transaction that also runs it. */
+    /**
+     * Adds a deferred operation to a batch. The batch is then committed as a transaction, in which
+     * the operation runs.
+     */
     void defer(Batch batch, Consumer<Transaction> operation);
 
     /** Makes a transaction depend on a key as if it had read it, without the cost of a read. */
@@ -123,7 +138,10 @@ public interface Host {
     /** Runs an operation in which the expiry of a value that is read causes no conflict. */
     <R extends @Nullable Object> R ignoringExpiry(Transaction transaction, Supplier<R> operation);
 
-    /** Returns the sequence number at which a transaction reads, or for null the newest one. */
+    /**
+     * Returns the sequence number at which a transaction reads, or the store's newest sequence
+     * number if the transaction is null.
+     */
     long sequence(@Nullable Transaction transaction);
 
     /** Returns the monitor that excludes all other use of a transaction, including its commit. */

@@ -20,18 +20,19 @@ import org.jspecify.annotations.Nullable;
  * Generates the ids of a bucket. Each id is greater than all earlier ids and, if the bucket's keys
  * are integers, than every key that the bucket has had. Thread-safe.
  *
- * <p>After a restart, ids continue above the bucket's id row and above its greatest key. The
- * invariant is therefore that <em>the row covers each id before it is returned, and each key before
- * it can disappear</em> by a deletion or an expiry. Other keys cost no write. The row precedes the
- * writes that it covers in the log, so no crash loses only the row.
+ * <p>The bucket's <em>id row</em> is a persistent high-water mark, and a <em>reservation</em>
+ * raises it. After a restart, ids continue above both the row and the greatest stored key. The
+ * invariant is therefore that <em>the row is at least as high as each id before the id is returned,
+ * and as each key before the key can disappear</em> by a deletion or an expiry. Other keys cost no
+ * write. The row precedes the writes that it covers in the log, so no crash loses only the row.
  */
 final class Ids implements KeyObserver {
 
     private static final int AHEAD_MAX = 1023;
 
     /**
-     * A reservation also covers its id divided by this. For keys that are timestamps, in any unit,
-     * that is half an hour.
+     * A reservation extends at least a millionth of the id beyond the id. If keys are epoch
+     * timestamps, in any unit, the id row is thus written about once per half hour.
      */
     private static final int AHEAD_PART = 1_000_000;
 
@@ -40,26 +41,31 @@ final class Ids implements KeyObserver {
 
     private final byte[] rowKey;
 
-    /** The length of a key that is one integer, or 0 if the keys are something else. */
+    /** The key length in bytes if the bucket's keys are ints or longs, otherwise 0. */
     private final int keyBytes;
 
     private final boolean isDescending;
 
-    /** The greatest id or key so far. It includes the stored ones once {@link #isLoaded}. */
+    /**
+     * The greatest id or key seen so far. It includes the id row and the stored keys once {@link
+     * #isLoaded} is true.
+     */
     private final AtomicLong greatest = new AtomicLong();
 
     /**
-     * The greatest key that a deletion or an expiry has covered. Puts check it too, because a batch
-     * may commit its deletion after a later put.
+     * An upper bound of the keys that may disappear by a deletion or an expiry. Puts check this
+     * bound too, because a deletion that is waiting in a batch may commit after a later put.
      */
     private final AtomicLong removable = new AtomicLong();
 
-    // Changed only under the monitor: whether the store was read, and the value of the id row.
+    // Whether load() has run, and the value of the id row. Both are written under this object's
+    // lock.
     private volatile boolean isLoaded;
     private volatile long reserved;
 
     /**
-     * How many further ids the next reservation covers. It grows, so that a short run skips few.
+     * How many extra ids the next reservation covers. It starts at 0 and grows, so that a
+     * short-lived process wastes few ids.
      */
     private int ahead;
 
@@ -84,10 +90,11 @@ final class Ids implements KeyObserver {
     }
 
     /**
-     * Takes the next id.
+     * Generates the next id.
      *
-     * @param durability null in a transaction, whose commit makes the id durable. Transactions
-     *     reserve several ids at once, because each write in a body would wait for others' fsyncs
+     * @param durability how to write the id row, or null in a transaction, whose commit makes the
+     *     id durable. Transactions reserve several ids at once, because each write of the row would
+     *     make the transaction wait for other threads' fsyncs
      */
     synchronized long next(@Nullable Durability durability) {
         load();
@@ -160,7 +167,7 @@ final class Ids implements KeyObserver {
         if (hasIntegerKeys()) {
             try (Cursor keys = records.scan(isDescending ? Range.all() : Range.all().reversed())) {
                 while (keys.next()) {
-                    if (keys.key().length == keyBytes) { // a write of bytes may store any key
+                    if (keys.key().length == keyBytes) { // untyped writes can store other lengths
                         raise(greatest, number(keys.key()));
                         break;
                     }
@@ -171,7 +178,8 @@ final class Ids implements KeyObserver {
     }
 
     /**
-     * Returns the bucket of the id row, or null if a program without typed handles has dropped it.
+     * Returns the internal bucket that holds the id row, or null if it was dropped through the
+     * untyped API.
      */
     private @Nullable Bucket types() {
         Bucket stored = host.db().findBucket(Rows.TYPES);
@@ -195,7 +203,8 @@ final class Ids implements KeyObserver {
     }
 
     /**
-     * Writes the id row. For a deletion, it may use the space that a full disk reserves for those.
+     * Writes the id row. If the cause is a deletion, the write may use the disk space that is
+     * reserved for deletions.
      */
     private void save(long value, WriteKind cause, Durability durability) {
         assert value >= reserved;

@@ -12,14 +12,18 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link Steps} that fill some of a bucket's indexes online. Not thread-safe. */
+/**
+ * Builds some of a bucket's indexes from its records, in short transactions ({@link Steps}), while
+ * writes continue. Not thread-safe.
+ */
 final class IndexBuild implements Steps.Work {
 
     private final StoredBucket bucket;
     private final List<ActiveIndex> indexes;
     private final Steps steps;
 
-    // Estimates for the progress: the records before the first step, and all records.
+    // Estimates for progress reports: the number of records that were indexed before this build
+    // resumed, and the number of all records.
     private final long before;
     private final long total;
 
@@ -73,7 +77,8 @@ final class IndexBuild implements Steps.Work {
     public void save(Transaction transaction, byte @Nullable [] next) {
         for (ActiveIndex active : indexes) {
             byte[] rowKey = bucket.rowKey(active.name());
-            // The stored row, because a racing write may have revoked its token.
+            // Update the stored metadata row, not the cached copy: a concurrent untyped write may
+            // have marked the index as untrusted.
             byte[] stored = requireNonNull(transaction.get(bucket.types(), rowKey));
             IndexRow row = Rows.INDEXES.decode(stored).withNext(next);
             if (hasOmitted) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class IndexCheck {
 
-    /** The number of some entries and the sum of their hashes. */
+    /** An order-independent checksum of index entries: their count and the sum of their hashes. */
     private static final class Sum {
         long entries;
         long hashes;
@@ -43,9 +43,9 @@ final class IndexCheck {
     @Nullable String omitted;
 
     /**
-     * Returns whether the first and last records that an index covers have their entries. This
-     * notices changed code that no schema shows: a codec's function, or a constructor that alters
-     * what it gets.
+     * Samples the first and last records that an index covers, and returns whether their index
+     * entries exist. This detects code changes that leave the schema unchanged: in a custom codec,
+     * or in a record constructor that alters its arguments.
      */
     static boolean agreesAtEnds(StoredBucket bucket, ActiveIndex active) {
         Range ends = Range.to(active.row().next()).limit(SAMPLE);
@@ -80,7 +80,7 @@ final class IndexCheck {
                 .allMatch(found -> Arrays.equals(found, declared.entryValue(key)));
     }
 
-    /** Compares indexes in a snapshot. */
+    /** Compares the indexes with the records in a snapshot, and fills {@link #problems}. */
     IndexCheck(StoredBucket bucket, Snapshot snapshot, List<ActiveIndex> all) {
         if (all.isEmpty()) {
             return;
@@ -91,7 +91,8 @@ final class IndexCheck {
             for (ActiveIndex active : all) {
                 cursors.add(snapshot.scan(entries, Range.prefix(active.prefix())));
             }
-            // Each cursor has its own time, so ignore what any of them may see as expired.
+            // Each cursor judges expiry by the time when it was opened. Skip all entries that have
+            // expired by now, so that the cursors agree.
             Instant now = bucket.host().now();
             List<Sum> required = required(records, all, now);
             for (int i = 0; i < all.size(); i++) {

@@ -30,13 +30,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class IndexDeclaration {
 
-    /** The limit of an entry's key without its id, which a rebuild may lengthen. */
+    /**
+     * The maximum length of an entry's key, excluding the index id. It leaves room for the longest
+     * id, because a rebuild assigns a new id.
+     */
     private static final int BYTES_MAX = LogKV.KEY_BYTES_MAX - Varint.BYTES_MAX;
 
     private final RecordCodecs<?, ?> codecs;
     private final Index<Object, Object> index;
 
-    /** Wraps a codec that is not composite; otherwise null. */
+    /**
+     * The index's key codec wrapped as a one-part tuple, or null if that codec is already
+     * composite.
+     */
     private final @Nullable TupleCodec<List<Object>> single;
 
     private final KeyOrder<Object> order;
@@ -44,7 +50,10 @@ final class IndexDeclaration {
     /** The schema of the terms, with which {@link IndexRow#keys} starts. */
     private final String plain;
 
-    /** That schema and the fingerprint of the codecs, as in {@link IndexRow#keys}. */
+    /**
+     * The schema of the terms followed by the fingerprint (a hash of the schemas and the migration
+     * number), as stored in {@link IndexRow#keys}.
+     */
     private final String stamp;
 
     @SuppressWarnings("unchecked") // the function receives only values of these codecs
@@ -81,7 +90,10 @@ final class IndexDeclaration {
         return single == null ? order.atKey(indexKey) : order.atPrefix(indexKey);
     }
 
-    /** Returns whether the key codec has code of the program, which may have changed unnoticed. */
+    /**
+     * Returns whether the index's key codec runs application code, which can change without
+     * changing the schema.
+     */
     boolean hasFunction() {
         return order.schema().hasFunction();
     }
@@ -144,7 +156,10 @@ final class IndexDeclaration {
         return false;
     }
 
-    /** Returns whether a value has the entry whose term starts at an offset. */
+    /**
+     * Returns whether one of a value's terms occurs in {@code entryKey} at {@code offset}, that is,
+     * whether the index entry matches the value.
+     */
     boolean hasEntry(Object value, int offset, byte[] entryKey) {
         for (Object key : index.keysOf(value)) {
             byte[] term = term(key);
@@ -171,7 +186,7 @@ final class IndexDeclaration {
     /**
      * Returns the key of an entry. A unique index ignores the key of the record.
      *
-     * @throws IllegalArgumentException if it is too long
+     * @throws IllegalArgumentException if the entry's key would be too long
      */
     byte[] entryKey(byte[] prefix, byte[] term, byte[] key) {
         int keyBytes = index.isUnique() ? 0 : key.length;
@@ -207,7 +222,12 @@ final class IndexDeclaration {
         return Arrays.copyOfRange(entryKey, entryKey.length - keyBytes, entryKey.length);
     }
 
-    /** Returns the term of an entry, from its key without the id. */
+    /**
+     * Returns the term of an index entry.
+     *
+     * @param position the entry's key without the index id
+     * @param key the record's key
+     */
     byte[] termOf(byte[] position, byte[] key) {
         return Arrays.copyOf(position, position.length - (index.isUnique() ? 0 : key.length));
     }

@@ -10,8 +10,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Runs the long operations that change a bucket's indexes: an open, a build, a bulk load and the
- * trial of a migration. The change lock keeps these operations apart. Readers and typed writers
- * never take it, and it is taken before the metadata lock. Thread-safe.
+ * trial (dry run) of a migration. The change lock serializes these operations. Readers and typed
+ * writers never take it, and it is taken before the metadata lock. Thread-safe.
  */
 final class IndexLifecycle {
 
@@ -33,7 +33,9 @@ final class IndexLifecycle {
                 given.stream()
                         .map(index -> new IndexTrust(bucket, new IndexDeclaration(codecs, index)))
                         .toList();
-        if (host.isForReading()) { // only gathers evidence for the queries
+        // A read-only store cannot build indexes. Only check them, so that queries know whether to
+        // trust them.
+        if (host.isForReading()) {
             declared.forEach(
                     index -> index.atOpen(bucket.row(index.declared.name(), types -> types)));
         } else if (!declared.isEmpty()
@@ -41,7 +43,9 @@ final class IndexLifecycle {
             changeLock.run(
                     () -> {
                         if (!codecs.isTrial()) {
-                            codecs.check(bucket.history()); // a migration may have had the lock
+                            // Check again: a migration may have run while this thread waited for
+                            // the lock.
+                            codecs.check(bucket.history());
                         }
                         activateAndBuild(declared);
                     });
@@ -125,7 +129,7 @@ final class IndexLifecycle {
     }
 
     private long install(RecordCodecs<?, ?> codecs, LongSupplier install) {
-        codecs.check(bucket.history()); // a migration may have run beside the source
+        codecs.check(bucket.history()); // a migration may have run while the source was read
         indexes.forWrite(); // drops the undeclared indexes
         try {
             indexes.resetAll(Host.NO_TOKEN); // the loaded records bypass the indexes
@@ -137,8 +141,9 @@ final class IndexLifecycle {
     }
 
     /**
-     * Runs the trial of a migration while the open handles are refused, and then records that the
-     * migration has begun. If the trial fails, those handles work again, with their indexes.
+     * Runs a migration's trial, and then records that the migration has begun. During the trial,
+     * operations on the bucket's existing handles throw. If the trial fails, those handles work
+     * again, with their indexes.
      */
     void tryMigration(History begun, Runnable trial) {
         assert changeLock.isHeld();
@@ -155,7 +160,7 @@ final class IndexLifecycle {
             recover(e, bucket::reload);
             throw e;
         }
-        indexes.deactivateAll(); // their codecs cannot read the migrated records
+        indexes.deactivateAll(); // the old indexes' codecs cannot read the migrated records
     }
 
     private void restore(List<IndexTrust> before) {

@@ -9,10 +9,11 @@ import org.jspecify.annotations.Nullable;
  * and {@code IndexTrust} for queries.
  *
  * <p>A stored index is correct if it has the declared definition, has seen every write to its
- * bucket, and was built from the values that the declared codecs decode. Its row has one field for
- * each of these conditions: the definition, the store's token, and the fingerprint of the codecs.
- * Another definition proves that the index is wrong. Another token or fingerprint only makes it
- * doubtful, and a comparison is cheaper than a rebuild.
+ * bucket, and was built from the values that the declared codecs decode. Its metadata row has one
+ * field for each of these conditions: the definition, the store's token, and the fingerprint of the
+ * codecs. A different definition proves that the index is wrong. A different token or fingerprint
+ * only means that it may be wrong, so it is compared with the records, which is cheaper than a
+ * rebuild.
  */
 final class IndexPolicy {
 
@@ -23,7 +24,7 @@ final class IndexPolicy {
         COMPARE,
         /** Discard the stored entries, if there are any, and build the index under a new id. */
         REBUILD,
-        /** Delete the index before the next write, which could not maintain it. */
+        /** Delete the index before the next write, which cannot maintain an undeclared index. */
         DROP
     }
 
@@ -64,7 +65,8 @@ final class IndexPolicy {
             assert stored.isBuilt() : declared + " was compared before it was built";
             return evidence == Evidence.EQUAL ? Action.KEEP : Action.REBUILD;
         }
-        // All trials of a migration have one fingerprint, even if its function was corrected.
+        // Never trust the fingerprint in a migration's trial (dry run): it stays the same even if
+        // the migration's function was changed since an earlier trial.
         boolean hasSameCodecs = declared.hasFingerprintOf(stored) && !declared.codecs().isTrial();
         boolean hasSameValues =
                 evidence == Evidence.ACCEPTED || (evidence == Evidence.NONE && hasSameCodecs);
@@ -72,7 +74,8 @@ final class IndexPolicy {
         if (hasAllWrites && hasSameValues) {
             return Action.KEEP;
         }
-        // A comparison delays the open, whereas the rebuild of a deferred index does not.
+        // Rebuild a deferred index that may have missed writes. A comparison would delay the open,
+        // whereas the rebuild runs later.
         boolean isWorthComparing = hasAllWrites || !declared.index().isDeferred();
         return stored.isBuilt() && isWorthComparing ? Action.COMPARE : Action.REBUILD;
     }

@@ -15,9 +15,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One index of one handle: its declaration, and the {@link Evidence} that the handle has gathered
- * about the stored index. Each handle has its own evidence, because two handles may declare an
- * index with different codecs. Thread-safe.
+ * Tracks whether one handle of a typed bucket can trust a stored index. An index is
+ * <em>accepted</em> once the handle has built it or found it valid. This class holds the
+ * declaration, and the {@link Evidence} that the handle has gathered about the stored index. Each
+ * handle has its own evidence, because two handles may declare an index with different codecs.
+ * Thread-safe.
  */
 final class IndexTrust {
 
@@ -43,7 +45,10 @@ final class IndexTrust {
         this.declared = declared;
     }
 
-    /** Returns the action for a stored index at an open. It samples an index before keeping it. */
+    /**
+     * Decides what to do with a stored index when the bucket is opened. An index is kept only after
+     * a check against a sample of the records.
+     */
     Action atOpen(@Nullable IndexRow row) {
         Action action = IndexPolicy.decide(declared, row, host.token(), Evidence.NONE);
         if (action != Action.KEEP) {
@@ -57,7 +62,10 @@ final class IndexTrust {
         return Action.KEEP;
     }
 
-    /** Accepts the index of a layout if writers maintain it with this handle's declaration. */
+    /**
+     * Marks the layout's index of this name as accepted, if writers maintain it with this handle's
+     * declaration.
+     */
     void follow(Layout layout) {
         ActiveIndex active = layout.find(declared.name());
         if (active != null && active.declared().equals(declared)) {
@@ -91,7 +99,8 @@ final class IndexTrust {
 
     /**
      * Returns the index for a query in a snapshot or a transaction. A query cannot rebuild an
-     * index, so it compares every index that the policy would not keep.
+     * index, so an index that {@link IndexPolicy} would not keep is compared with the records
+     * instead.
      *
      * @param given the view's snapshot, or null for a transaction
      * @throws IllegalStateException if the index is not built, or is wrong
@@ -104,8 +113,8 @@ final class IndexTrust {
         IndexRow row = active.row();
         long token = host.token();
         if (IndexPolicy.decide(declared, row, token, evidence(row, given)) != Action.KEEP) {
-            // Without the token, a comparison of the current state says nothing about a
-            // transaction's.
+            // For a transaction, only the current state can be compared. That result holds for the
+            // transaction's state only if the token shows that no write bypassed the index.
             String problem =
                     given != null || row.hasToken(token)
                             ? compare(active, given)

@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes records together with their index entries, in a transaction. Index entries are ordinary
- * entries with the expiry of their record, so the transaction makes them atomic and serializable.
- * Not thread-safe; it serves one operation.
+ * entries with the expiry of their record, so the transaction makes them atomic and serializable. A
+ * <em>term</em> is an encoded index key. Not thread-safe; an instance serves one operation.
  */
 final class IndexedWriter {
 
     /** A put, or a delete if the value is null. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // equals is never called
     private record Write(byte[] key, byte @Nullable [] value) {}
 
     private final StoredBucket bucket;
@@ -53,7 +53,8 @@ final class IndexedWriter {
     /**
      * Replaces a record. Nothing is written until all checks have passed.
      *
-     * @param old the record's {@link #entry}; without indexes, it may also be null if it is unknown
+     * @param old the record's current {@link #entry}, or null if it has none. Without indexes, the
+     *     caller may skip the read and pass null
      * @param next the new value, or null to delete the record
      */
     void replace(
@@ -65,7 +66,10 @@ final class IndexedWriter {
         writeEntries(writes, expiry);
     }
 
-    /** Deletes records, and returns how many existed. Without indexes, it assumes that all did. */
+    /**
+     * Deletes records, and returns how many existed. Without indexes, the records are not read, and
+     * every key is counted.
+     */
     long deleteAll(List<byte[]> keys) {
         var lost = new HashMap<ActiveIndex, Set<ByteBuffer>>();
         long count = 0;
@@ -83,9 +87,10 @@ final class IndexedWriter {
     }
 
     /**
-     * Returns the changes of the indexes for a write.
+     * Returns the index entries to put and delete when a record is replaced.
      *
-     * @param lost receives the key for each index that cannot derive the terms of the old record
+     * @param lost collects the record's key under each index that fails to compute the old record's
+     *     terms; {@link #findEntries} must then search for the old entries
      */
     private List<Write> entries(
             byte[] key,
@@ -119,9 +124,10 @@ final class IndexedWriter {
     }
 
     /**
-     * Searches whole indexes for the entries of some records, and returns their deletions. It reads
-     * past the transaction, which would otherwise conflict with every write. Those entries change
-     * only with their records, which the transaction has read.
+     * Scans whole indexes for the entries of the given records, and returns deletions of those
+     * entries. The scan runs outside the transaction, which would otherwise conflict with every
+     * write. That is safe because the entries change only with their records, which the transaction
+     * has read.
      */
     private List<Write> findEntries(Map<ActiveIndex, Set<ByteBuffer>> lost) {
         var writes = new ArrayList<Write>();
@@ -157,7 +163,10 @@ final class IndexedWriter {
                                                 expiry)));
     }
 
-    /** Keeps the caller from committing a record without its entries. */
+    /**
+     * Runs the writes, and aborts the transaction if they throw, so that the caller cannot commit a
+     * record without its index entries.
+     */
     private void closingOnFailure(Runnable writes) {
         try {
             writes.run();
@@ -191,6 +200,7 @@ final class IndexedWriter {
                                                 bucket.entries(), Range.prefix(active.prefix()))));
     }
 
+    /** Returns the put of a record's index entry. Throws if it would violate a unique index. */
     private Write claim(ActiveIndex active, byte[] term, byte[] key) {
         IndexDeclaration declared = active.declared();
         byte[] entryKey = declared.entryKey(active.prefix(), term, key);
@@ -203,10 +213,14 @@ final class IndexedWriter {
         return new Write(entryKey, declared.entryValue(key));
     }
 
-    /** During a build, the entry of a unique index may belong to a duplicate of the record. */
+    /**
+     * Adds the deletion of a record's index entry to {@code writes}. An entry of a unique index is
+     * deleted only if it points to this record: during a build, it may belong to another record
+     * with the same index key.
+     */
     private void release(ActiveIndex active, byte[] term, byte[] key, List<Write> writes) {
         if (!active.declared().fits(term, key)) {
-            return; // it has made the build fail
+            return; // an oversized entry was never stored: the build fails on it
         }
         byte[] entryKey = active.declared().entryKey(active.prefix(), term, key);
         if (!active.declared().index().isUnique()

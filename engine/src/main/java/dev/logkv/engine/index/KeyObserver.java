@@ -12,8 +12,8 @@ public interface KeyObserver {
     /**
      * Called before keys are deleted.
      *
-     * @param first no deleted key is less
-     * @param last no deleted key is greater; empty if there is no such bound
+     * @param first an inclusive lower bound of the deleted keys
+     * @param last an inclusive upper bound of the deleted keys, or empty if there is none
      */
     void beforeDelete(byte[] first, byte[] last);
 }

@@ -28,7 +28,7 @@ final class MigrationPlan<K, V> {
     /** The program's current codecs, with the number of its last migration. */
     final RecordCodecs<K, V> current;
 
-    /** In the order of their numbers. */
+    /** The migrations, sorted by number. */
     private final List<? extends Migration<?>> migrations;
 
     private final boolean hasSteps;
@@ -52,7 +52,7 @@ final class MigrationPlan<K, V> {
     /**
      * Refuses a step that does not fit its successor, or the current codecs if it is the last.
      * Every open compares the numbers and schemas of all steps. A mismatch that only decoding
-     * reveals is left to the trial.
+     * reveals is left to the dry run, {@code MigrationTrial}.
      */
     private void checkStep(Migration<?> step, @Nullable Migration<?> next) {
         Codec<?> written = step.newCodec();
@@ -88,7 +88,7 @@ final class MigrationPlan<K, V> {
     /**
      * Returns the conversion from one migration number of the bucket to a later one.
      *
-     * @throws IllegalArgumentException if the program lacks a function for it
+     * @throws IllegalArgumentException if the program lacks a required migration
      */
     Conversion<K> between(int had, int target) {
         var links = new ArrayList<Link<K>>();
@@ -107,7 +107,8 @@ final class MigrationPlan<K, V> {
     }
 
     /**
-     * Returns the conversion that finishes an interrupted run, or throws if the program has none.
+     * Returns the conversion that finishes an interrupted migration. Throws unless the program
+     * passes the same migrations and target schemas with which it began.
      */
     Conversion<K> resuming(int had, History.Run run) {
         int number = Math.abs(run.number());
@@ -131,8 +132,8 @@ final class MigrationPlan<K, V> {
     }
 
     /**
-     * Returns codecs for the records from before a complete run, or null if the program lacks the
-     * run's functions.
+     * Returns codecs that read records written before a completed migration, by converting them on
+     * the fly. Returns null if the program no longer passes the required migrations.
      */
     @Nullable RecordCodecs<K, V> readingBefore(History.Run run) {
         List<? extends Migration<?>> applied = select(run.function(), Math.abs(run.number()));
@@ -147,11 +148,12 @@ final class MigrationPlan<K, V> {
     }
 
     /**
-     * Returns a message if a conversion skips a jump that reads the current type, otherwise null.
-     * The compiler has then not forced the program to update its earlier jump, so the store cannot
-     * know whether the earlier one includes the later.
+     * Returns a message if the conversion skips a later jump whose input is the current record
+     * type, otherwise null. Only the first pending jump runs, so it must include the work of later
+     * jumps. The compiler forces that update when the record type changes. If the type stays the
+     * same, the later jump's work may silently be missing.
      *
-     * @param converted one value that the conversion has written
+     * @param converted a sample value that the conversion has produced
      */
     @Nullable String skipped(Conversion<K> conversion, byte[] converted) {
         for (Migration<?> later : migrations) {

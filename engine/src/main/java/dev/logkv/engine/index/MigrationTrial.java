@@ -12,13 +12,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pass that tries a conversion on every record. It runs the same transactions as the rewrite,
- * and aborts each one, so a function that the rewrite would refuse fails here first. Not
- * thread-safe.
+ * The dry run of a migration, which converts every record but stores nothing. It runs the same
+ * transactions as the real rewrite, and aborts each one, so a function that the rewrite would
+ * refuse fails here first. Not thread-safe.
  *
- * <p>The trial also refuses a step whose results change from call to call. A function that drops
- * the duplicates it has seen, for example, would drop every record in the rewrite. Each record is
- * therefore converted twice in a row, and the first record once more at the end.
+ * <p>The trial also refuses a migration function whose results change from call to call. A function
+ * that drops the duplicates it has seen, for example, would drop every record in the rewrite. Each
+ * record is therefore converted twice in a row, and the first record once more at the end.
  */
 final class MigrationTrial<K> implements Steps.Work {
 
@@ -26,7 +26,7 @@ final class MigrationTrial<K> implements Steps.Work {
     private final MigrationPlan<K, ?> plan;
     private final Conversion<K> conversion;
 
-    /** For each step, the check that repeats its first call. */
+    /** For each migration, a check that converts its first record again at the end of the trial. */
     private final Map<Migration<?>, Runnable> finalChecks = new LinkedHashMap<>();
 
     private boolean isFirst = true;
@@ -92,7 +92,8 @@ final class MigrationTrial<K> implements Steps.Work {
 
     private void checkSame(
             Link<K> link, byte[] key, byte @Nullable [] one, byte @Nullable [] other) {
-        // A codec that encrypts may encode equal values differently.
+        // If the bytes differ, compare the decoded values: an encrypting codec may encode equal
+        // values differently.
         if (Arrays.equals(one, other)
                 || (one != null
                         && other != null

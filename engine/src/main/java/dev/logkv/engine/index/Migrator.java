@@ -13,8 +13,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one conversion of a bucket's records: first the trial, then the rewrite. An interrupted
- * rewrite resumes without another trial. The caller holds the change lock. Not thread-safe.
+ * Migrates a bucket's records in two passes. The <em>trial</em> is a dry run that changes no
+ * record, and the <em>rewrite</em> stores the converted records. An interrupted rewrite resumes
+ * without another trial. The caller holds the change lock. Not thread-safe.
  */
 final class Migrator<K, V> {
 
@@ -33,7 +34,7 @@ final class Migrator<K, V> {
 
     /**
      * Tries the conversion on every record, and builds the indexes from its results. Only if both
-     * succeed does the bucket record the migration, and refuse older releases.
+     * succeed does the bucket record the migration, and refuse older releases of the application.
      */
     void begin(List<? extends Index<? super V, ?>> indexes) {
         History recorded = bucket.history();
@@ -71,7 +72,8 @@ final class Migrator<K, V> {
         History.Run run = requireNonNull(before.run());
         byte[] start = requireNonNull(run.next());
         History.Run fenced = start.length == 0 ? run.at(bucket.host().sequence(null), start) : run;
-        bucket.system.ids(bucket.records()); // the ids must observe the dropped keys
+        // Start the id generator, so that it never reuses the keys of dropped records.
+        bucket.system.ids(bucket.records());
         var work =
                 new Steps.Work() {
                     @Override
@@ -97,8 +99,8 @@ final class Migrator<K, V> {
         } finally {
             bucket.reload();
         }
-        // Release 0cce96be could begin a run that skips a migration. That only causes a warning,
-        // because no release can read a half-converted bucket.
+        // A run begun by LogKV release 0cce96be may have skipped a migration. Such a run is
+        // finished with only a warning, because no release can read a half-converted bucket.
         Entry first = bucket.writable().first();
         String skipped = first == null ? null : plan.skipped(conversion, first.value());
         if (skipped != null) {
@@ -143,7 +145,9 @@ final class Migrator<K, V> {
             if (half == 0) {
                 bucket.host().migrating(bucket.records(), () -> steps.step(work));
             } else {
-                steps.step(work); // unchecked, so that a run of release 0cce96be can finish
+                // Unlike the trial, the rewrite lets the function read the bucket, so that a run
+                // begun by LogKV release 0cce96be can finish.
+                steps.step(work);
             }
         }
     }

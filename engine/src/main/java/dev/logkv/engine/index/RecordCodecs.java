@@ -16,8 +16,12 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The codecs with which a program has opened a bucket. They also read and update the records of its
- * other releases, and name a record that they cannot decode. Thread-safe.
+ * The key and value codecs with which an application has opened a bucket. Thread-safe.
+ *
+ * <p>Records may have been written by other releases of the application, and so may have
+ * <em>unknown components</em>, which these codecs lack. A {@link Resolution} adapts the stored
+ * bytes for decoding, and an update preserves the unknown components. Decoding errors name the
+ * record's key.
  */
 final class RecordCodecs<K, V> {
 
@@ -34,7 +38,10 @@ final class RecordCodecs<K, V> {
     /** Whether a decoded value is known to equal the one that was encoded. */
     final boolean isLossless;
 
-    /** Whether a record has needed its {@link Resolution}, so that others probably do. */
+    /**
+     * Whether to apply a {@link Resolution} without first trying to decode directly. Set once a
+     * record has needed resolving, because other records then probably need it too.
+     */
     private volatile boolean resolvesFirst;
 
     private volatile boolean mayHaveUnknown;
@@ -66,22 +73,25 @@ final class RecordCodecs<K, V> {
         this.isLossless = Schemas.isLossless(values);
     }
 
-    /** Returns whether these codecs convert the records for the trial of a migration. */
+    /**
+     * Returns whether these codecs migrate old records while decoding, as in a migration's dry run.
+     */
     boolean isTrial() {
         return converter != null;
     }
 
     /**
-     * Returns codecs that read the records from before a migration. Their migration number is
-     * negative, so no other codecs have their fingerprint.
+     * Returns codecs that read unmigrated records by first applying the function. Their migration
+     * number is negated, so that an index built with them gets a fingerprint that no regular codecs
+     * have.
      */
     RecordCodecs<K, V> converting(BiFunction<byte[], byte[], byte @Nullable []> function) {
         return new RecordCodecs<>(bucket, keys, values, -migration, function);
     }
 
     /**
-     * Decodes a value, after its conversion if these codecs have one. Returns null if that drops
-     * it.
+     * Decodes a value, first migrating it if these codecs have a converter. Returns null if the
+     * migration drops the record.
      */
     @Nullable V decodeConverted(byte[] key, byte[] stored) {
         byte[] value = converter == null ? stored : converter.apply(key, stored);
@@ -97,7 +107,7 @@ final class RecordCodecs<K, V> {
      *
      * @throws IllegalStateException if another handle has migrated the records
      */
-    @SuppressWarnings("ReferenceEquality") // a change replaces the object
+    @SuppressWarnings("ReferenceEquality") // a changed history is a new object
     void check(@Nullable History history) {
         if (history == accepted || history == null) {
             return;
@@ -113,11 +123,12 @@ final class RecordCodecs<K, V> {
         accepted = history;
     }
 
-    /** Refuses these codecs if they would misread a schema that may be stored. */
+    /** Throws if these codecs would misread records of any schema in the bucket's history. */
     void checkReads(History history) {
         String ofKeys = Evolution.ofKeys(keySchema, history.keys());
         String ofValues = Evolution.ofValues(valueSchema, history.values(), history.has(row()));
-        // The union has only the newest name of a position.
+        // Check each schema separately too, because their union keeps only the newest name for each
+        // component position.
         for (CodecRow earlier : history.schemas()) {
             if (ofValues == null) {
                 ofValues = Evolution.ofValues(valueSchema, Schema.parse(earlier.values()), true);
@@ -137,7 +148,9 @@ final class RecordCodecs<K, V> {
         }
     }
 
-    /** Refuses a stored key that the key codec could not find again. */
+    /**
+     * Throws if decoding and re-encoding a stored key changes it, since lookups would then miss it.
+     */
     void checkKey(byte[] key) {
         if (!Arrays.equals(keys.encode(keys.decode(key)), key)) {
             throw new IllegalArgumentException(
@@ -162,7 +175,10 @@ final class RecordCodecs<K, V> {
                 cause);
     }
 
-    /** Returns whether a write must read the old record, to {@link #keep} parts of it. */
+    /**
+     * Returns whether stored records may have unknown components. A write must then read the old
+     * record to {@link #keep} them.
+     */
     boolean mayHaveUnknown() {
         return mayHaveUnknown;
     }
@@ -179,7 +195,8 @@ final class RecordCodecs<K, V> {
                 named.initCause(e);
                 throw named;
             }
-            e.addSuppressed(named); // the program may catch the type that its own codec throws
+            // Rethrow the original: the application may catch its own codec's exception type.
+            e.addSuppressed(named);
             throw e;
         }
     }
@@ -205,12 +222,12 @@ final class RecordCodecs<K, V> {
     private V resolved(byte[] known, Resolution resolution) {
         V value = values.decode(known);
         if (resolution.hasUnknown() && !mayHaveUnknown) {
-            mayHaveUnknown = true; // as after an import, of which the history knows nothing
+            mayHaveUnknown = true; // imported records may have schemas that the history lacks
         }
         return value;
     }
 
-    /** Returns whether a record decodes to a value that has the same encoding. */
+    /** Returns whether decoding and re-encoding a record reproduces the stored bytes. */
     boolean isUnaltered(byte[] key, byte[] stored) {
         try {
             return Arrays.equals(values.encode(decode(key, stored.clone())), stored);
@@ -219,7 +236,10 @@ final class RecordCodecs<K, V> {
         }
     }
 
-    /** Returns a new value with the components of the stored one that these codecs lack. */
+    /**
+     * Returns {@code next} extended by the components of {@code stored} that these codecs do not
+     * know.
+     */
     byte[] keep(byte[] key, byte[] stored, byte[] next) {
         var resolution = new Resolution();
         try {

@@ -15,7 +15,10 @@ final class RecordValue {
         this.bytes = bytes;
     }
 
-    /** Encodes a value, which then need not be decoded unless its codec may change it. */
+    /**
+     * Encodes a value. If the codec is lossless, the object is kept, which saves decoding it for
+     * the indexes.
+     */
     static <V> RecordValue of(RecordCodecs<?, V> codecs, byte[] key, V value) {
         var encoded = new RecordValue(key, codecs.values.encode(value));
         encoded.codecs = codecs;
@@ -31,7 +34,10 @@ final class RecordValue {
         return bytes;
     }
 
-    /** Returns the terms of this record. It has none in the trial of a migration that drops it. */
+    /**
+     * Returns this record's terms (encoded index keys). The list is empty in the dry run of a
+     * migration that drops the record.
+     */
     List<byte[]> terms(IndexDeclaration index) {
         Object value = decode(index);
         return value == null ? List.of() : index.terms(value);
@@ -62,7 +68,10 @@ final class RecordValue {
         return null;
     }
 
-    /** Like {@link #terms}, for a record that the caller does not know: a failure names it. */
+    /**
+     * Like {@link #terms}, but an exception names the record's key. Used in scans, where the user
+     * could not otherwise tell which record failed.
+     */
     List<byte[]> termsOfRecord(IndexDeclaration index) {
         try {
             return terms(index);

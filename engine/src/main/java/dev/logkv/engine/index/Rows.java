@@ -18,15 +18,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of the bucket {@value #TYPES}: for each typed bucket, one row with its codecs, its
- * history, its greatest id, and one row for each of its indexes. On disk: never change them.
+ * The formats of the metadata entries, called <em>rows</em>, in the internal bucket {@value
+ * #TYPES}. A typed bucket has one row each for its codecs, its history and its greatest id, and one
+ * row per index. These are on-disk formats and must not change.
  */
 public final class Rows {
 
-    /** The bucket of the rows. On disk: never rename. */
+    /** The name of the bucket that holds the rows. It is stored on disk and must not change. */
     public static final String TYPES = ".types";
 
-    /** The bucket of all index entries. On disk: never rename. */
+    /**
+     * The name of the bucket that holds all index entries. It is stored on disk and must not
+     * change.
+     */
     static final String ENTRIES = ".indexes";
 
     /**
@@ -37,13 +41,19 @@ public final class Rows {
      */
     public record CodecRow(String keys, String values) {
 
-        /** Returns the schemas without their notes. */
+        /**
+         * Returns the schemas without their notes, which are annotations such as an enum's
+         * constants.
+         */
         CodecRow plain() {
             return new CodecRow(
                     Schema.parse(keys).plain().toString(), Schema.parse(values).plain().toString());
         }
 
-        /** Returns these schemas, marked as those of a release that recorded no notes. */
+        /**
+         * Returns these schemas without notes, and marked as recorded by a LogKV release that did
+         * not support notes.
+         */
         CodecRow bare() {
             CodecRow plain = plain();
             return new CodecRow(
@@ -57,15 +67,15 @@ public final class Rows {
     }
 
     /**
-     * A stored index.
+     * The metadata of a stored index.
      *
-     * @param id distinguishes its entries from all others; a rebuild gets a new one
+     * @param id the unique prefix of its entries; a rebuild assigns a new id
      * @param keys the schema of its keys, and after a {@code #} the fingerprint of the codecs for
      *     which it is known to be complete
-     * @param token the store's token, if no write has bypassed the index
+     * @param token the store's index token, if no write has bypassed the index
      * @param next the key of the record at which its build continues, or null if it is built
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // the array's content is never compared
     record IndexRow(
             int id,
             int version,
@@ -90,7 +100,7 @@ public final class Rows {
             return new IndexRow(id, version, isUnique, keys, token, other);
         }
 
-        /** Returns the bytes that the keys of its entries start with. */
+        /** Returns the key prefix of this index's entries. */
         byte[] prefix() {
             byte[] prefix = new byte[Varint.bytes(id)];
             Varint.write(prefix, 0, id);
@@ -98,7 +108,9 @@ public final class Rows {
         }
     }
 
-    /** The name of a bucket, and that of an index or the empty string. */
+    /**
+     * The codec of row keys: a bucket name, and an index name that is empty in all but index rows.
+     */
     static final TupleCodec<List<Object>> KEYS =
             KeyCodec.ofTuple(KeyCodec.ofString(), KeyCodec.ofString());
 
@@ -107,7 +119,10 @@ public final class Rows {
 
     private Rows() {}
 
-    /** Returns the key of a history. It has no index name, so release 045537da ignores the row. */
+    /**
+     * Returns the key of a bucket's history row. Its index name is empty, so LogKV release
+     * 045537da, which knows no histories, ignores the row.
+     */
     static byte[] historyKey(String bucket) {
         return key(bucket + "\0history", "");
     }
@@ -130,9 +145,9 @@ public final class Rows {
     }
 
     /**
-     * Returns stored indexes by the names of their bucket and of themselves.
+     * Returns index rows, keyed by the pair of bucket name and index name.
      *
-     * @param bucket the name of their bucket, or nothing for all buckets
+     * @param bucket one bucket's name, or no argument for all buckets
      */
     static Map<List<Object>, IndexRow> indexes(Bucket types, Object... bucket) {
         var rows = new LinkedHashMap<List<Object>, IndexRow>();

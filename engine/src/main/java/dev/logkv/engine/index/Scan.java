@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
 final class Scan<K, V> implements AutoCloseable {
 
     /**
-     * What a query demands besides its range. Null demands nothing.
+     * The filters that a query applies within its range. A null predicate accepts everything.
      *
-     * @param ofKey tests the encoded key of a record, or the term of an index entry
+     * @param ofKey tests the encoded key of a record, or in an index scan the term (encoded index
+     *     key)
      */
     record Conditions<V>(@Nullable Predicate<byte[]> ofKey, @Nullable Predicate<V> ofValue) {
         boolean isEmpty() {
@@ -41,7 +42,7 @@ final class Scan<K, V> implements AutoCloseable {
     private static final int AHEAD = 16;
 
     /** An index entry, and the key of its record. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // equals is never called
     private record Hit(byte[] entryKey, byte[] key, @Nullable Instant expiry) {}
 
     private final RecordCodecs<K, V> codecs;
@@ -58,10 +59,14 @@ final class Scan<K, V> implements AutoCloseable {
     private final int writesAtStart;
     private long left;
 
-    /** In a transaction, the hashes of the records that were returned, by their keys. */
+    /**
+     * The value hash of each record returned so far, by key, for {@link #isRepeated}. Null unless
+     * this is an index scan in a transaction.
+     */
     private final @Nullable Map<ByteBuffer, Long> returned;
 
-    // The index entries that were read ahead, their records, and the current one of both.
+    // The index entries that were read ahead, their records, and the current position in both
+    // lists.
     private final List<Hit> hits = new ArrayList<>();
     private List<byte @Nullable []> stored = List.of();
     private int current;
@@ -114,14 +119,18 @@ final class Scan<K, V> implements AutoCloseable {
             throw e;
         }
         try {
-            codecs.check(bucket.history()); // a migration may have begun before the cursor
+            // Check again: a migration may have begun just before the cursor was opened.
+            codecs.check(bucket.history());
         } catch (RuntimeException e) {
             close();
             throw e;
         }
     }
 
-    /** Returns the range of the index entries for a range of terms, without its limit. */
+    /**
+     * Converts a range of encoded index keys to a range of index entries, by prepending the index's
+     * prefix. The range's limit is dropped.
+     */
     static Range within(byte[] prefix, Range range) {
         byte[] from = range.from();
         byte[] to = range.to();
@@ -138,7 +147,10 @@ final class Scan<K, V> implements AutoCloseable {
         return both;
     }
 
-    /** Counts the remaining records. It reads one only for a condition, or if it expires. */
+    /**
+     * Counts the remaining records. An index scan reads a record only if there is a filter, or if
+     * the index entry has an expiry.
+     */
     long count() {
         long count = 0;
         if (index == null || !conditions.isEmpty()) {
@@ -177,7 +189,8 @@ final class Scan<K, V> implements AutoCloseable {
     }
 
     /**
-     * Returns whether the transaction has changed the record since it was returned for another key.
+     * Returns whether the current record was already returned under another index key, and the
+     * transaction has changed it since. Skipping it keeps an update loop from revisiting records.
      */
     private boolean isRepeated() {
         if (returned == null) {
@@ -192,7 +205,8 @@ final class Scan<K, V> implements AutoCloseable {
         if (++current < hits.size()) {
             return true;
         }
-        // A transaction must see its own later writes, and should read nothing needlessly.
+        // Do not read ahead in a transaction: it must see its own later writes, and needless reads
+        // could cause conflicts.
         long wanted =
                 transaction != null ? 1 : conditions.isEmpty() ? Math.min(left, AHEAD) : AHEAD;
         var keys = new ArrayList<byte[]>();
@@ -218,14 +232,17 @@ final class Scan<K, V> implements AutoCloseable {
             try {
                 value = value();
             } catch (RuntimeException e) {
-                return !hasOwnExpiry(hit); // it can be counted and deleted; value() throws again
+                // Keep an undecodable record in the result, so that it can be counted and deleted.
+                // value() will throw again.
+                return !hasOwnExpiry(hit);
             }
             if (declared.hasEntry(value, prefix.length, hit.entryKey)) {
                 return true;
             }
         }
-        // An entry outlives its record if that has just expired, if the clock was set back after
-        // an expiry, or if the transaction has changed the record since the cursor was opened.
+        // The entry does not match its record. That is legitimate if the record has just expired,
+        // if the clock was set back after an expiry, or if the transaction has changed the record
+        // since the cursor was opened.
         if (writes() != writesAtStart || hasOwnExpiry(hit)) {
             return false;
         }
@@ -238,13 +255,19 @@ final class Scan<K, V> implements AutoCloseable {
         return transaction == null ? 0 : transaction.count();
     }
 
-    /** Returns whether an entry expires, and its record is gone or has another expiry. */
+    /**
+     * Returns whether an index entry has an expiry that its record does not share, because the
+     * record is gone or has a different expiry. Such an entry is stale.
+     */
     private boolean hasOwnExpiry(Hit hit) {
         Entry record = hit.expiry == null ? null : records.entry(hit.key);
         return hit.expiry != null && !(record != null && hit.expiry.equals(record.expiry()));
     }
 
-    /** Returns where the scan is, in the terms of its range. */
+    /**
+     * Returns the current record's key, or in an index scan the current entry's key without the
+     * index's prefix. The scan's range has bounds of the same form.
+     */
     byte[] position() {
         byte[] at = index == null ? cursor.key() : hits.get(current).entryKey;
         return Arrays.copyOfRange(at, prefix.length, at.length);

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One pass over a bucket's records, which builds indexes or migrates the records. Each step is a
  * transaction that handles the next records and saves its position, so a concurrent write either
- * precedes the step or makes it run again. Writers already do the work for their own records, or
- * are refused. The pass therefore ends at the key that was the last one at its start. Not
- * thread-safe.
+ * precedes the step or makes it run again. Concurrent writers index their own records during a
+ * build, and are refused during a migration. The pass can therefore stop at the greatest key that
+ * existed when it began. Not thread-safe.
  */
 final class Steps {
 
@@ -31,12 +31,18 @@ final class Steps {
         void save(Transaction transaction, byte @Nullable [] next);
     }
 
-    /** The limits of a step. A longer one saves nothing, and conflicts with more writes. */
+    /**
+     * The maximum number of records in a step. Larger steps are no faster, and conflict with more
+     * writes.
+     */
     static final int RECORDS_MAX = 512;
 
     private static final long BYTES_MAX = 1 << 20;
 
-    /** How often a step may fail in a row, each time after all attempts of its transaction. */
+    /**
+     * The number of consecutive failures after which a step gives up. A failure is a transaction
+     * that has used up its own retries on conflicts.
+     */
     private static final int FAILURES_MAX = 16;
 
     private final Host host;
@@ -50,7 +56,7 @@ final class Steps {
 
     private long visitedInAll;
 
-    /** The number of records in a step. It doubles after a commit, and halves at each attempt. */
+    /** The number of records in a step. It doubles after a commit, and halves at each retry. */
     private int stepRecords = RECORDS_MAX;
 
     /** The number of records that the last attempt has visited. */

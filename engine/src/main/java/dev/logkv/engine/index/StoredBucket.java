@@ -15,8 +15,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored state of one typed bucket: its records, its {@link History} and the rows of its
- * indexes. All handles of the bucket share one instance. Thread-safe.
+ * The stored state of one typed bucket: its records, its {@link History} and the metadata entries
+ * (<em>rows</em>) of its codecs and indexes. All handles of the bucket share one instance.
+ * Thread-safe.
  *
  * <p>This object's monitor is the bucket's <em>metadata lock</em>. It is held while rows are
  * written outside a transaction and while the bucket is dropped, so that no row outlives the drop.
@@ -92,7 +93,8 @@ final class StoredBucket {
     /**
      * Returns the row of one index, or null if it has none.
      *
-     * @param view gives a bucket as a snapshot, a transaction or the current state has it
+     * @param view returns a reader of a bucket in the caller's snapshot, transaction or current
+     *     state
      */
     @Nullable IndexRow row(String index, Function<Bucket, BucketReader> view) {
         Bucket types = host.db().findBucket(Rows.TYPES);
@@ -139,7 +141,10 @@ final class StoredBucket {
         }
     }
 
-    /** Shows the open handles a history without storing it, until the next {@link #reload}. */
+    /**
+     * Publishes a history to the open handles without storing it. The next {@link #reload} reverts
+     * to the stored history.
+     */
     synchronized void announce(History next) {
         if (history != null) { // otherwise the bucket has no handles yet
             history = next;
@@ -154,9 +159,10 @@ final class StoredBucket {
     }
 
     /**
-     * Adds a rewrite of the codec row to a batch. Every typed write that commits after this batch
-     * has seen the history and the layout that were published before it: a transaction watches the
-     * row, and a write without a transaction checks both under the store's write lock.
+     * Adds a rewrite of the unchanged codec row to a batch, which makes running typed write
+     * transactions conflict. Every typed write that commits after the batch has therefore seen the
+     * history and the index layout that were published before the batch. A write without a
+     * transaction gets the same guarantee by checking both under the store's write lock.
      */
     void fence(Batch batch) {
         batch.put(types(), codecsKey, requireNonNull(types().get(codecsKey)));

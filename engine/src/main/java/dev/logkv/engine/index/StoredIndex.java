@@ -21,7 +21,7 @@ public final class StoredIndex {
     private final BucketReader entries;
 
     /**
-     * Reads the row of an index.
+     * Reads the metadata of an index.
      *
      * @throws IllegalStateException if the index is missing or unbuilt, or a migration is
      *     unfinished
@@ -59,7 +59,10 @@ public final class StoredIndex {
         entries = snapshot.reader(indexes);
     }
 
-    /** Returns the schema of the terms, without notes. */
+    /**
+     * Returns the schema of the terms (encoded index keys), without annotations such as enum
+     * constants.
+     */
     public Schema terms() {
         return Schema.parse(row.keys().split("#", 2)[0]);
     }
@@ -70,9 +73,9 @@ public final class StoredIndex {
     }
 
     /**
-     * Returns whether the index is known to be complete for the bucket's current codecs. Its
-     * fingerprint covers the notes of the terms, which are not stored, so this tries the likely
-     * ones.
+     * Returns whether the index is known to be complete for the bucket's current codecs. The stored
+     * fingerprint is a hash that includes the annotations of the index key's schema. Those
+     * annotations are not stored, so this method tries the likely candidates.
      */
     public boolean hasCurrentFingerprint() {
         String values = history.current().values();
@@ -81,7 +84,10 @@ public final class StoredIndex {
                 .anyMatch(row.keys()::endsWith);
     }
 
-    /** Returns the entries in a range of terms, without applying its limit. */
+    /**
+     * Returns a cursor over the index entries in a range of encoded index keys. Ignores the range's
+     * limit.
+     */
     public Cursor scan(Range terms) {
         return entries.scan(Scan.within(row.prefix(), terms));
     }

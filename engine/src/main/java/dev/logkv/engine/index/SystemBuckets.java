@@ -15,20 +15,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store's two internal buckets, which hold the rows and the index entries of all typed buckets.
- * Thread-safe.
+ * The store's two internal buckets, which hold the metadata entries (<em>rows</em>) and the index
+ * entries of all typed buckets. Thread-safe.
  */
 final class SystemBuckets {
 
     private final Host host;
 
-    /** The id generators, by the ordinary handles of their buckets. */
+    /** The id generator of each bucket, keyed by the bucket's untyped handle. */
     private final Map<Bucket, Ids> generators = new ConcurrentHashMap<>();
 
     /** The greatest id that an index has had since the store was opened. */
     private final AtomicInteger lastId = new AtomicInteger();
 
-    // The handles for writing to the internal buckets, once a writable store needs them.
+    // The handles for writing to the internal buckets. Each is null until it is first needed.
     private volatile @Nullable Bucket types;
     private volatile @Nullable Bucket entries;
 
@@ -72,7 +72,8 @@ final class SystemBuckets {
     }
 
     /**
-     * Finds the greatest id, and forgets each index whose id another one has, as after an import.
+     * Initializes {@link #lastId} from the stored indexes. If several indexes share an id, as can
+     * happen after an import, deletes the rows of all but the first.
      */
     private void readIds(Bucket rows) {
         var ids = new HashSet<Integer>();
@@ -92,8 +93,8 @@ final class SystemBuckets {
     }
 
     /**
-     * Revokes the tokens of a bucket's indexes, before a write bypasses them. Returns whether any
-     * had one.
+     * Marks a bucket's indexes as untrusted by clearing their {@linkplain Host#token tokens},
+     * before a write bypasses them. Returns whether any index had a valid token.
      */
     boolean revoke(String name) {
         Bucket stored = host.db().findBucket(Rows.TYPES);
@@ -106,7 +107,8 @@ final class SystemBuckets {
         trusted.values().removeIf(row -> !row.hasToken(token));
         host.write(
                 batch -> {
-                    batch.useDeletionReserve(); // the write may be a deletion on a full disk
+                    // the bypassing write may be a delete on a full disk
+                    batch.useDeletionReserve();
                     trusted.forEach(
                             (names, row) ->
                                     batch.put(

@@ -12,17 +12,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One open of a typed bucket. It runs the pending migrations, and then applies the rule for changed
- * codecs: they must not {@linkplain Evolution misread} any schema that may be stored, and must
- * decode every record. Only then are indexes touched, and only after those are the codecs recorded.
- * Not thread-safe.
+ * Opens a typed bucket; an instance serves one call. It runs the pending migrations, and then
+ * applies the rule for changed codecs: they must not {@linkplain Evolution misread} any schema that
+ * may be stored, and must decode every record. Only then are indexes built. The changed codecs are
+ * recorded last, so a failed build leaves the earlier codecs in place. Not thread-safe.
  */
 final class TypedBucketOpener<K, V> {
 
-    /** The records that are decoded where all would be too many for every open. */
+    /**
+     * The records to decode in checks that run at every open, where a full scan would be too slow.
+     */
     private static final Range SAMPLE = Range.all().limit(16);
 
-    /** A check of this many records delays a start noticeably. */
+    /**
+     * The record count from which a full check logs a warning, because it delays the open
+     * noticeably.
+     */
     private static final long ANNOUNCED_RECORDS = 100_000;
 
     private final IndexLifecycle lifecycle;
@@ -60,14 +65,19 @@ final class TypedBucketOpener<K, V> {
                 && history.current().equals(codecs.row());
     }
 
+    /**
+     * Runs pending migrations, adopts new codecs, and declares the indexes, under the change lock.
+     */
     private List<IndexTrust> change() {
         History history = bucket.history();
-        if (history != null && history.migration() > codecs.migration) { // even if its codecs fit
+        // Refuse a program that lacks the bucket's last migration, even if its codecs match.
+        if (history != null && history.migration() > codecs.migration) {
             throw new IllegalArgumentException(
                     "bucket '%s' has had migration %s, which this program lacks; pass that migration, or convert the records back with a later migration"
                             .formatted(bucket.name(), history.migration()));
         }
-        // This repeats once if an earlier release was interrupted, and this one has further steps.
+        // The loop runs twice if it first finishes an interrupted migration, and the program has
+        // added further migrations since.
         while (needsMigration(bucket.history())) {
             migrate(bucket.history());
         }
@@ -114,7 +124,8 @@ final class TypedBucketOpener<K, V> {
         if (history != null) {
             codecs.checkReads(history);
         }
-        // A read-only store records nothing, and so would read all records at every open.
+        // Check only a sample in a read-only store. It cannot record the new codecs, so it would
+        // repeat a full check at every open.
         boolean isWritable = !bucket.host().isForReading();
         checkRecords(
                 isWritable ? Range.all() : SAMPLE,
@@ -130,10 +141,10 @@ final class TypedBucketOpener<K, V> {
     }
 
     /**
-     * Refuses codecs that cannot decode a record.
+     * Decodes the records in a range, and throws if the codecs cannot read a record.
      *
-     * @param mayBeSame whether the store cannot tell if the codecs have changed. They are then
-     *     refused only if they decode no record, so that one bad record locks no program out
+     * @param mayBeSame true if the codecs may be unchanged. They are then refused only if they
+     *     decode no record at all, so that one bad record cannot make the bucket impossible to open
      */
     private void checkRecords(Range range, boolean mayBeSame) {
         long total = range.equals(SAMPLE) ? 0 : bucket.records().estimateCount(range);
@@ -170,7 +181,8 @@ final class TypedBucketOpener<K, V> {
     private TypedBucketView<K, V> view(List<IndexTrust> declared) {
         History history = bucket.history();
         History.Run run = history == null ? null : history.run();
-        bucket.system.ids(bucket.records()); // the ids must observe this handle's writes
+        // Start the id generator, which must observe this handle's writes.
+        bucket.system.ids(bucket.records());
         var access = new BucketAccess<>(lifecycle, codecs, null, null, bucket.host().durability());
         return new TypedBucketView<>(
                 access, declared, run == null ? null : plan.readingBefore(run), Expiry.never());

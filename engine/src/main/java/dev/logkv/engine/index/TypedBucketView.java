@@ -36,8 +36,8 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
     private final List<IndexTrust> indexes;
 
     /**
-     * Reads the changes from before the bucket's last migration; null if its function was not
-     * passed.
+     * The codecs for change feed entries written before the bucket's last migration. Null if there
+     * was no migration, or the program did not pass its function.
      */
     private final @Nullable RecordCodecs<K, V> converting;
 
@@ -69,8 +69,11 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
     }
 
     /**
-     * {@inheritDoc} It needs no snapshot: a record that has the index key is the right answer,
-     * whatever has happened to the entry that led to it. Only a mismatch is left to a query.
+     * {@inheritDoc}
+     *
+     * <p>The fast path reads the index entry and then the record, without a snapshot. If the record
+     * has the requested index key, it is a correct result even if the entry has changed meanwhile.
+     * On a mismatch, the lookup falls back to a query.
      */
     @Override
     @SuppressWarnings("ReferenceEquality") // a change of the index replaces the object
@@ -112,7 +115,10 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
                         found.expiry());
     }
 
-    /** Decodes a record that was just read. A migration may have preceded that read. */
+    /**
+     * Decodes a record that was just read. Throws if a migration has begun since this handle was
+     * opened, because the record may then have the new format.
+     */
     private V decode(byte[] key, byte[] value) {
         codecs.check(bucket.history());
         return codecs.decode(key, value);
@@ -143,7 +149,8 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
     public void put(K key, V value) {
         byte[] encoded = encode(key);
         RecordValue next = RecordValue.of(codecs, encoded, requireNonNull(value, "value"));
-        if (access.batch != null) { // the caller may change its objects before the batch is written
+        // Copy the bytes: the caller may modify its objects before the batch is written.
+        if (access.batch != null) {
             byte[] copy = encoded.clone();
             store(copy, new RecordValue(copy, next.bytes().clone()));
         } else if (keepsExpiry() || !writeDirectly(encoded, next.bytes())) {
@@ -151,7 +158,10 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
         }
     }
 
-    /** Puts or deletes a record without a transaction, and returns false if it needs one. */
+    /**
+     * Puts or deletes a record without a transaction, and returns false if the write needs a
+     * transaction.
+     */
     private boolean writeDirectly(byte[] key, byte @Nullable [] value) {
         Function<Runnable, Boolean> write =
                 precondition -> {
@@ -186,7 +196,7 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
                     "the keys of bucket '%s' are not longs: make a key from nextId(), and use put"
                             .formatted(name()));
         }
-        while (true) { // another thread may put the same key
+        while (true) { // retry if another thread has put the generated key first
             K key = codecs.keys.decode(KeyCodec.ofLong().encode(nextId(Durability.BUFFERED)));
             if (access.batch != null) {
                 put(key, value);
@@ -221,6 +231,7 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
         }
     }
 
+    /** Returns whether this view's writes keep the expiry of the record that they overwrite. */
     private boolean keepsExpiry() {
         return Instant.MAX.equals(expiry.resolve(Instant.MAX, Instant.EPOCH));
     }
@@ -252,8 +263,9 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
         return access.update(
                 writer -> {
                     Entry old = writer.entry(encoded);
-                    V present =
-                            valueOf(old); // encoded again, since another class may have written it
+                    // Re-encode the stored value for the comparison, because another
+                    // version of the record class may have written different bytes for it.
+                    V present = valueOf(old);
                     if (!Arrays.equals(
                             present == null ? null : codecs.values.encode(present), wanted)) {
                         return false;
@@ -274,7 +286,8 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
                 writer -> {
                     Entry old = writer.entry(encoded);
                     int writes = writer.transaction().count();
-                    // A copy, because a value may share its bytes, and the function may change it.
+                    // Decode a copy: the decoded value may share the array, and the function may
+                    // modify the value.
                     V next =
                             function.apply(
                                     old == null

@@ -18,7 +18,10 @@ public final class TypedBuckets {
     private final Host host;
     private final SystemBuckets system;
 
-    /** Changed only under the monitor, which is taken before a bucket's metadata lock. */
+    /**
+     * The open typed buckets, by name. Modified only under this object's monitor, which is taken
+     * before the monitor of a {@link StoredBucket}.
+     */
     private final Map<String, IndexLifecycle> open = new ConcurrentHashMap<>();
 
     public TypedBuckets(Host host) {
@@ -55,7 +58,8 @@ public final class TypedBuckets {
     private synchronized IndexLifecycle find(String name) {
         if (!host.isForReading()) {
             system.open();
-            if (host.db().findBucket(name) == null) { // a drop may have left its rows
+            // An interrupted drop may have left metadata under this name, so delete it.
+            if (host.db().findBucket(name) == null) {
                 host.write(batch -> system.forget(batch, name));
             }
         }
@@ -69,15 +73,16 @@ public final class TypedBuckets {
     }
 
     /**
-     * Prepares a bucket for its first write of bytes: its ids observe the writes, and its indexes
-     * lose their tokens. Returns whether any index had one.
+     * Prepares a bucket for its first untyped write, which bypasses the indexes. Makes the id
+     * generator observe the bucket's writes, and marks the indexes as untrusted. Returns whether
+     * any index was trusted before.
      */
     public boolean beforeFirstWrite(Bucket records) {
         system.ids(records);
         return system.revoke(records.name());
     }
 
-    /** Rebuilds a bucket's indexes, after a write of bytes has raced with their declaration. */
+    /** Rebuilds a bucket's indexes, after an untyped write has raced with their declaration. */
     public void bypassed(String name) {
         IndexLifecycle lifecycle = open.get(name);
         if (lifecycle != null) {
@@ -87,8 +92,8 @@ public final class TypedBuckets {
     }
 
     /**
-     * Drops a bucket, and then its codecs and indexes. These need a batch of their own, because the
-     * consumers of feeds expect a drop to be alone in its batch.
+     * Drops a bucket, and then its codecs and indexes. The codecs and indexes are deleted in a
+     * separate batch, because change feed consumers expect a drop to be alone in its batch.
      *
      * @param drop drops the bucket itself, and returns whether it existed
      */
@@ -98,7 +103,9 @@ public final class TypedBuckets {
         }
         IndexLifecycle lifecycle = open.get(name);
         synchronized (lifecycle == null ? this : lifecycle.bucket) {
-            system.revoke(name); // a crash may leave the indexes to a new bucket of this name
+            // Mark the indexes as untrusted first. After a crash during the drop, a new bucket of
+            // this name could inherit them.
+            system.revoke(name);
             boolean existed = drop.getAsBoolean();
             if (lifecycle != null) {
                 lifecycle.indexes.markDropped();

@@ -25,7 +25,10 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
-/** The implementation of {@link Query}: a range of encoded keys or terms. Immutable. */
+/**
+ * The implementation of {@link Query}: a range of encoded record keys, or of encoded index keys
+ * (<em>terms</em>). Immutable.
+ */
 final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
 
     private final BucketAccess<K, V> view;
@@ -37,10 +40,13 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
     private final Range range;
     private final Conditions<V> conditions;
 
-    /** The position after which the query starts, whichever direction it gets; or null. */
+    /**
+     * The page position after which the query resumes, or null. It is kept apart from the range,
+     * because the query may still be reversed.
+     */
     private final byte @Nullable [] position;
 
-    /** The last ends that were given, to refuse a range whose ends are swapped. */
+    /** The most recent lower and upper bounds, kept to detect bounds given in the wrong order. */
     private record Ends(@Nullable Bound lower, @Nullable Bound upper) {}
 
     private final Ends ends;
@@ -126,11 +132,14 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
             throw new IllegalArgumentException(
                     "only composite keys have components; use equalTo, startsWith, from, to or through");
         }
-        // Java passes a lone null as the array.
+        // A single null argument arrives as a null varargs array; treat it as one null component.
         return components == null ? new Object[1] : components;
     }
 
-    /** Returns the least bytes after all that match a key, or null if there are none. */
+    /**
+     * Returns the exclusive upper bound of the entries that match a key, or null if they have no
+     * upper bound.
+     */
     private byte @Nullable [] after(byte[] key, boolean isPrefix) {
         return isPrefix || index != null
                 ? Range.prefix(key).to()
@@ -154,7 +163,12 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
                         order -> order < 0 || (isInclusive && order == 0));
     }
 
-    /** Adds what the range cannot express: how a key must compare with an inexact bound. */
+    /**
+     * Returns this query with a new bound recorded, after checking the order of its bounds. If a
+     * byte range cannot express the bound exactly (see {@link Bound}), also adds a key filter.
+     *
+     * @param accepts tests the result of comparing a key with the added bound
+     */
     private Query<Q, K, V> ending(Ends both, Bound added, IntPredicate accepts) {
         if (both.lower != null && both.upper != null) {
             order().checkRange(both.lower, both.upper);
@@ -237,7 +251,8 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
     }
 
     /**
-     * Returns the start of this query's positions, which tells them from those of another order.
+     * Returns the prefix of this query's page positions: a hash of the bucket and index names, by
+     * which a position from another bucket or index is rejected.
      */
     private String tag() {
         int hash = List.of(view.bucket.name(), index == null ? "" : index.name()).hashCode();
@@ -267,7 +282,10 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
         return streamOf(Scan::value);
     }
 
-    /** A {@code flatMap} opens its inner stream late, and closes it however the operation ends. */
+    /**
+     * Returns a stream of the query's results. It uses {@code flatMap} so that the scan is opened
+     * only by the terminal operation, and is closed even if that operation ends early or throws.
+     */
     private <T> Stream<T> streamOf(Function<Scan<K, V>, T> element) {
         return Stream.of(view)
                 .flatMap(
@@ -386,7 +404,10 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
     }
 
     /**
-     * {@inheritDoc} A step reads only its own records, so an insert into the range is no conflict.
+     * {@inheritDoc}
+     *
+     * <p>Each step's transaction reads only the records that it deletes or rechecks, so a
+     * concurrent insert into the range causes no conflict.
      */
     @Override
     public long deleteInSteps() {
@@ -418,7 +439,9 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
         try {
             value = view.codecs.decode(key, stored.value());
         } catch (RuntimeException e) {
-            return true; // no typed write has changed it, and the scan has selected it
+            // The scan selected this record, and it is undecodable, so no typed write has replaced
+            // it since.
+            return true;
         }
         return (condition == null || condition.test(value))
                 && (index == null

@@ -63,23 +63,28 @@ public final class IndexReader {
     }
 
     /**
-     * Encodes an index key or its leading components. Exactly their entries begin with the result.
+     * Encodes an index key or its leading components. The result is a prefix of exactly the
+     * matching index entries.
      */
     public byte[] bound(Object tree) {
         return new SchemaEncoder(false, false).encodeBound(index.terms(), tree);
     }
 
-    /** Like {@link #bound}, but a key of text or bytes may continue after the given start. */
+    /**
+     * Like {@link #bound}, but for an index of strings or bytes, the result matches every key that
+     * starts with the given value.
+     */
     public byte[] prefix(Object tree) {
         if (!List.of("string", "bytes").contains(keys().scalarKind())) {
             return bound(tree);
         }
-        // Two continuations, valid as text and as hexadecimal, differ just after the encoded start.
+        // To get the encoding without its terminator, encode the value with two different suffixes
+        // and keep the common prefix. Both suffixes are valid as text and as hexadecimal.
         byte[] continued = bound(tree + "aa");
         return Arrays.copyOf(continued, Arrays.mismatch(continued, bound(tree + "bb")));
     }
 
-    /** Refuses bounds that are in the wrong order for a key with a reversed part. */
+    /** Throws if the index key has a descending component and the bounds are in the wrong order. */
     public void checkRange(byte[] from, byte[] to) {
         new StoredCodecs.Type(index.terms(), true).checkRange(from, to);
     }

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes and encodes the entries of a typed bucket by its recorded codecs, without the program's
- * classes. A record is a map by component name, and what a custom codec wrote stays bytes.
- * Malformed input causes an {@link IllegalArgumentException}. Thread-safe.
+ * classes. A record decodes to a map from component names to values, and the output of a custom
+ * codec stays a byte array. Malformed input causes an {@link IllegalArgumentException}.
+ * Thread-safe.
  */
 public final class StoredCodecs {
 
@@ -32,7 +33,8 @@ public final class StoredCodecs {
      * @throws IllegalStateException if a migration of the bucket is unfinished
      */
     public static @Nullable StoredCodecs of(LogKV db, String bucket) {
-        // Most stores have no typed bucket, and loading the history's codecs slows a short command.
+        // Avoid loading the History class unless the store has typed buckets. Most stores have
+        // none, and its initialization slows down a short command.
         Bucket types = bucket.isEmpty() ? null : db.findBucket(Rows.TYPES);
         History history = types == null ? null : History.read(types, bucket);
         if (history != null && history.isMigrating()) {
@@ -62,7 +64,9 @@ public final class StoredCodecs {
             this.checksQuotes = checksQuotes;
         }
 
-        /** Returns this codec for input in which numbers and booleans may be strings. */
+        /**
+         * Returns a variant of this codec that also accepts numbers and booleans given as strings.
+         */
         public Type lenient() {
             return new Type(schema, false);
         }
@@ -90,7 +94,8 @@ public final class StoredCodecs {
          * Encodes a tree of lists, maps and scalars. A scalar may be given as its text.
          *
          * @param checksConstants whether to refuse a name that an enum lacks
-         * @throws IllegalStateException if too little was recorded to encode it
+         * @throws IllegalStateException if the recorded schema lacks details needed to encode the
+         *     tree
          */
         public byte[] encode(Object tree, boolean checksConstants) {
             return new SchemaEncoder(checksConstants, checksQuotes)
@@ -98,7 +103,8 @@ public final class StoredCodecs {
         }
 
         /**
-         * Encodes a new value, whose records keep the stored components that the tree omits.
+         * Encodes a new value, and takes any record components that the tree omits from the stored
+         * value.
          *
          * @param stored supplies the overwritten value or null; called only if a component is
          *     omitted
@@ -123,7 +129,7 @@ public final class StoredCodecs {
             return new SchemaEncoder(false, false).encodeBound(schema, tree);
         }
 
-        /** Refuses bounds that are in the wrong order for a key with a reversed part. */
+        /** Throws if the key has a descending component and the bounds are in the wrong order. */
         public void checkRange(byte[] from, byte[] to) {
             new KeyOrder<>(SchemaCodec.keyCodec(schema))
                     .checkRange(
@@ -131,12 +137,18 @@ public final class StoredCodecs {
                             new KeyOrder.Bound(to, false, null));
         }
 
-        /** Returns the outermost kind, as docs/format/typed-buckets.md names it. */
+        /**
+         * Returns the kind of the top-level schema, such as "string" or "record";
+         * docs/format/typed-buckets.md lists the kinds.
+         */
         public String kind() {
             return schema.kind();
         }
 
-        /** Returns the kind of a scalar, whatever its order, or else the empty string. */
+        /**
+         * Returns the kind of a scalar type, ignoring "reversed" and "nullable" wrappers. Returns
+         * the empty string for any other type.
+         */
         public String scalarKind() {
             Schema inner = schema;
             while (inner.kind().equals("reversed") || inner.kind().equals("nullable")) {
