@@ -8,8 +8,9 @@ import dev.logkv.cli.console.Streams;
 import dev.logkv.server.resp.InlineRequest;
 import dev.logkv.server.resp.ProtocolException;
 import dev.logkv.server.resp.Text;
-import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -94,16 +95,18 @@ final class RedisConf {
         }
     }
 
-    /** Returns the files that a name or a pattern stands for. */
+    /** Returns the file with exactly this name if it exists; otherwise expands any wildcards. */
     private List<Path> filesOf(String name, boolean isIncluded) throws IOException {
-        if (!Glob.isPattern(name) || (new File(name).isAbsolute() && new File(name).exists())) {
+        if (!Glob.isPattern(name) || exists(directory, name)) {
             return List.of(directory.resolve(name));
         }
         List<Path> files = Glob.expand(directory, name);
         if (files.isEmpty()) {
             // Redis ignores an include without matches. Fail instead if it matches in the process's
             // working directory: LogKV 0.4.0 read that file, and it may set the password.
-            if (!isIncluded || !Glob.expand(Path.of(""), name).isEmpty()) {
+            if (!isIncluded
+                    || exists(Path.of(""), name)
+                    || !Glob.expand(Path.of(""), name).isEmpty()) {
                 throw CommandFailure.badInput(
                         "there is no file %s, seen from %s"
                                 .formatted(name, directory.toAbsolutePath()));
@@ -111,6 +114,14 @@ final class RedisConf {
             streams.say("warning: no file matches " + name);
         }
         return files;
+    }
+
+    private static boolean exists(Path parent, String name) {
+        try {
+            return Files.exists(parent.resolve(name));
+        } catch (InvalidPathException _) {
+            return false; // Windows allows no '*' or '?' in a path
+        }
     }
 
     private void add(List<String> words, String origin) throws IOException {

@@ -202,6 +202,35 @@ class RedisSettingsTest {
                 .isEqualTo(lastValue);
     }
 
+    @ParameterizedTest
+    @CsvSource({"a[1].conf", "a[1.conf", "[b]/a.conf"})
+    void relativePath_ofAnExistingFileWithABracket_isNoPattern(String name) throws IOException {
+        Path file = temp.resolve(name);
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, "requirepass literal");
+        Files.writeString(temp.resolve("a1.conf"), "requirepass matched");
+
+        assertThat(apply(Map.of(), "--dir", temp.toString(), "--include", name).password())
+                .isEqualTo("literal");
+        assertThat(apply(Map.of(), fromWorkingDirectory(file)).password()).isEqualTo("literal");
+    }
+
+    @Test
+    void include_withABracket_foundOnlyFromTheWorkingDirectory_isRefused() throws IOException {
+        String name =
+                fromWorkingDirectory(Files.writeString(temp.resolve("a[1].conf"), "requirepass x"));
+
+        assertThatThrownBy(() -> apply(Map.of(), "--dir src", "--include", name))
+                .isInstanceOf(CommandFailure.class)
+                .hasMessageContaining("there is no file");
+    }
+
+    private static String fromWorkingDirectory(Path file) {
+        Path cwd = Path.of("").toAbsolutePath();
+        assumeTrue(Objects.equals(cwd.getRoot(), file.getRoot()), "both are on one drive");
+        return cwd.relativize(file).toString().replace('\\', '/');
+    }
+
     private Configuration apply(Map<String, String> environment, String... arguments)
             throws IOException {
         SERVE.parseArgs();
