@@ -138,8 +138,8 @@ public interface LogKV extends Bucket, AutoCloseable {
     /**
      * Returns the compression with which the store in a directory wrote its newest table, or {@link
      * Compression#NONE} if there is no table or no store. Options are not persisted, so a program
-     * that opens the stores of others passes this to {@link Options.Builder#compression} to keep
-     * their choice. The store may be open.
+     * that opens another application's store can pass the result to {@link
+     * Options.Builder#compression} to keep that store's compression. The store may be open.
      *
      * @throws LogKVException.Io if the directory or a table cannot be read
      */
@@ -264,19 +264,19 @@ public interface LogKV extends Bucket, AutoCloseable {
      * Opens a bucket with codecs and secondary indexes, creating it if it does not exist. Call it
      * once, and share the result.
      *
-     * <p>The store records the codecs. If they have changed, this first decodes every record and
-     * compares the indexes with them, and refuses codecs that would misread or reject one. A record
-     * may evolve as its codec allows, and a release that has added components can be rolled back.
-     * Any other change needs a {@link Migration}. The store cannot tell two custom codecs apart,
-     * and then only checks that they can decode some of the first records.
+     * <p>The store records the codecs. If they have changed, this method first decodes every record
+     * and compares the indexes with the records, and refuses codecs that would misread or reject a
+     * record. A record may evolve as its codec allows, and a release that has added components can
+     * be rolled back. Any other change needs a {@link Migration}. The store cannot tell two custom
+     * codecs apart, and then only checks that they can decode some of the first records.
      *
      * <p>Before this returns, it builds each index that is new, has a new version, or has missed a
-     * write, unless the index is {@linkplain Index#deferred deferred}. An index misses the writes
-     * of bytes, as by the command line or an older release, which this method always notices. While
-     * a bucket is open with an index, its {@link Bucket} handle refuses to write.
+     * write, unless the index is {@linkplain Index#deferred deferred}. An index misses untyped
+     * writes, such as those of the command line or an older release. This method always detects
+     * them. While a bucket is open with an index, its {@link Bucket} handle refuses to write.
      *
      * <p>All typed handles of a bucket maintain the indexes that any of them has declared since the
-     * store was opened. <b>A stored index that none has declared is dropped at the first typed
+     * store was opened. <b>A stored index that no handle has declared is dropped at the first typed
      * write,</b> with a warning. This is also the way to remove an index.
      *
      * <p>A {@linkplain #openReadOnly read-only} store neither records nor builds anything. If an
@@ -302,12 +302,12 @@ public interface LogKV extends Bucket, AutoCloseable {
 
     /**
      * Opens a typed bucket like {@link #bucket(String, KeyCodec, Codec, List)}, and first converts
-     * its records with the migrations that it has not had, in the order of their numbers. A new
-     * bucket needs none.
+     * its records with the migrations that have not been applied to it yet, in the order of their
+     * numbers. A new bucket needs none.
      *
      * @param migrations the {@linkplain Migration#step steps} of all releases so far. The greatest
-     *     number is the version of the records, so every later open must pass it, if only as {@link
-     *     Migration#completed}
+     *     number is the version of the records, so every later open must pass that step, at least
+     *     as {@link Migration#completed}
      * @throws IllegalArgumentException also if the steps do not fit together, or a record cannot be
      *     converted. The refused steps have changed no record
      * @throws IllegalStateException if the store is read-only and needs a migration
@@ -446,8 +446,8 @@ public interface LogKV extends Bucket, AutoCloseable {
     Snapshot snapshot();
 
     /**
-     * Returns whether this store was opened with {@link #openReadOnly(Path)}. Whether a failure has
-     * made a store read-only is in {@link Stats#readOnlyReason}.
+     * Returns whether this store was opened with {@link #openReadOnly(Path)}. To find out whether a
+     * failure has made a store read-only, use {@link Stats#readOnlyReason}.
      */
     default boolean isOpenedReadOnly() {
         return false;
@@ -548,8 +548,8 @@ public interface LogKV extends Bucket, AutoCloseable {
      *
      * @return whether the feed existed
      * @throws LogKVException.Locked if the feed is open in another process or through another
-     *     {@code LogKV} object. If it is open through this one, a warning is logged instead, and it
-     *     acknowledges nothing further
+     *     {@code LogKV} object. If it is open through this object, a warning is logged instead, and
+     *     the feed's later acknowledgements are not stored
      */
     default boolean dropFeed(String name) {
         throw new UnsupportedOperationException("dropFeed");
@@ -607,10 +607,10 @@ public interface LogKV extends Bucket, AutoCloseable {
      * also frees the log's preallocated space, and converts all files to the configured {@linkplain
      * Options.Builder#compression compression}.
      *
-     * <p>It also erases: once the store is closed, none of its files contains a value that was
-     * overwritten, deleted or expired before the call, unless a snapshot, a feed or a backup's hold
-     * has kept it. The manual's page on disk space lists what that does not reach, such as keys and
-     * backups.
+     * <p>It also erases old values: once the store is closed, none of its files contains a value
+     * that was overwritten, deleted or expired before the call, unless a snapshot, a feed or a
+     * backup's hold has kept it. The manual's page on disk space lists what is not erased, such as
+     * keys and backups.
      *
      * <p>A full compaction rewrites much of the store. Writes can continue meanwhile, but the call
      * does not wait for their data to be compacted. The store compacts automatically in the
@@ -625,9 +625,9 @@ public interface LogKV extends Bucket, AutoCloseable {
     void compact();
 
     /**
-     * Like {@link #compact()}, with progress. The total is 0 until the work begins, and grows as
-     * dead values are found. To cancel, throw from the listener: the completed steps are kept, and
-     * the exception propagates.
+     * Like {@link #compact()}, with progress reports. The total is 0 until the work begins, and
+     * grows as dead values are found. To cancel, throw from the listener: the completed steps are
+     * kept, and the exception propagates.
      */
     default void compactAll(ProgressListener listener) {
         compact();
@@ -641,9 +641,10 @@ public interface LogKV extends Bucket, AutoCloseable {
     /**
      * Flushes, compacts a key range of one bucket and waits for it. This reclaims the space of the
      * range's data that was overwritten, deleted or expired before the call, unless an open
-     * snapshot can see it. It rewrites only tables that overlap the range, and those that point to
-     * a value segment of which this frees at least 5%. Unlike {@link #compact()}, it does not
-     * erase, verify, or reduce the number of sorted runs. Manual compactions run one at a time.
+     * snapshot can see it. It rewrites only tables that overlap the range, and tables that point
+     * into a value log file in which the compaction frees at least 5% of the space. Unlike {@link
+     * #compact()}, it does not guarantee erasure, verify other files, or reduce the number of
+     * sorted runs. Manual compactions run one at a time.
      *
      * @param bucket a bucket of this store, or the store itself for the default bucket
      * @param range the keys; its direction and limit are ignored
@@ -687,9 +688,9 @@ public interface LogKV extends Bucket, AutoCloseable {
 
     /**
      * Measures the disk space that the current entries take, without garbage, preallocated space
-     * and what only snapshots see. The result comes from a sample, and is usually within 3% of the
-     * store's size. Unlike {@link Stats#reclaimableBytes}, it accounts for the latest writes. A
-     * call looks up thousands of keys, and may wait for the disk.
+     * and old versions that only snapshots can see. The result comes from a sample, and is usually
+     * within 3% of the store's size. Unlike {@link Stats#reclaimableBytes}, it accounts for the
+     * latest writes. A call looks up thousands of keys, and may wait for the disk.
      */
     default long liveBytes() {
         throw new UnsupportedOperationException("liveBytes");

@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A numbered step that converts the stored records of a typed bucket, for a change that the new
  * codec cannot read by itself. Pass the steps of all releases to {@link LogKV#bucket(String,
- * KeyCodec, Codec, List, Migration...)}, which runs those that the bucket has not had. Each step
- * takes its predecessor's result, so a released step is never edited. Immutable and thread-safe.
+ * KeyCodec, Codec, List, Migration...)}, which runs the steps that have not been applied to the
+ * bucket yet. Each step takes its predecessor's result, so a released step is never edited.
+ * Immutable and thread-safe.
  *
  * <pre>{@code
  * record ItemV1(String name, double euros) {}
@@ -26,21 +27,24 @@ import org.jspecify.annotations.Nullable;
  *                 old -> new ItemV2(old.name(), Math.round(100 * old.euros())));
  * }</pre>
  *
- * <p>The pending steps are first tried on every record, and the new indexes are built from their
- * results. If either fails, no record has changed, and the old release still opens the bucket. The
- * records are then rewritten in small transactions, with their keys and expiries. After a crash,
- * the next open resumes. Once the trial has succeeded, the bucket refuses the old release and its
- * open handles.
+ * <p>In a first pass, the <i>trial</i>, the pending steps run on every record without rewriting it,
+ * and the new indexes are built from their results. If either fails, no record has changed, and the
+ * old release still opens the bucket. The records are then rewritten in small transactions, with
+ * their keys and expiries. After a crash, the next open resumes. Once the trial has succeeded, the
+ * bucket refuses the old release and its open handles.
  *
  * <p>A function must keep no state: it is called several times for each record, and after a crash
- * only for the remaining records. It may read other buckets. The trial refuses it if it reads its
- * own bucket, writes to the store, or returns different results for one record.
+ * only for the remaining records. It may read other buckets. The trial refuses a function that
+ * reads its own bucket, writes to the store, or returns different results for one record.
  *
  * @param <V> the type of the records that this migration returns
  */
 public final class Migration<V> {
 
-    /** A function of a key and an old record, with the codecs of its arguments and its result. */
+    /**
+     * The conversion function, which takes a key and an old record, together with the codecs of its
+     * arguments and its result.
+     */
     private record Converter<V>(
             @Nullable KeyCodec<?> keys,
             @Nullable Codec<?> from,
@@ -122,10 +126,11 @@ public final class Migration<V> {
     }
 
     /**
-     * Declares a migration that does not chain; prefer {@link #step}, with which it cannot be
-     * mixed. Only the first such migration that a bucket has not had runs, and the bucket has then
-     * had them all. If that would skip a migration whose old codec reads the current type, the open
-     * is refused. The function may have {@linkplain #withVaryingResults varying results}.
+     * Declares a migration that converts old records directly to the current type. Prefer {@link
+     * #step}; the two kinds cannot be mixed. Only the first pending migration of this kind runs,
+     * and all later migrations then count as applied. If that would skip a migration whose old
+     * codec reads the current type, the open is refused. The function may have {@linkplain
+     * #withVaryingResults varying results}.
      *
      * @param number 1 for a bucket's first migration, and greater for each later one
      * @param oldCodec reads the records as they were before this migration, with all their
@@ -150,8 +155,8 @@ public final class Migration<V> {
     }
 
     /**
-     * Stands for the migrations up to a number, once all stores have had them and their functions
-     * are deleted. A bucket that has not had them is refused.
+     * Returns a placeholder for all migrations up to a number, so that their code can be deleted
+     * once every store has been migrated. Opening a bucket that still needs one of them fails.
      */
     public static <V> Migration<V> completed(int number) {
         BiFunction<Object, Object, Optional<V>> none =
@@ -162,8 +167,9 @@ public final class Migration<V> {
     }
 
     /**
-     * Returns this step with another predecessor than the number before its own, for numbers with
-     * gaps, such as dates. The store needs the predecessor to notice a missing step.
+     * Returns a copy of this step with an explicit predecessor instead of {@code number - 1}. Use
+     * it if the numbers have gaps, as dates do. The store needs the predecessor to notice a missing
+     * step.
      *
      * @param previous the number of the previous migration, or 0 if this is the first
      */
@@ -172,24 +178,24 @@ public final class Migration<V> {
     }
 
     /**
-     * Returns this step for a function that uses random values or the time, so that its results for
-     * one record differ. Any one of them is stored. The function must still drop the same records
-     * each time.
+     * Returns a copy of this step whose function may return different results for the same record,
+     * for example because it uses random values or the time. Any one of the results is stored. The
+     * function must still drop the same records each time.
      */
     public Migration<V> withVaryingResults() {
         return new Migration<>(number, predecessor, converter, true, listener);
     }
 
     /**
-     * Returns this migration with a progress listener. It counts each record twice: when it is
-     * tried, and when it is rewritten. Work on the indexes follows each half, and is not reported.
-     * All pending steps share these two passes. To pause the migration, throw from it.
+     * Returns a copy of this migration with a progress listener. Each record is counted twice: in
+     * the trial pass, and when it is rewritten. All pending steps share these two passes. The index
+     * work after each pass is not reported. To pause the migration, throw from the listener.
      */
     public Migration<V> withProgress(ProgressListener progress) {
         return new Migration<>(number, predecessor, converter, hasVaryingResults, progress);
     }
 
-    /** Returns the number. */
+    /** Returns this migration's number, which determines its place in the order of steps. */
     public int number() {
         return number;
     }

@@ -77,8 +77,8 @@ public interface TypedBucket<K, V> {
     <I> Query<I, K, V> query(Index<? super V, I> index);
 
     /**
-     * Stores a value under a key, replacing any existing value. Like every write, it keeps the
-     * components that a later release has added to that value.
+     * Stores a value under a key, replacing any existing value. Like every write, it keeps any
+     * record components in the stored value that only a later release of the application knows.
      *
      * @throws IllegalStateException if that is impossible, because the value changes an element of
      *     a list or a set that has such components
@@ -157,8 +157,8 @@ public interface TypedBucket<K, V> {
     TypedBucket<K, V> withExpiry(Expiry expiry);
 
     /**
-     * Returns a view whose writes have the given durability instead of the store's default. In a
-     * transaction or a batch, the durability of that applies.
+     * Returns a view whose writes have the given durability instead of the store's default. Writes
+     * in a transaction or a batch use the durability of the transaction or batch instead.
      */
     TypedBucket<K, V> withDurability(Durability durability);
 
@@ -174,10 +174,10 @@ public interface TypedBucket<K, V> {
      * {@link Query#delete}. Methods that return something about the records throw {@link
      * IllegalStateException}, because a batch cannot read.
      *
-     * <p>These writes are applied when the batch's callback has returned, after its writes of
-     * bytes. The whole batch is then committed as a transaction, and {@link LogKV#write} throws any
-     * {@link DuplicateKey}. Like any transaction, it ignores {@link Batch#useDeletionReserve} and
-     * {@link Batch#deferThrottling}.
+     * <p>These writes are applied when the batch's callback has returned, after the batch's untyped
+     * writes. The whole batch is then committed as a transaction, and {@link LogKV#write} throws
+     * any {@link DuplicateKey}. Like any transaction, it ignores {@link Batch#useDeletionReserve}
+     * and {@link Batch#deferThrottling}.
      */
     TypedBucket<K, V> in(Batch batch);
 
@@ -190,19 +190,19 @@ public interface TypedBucket<K, V> {
     /**
      * Returns the changes to this bucket in a batch of a {@link ChangeFeed}, in order. Feeds do not
      * report expiry. {@link ChangeFeed#only} restricts a feed to this bucket. A {@link Migration}
-     * appears as a put of each record, and the last one converts the changes that were made before
-     * it.
+     * appears as a put of each record. Changes written before the latest migration are converted by
+     * that migration.
      */
     List<TypedChange<K, V>> changes(ChangeBatch batch);
 
     /**
      * {@linkplain Bucket#load Bulk-loads} records atomically, and then builds the bucket's indexes
-     * anew. These can neither be queried nor enforce uniqueness from the end of the stream until
-     * this method returns. If the bucket has indexes and many more records than the stream, batches
-     * are faster.
+     * anew. The indexes can neither be queried nor enforce uniqueness from the end of the stream
+     * until this method returns. If the bucket has indexes and many more records than the stream,
+     * batches are faster.
      *
-     * @param entries the records, fastest in the order of their keys. Those without an expiry get
-     *     the one of this view
+     * @param entries the records, fastest in the order of their keys. Records without an expiry get
+     *     this view's expiry
      * @return the number of distinct keys stored
      * @throws DuplicateKey if two records have the same key in a unique index. The records were
      *     stored: change or delete one of the two, and call {@link #buildIndexes}
@@ -235,7 +235,7 @@ public interface TypedBucket<K, V> {
     boolean isBuilt(Index<? super V, ?> index);
 
     /**
-     * Compares the indexes with which this bucket was opened with its records, at one point in
+     * Checks the indexes that this bucket was opened with against the records, at one point in
      * time. It scans the records and each index once, and changes nothing.
      *
      * @return a description of each index that is wrong or not built; empty if all are right

@@ -6,11 +6,14 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Tracks whether a node is idle, so that its periodic tasks can run less often. A node becomes idle
- * after two seconds without a command that uses data, a changed report or a problem in the cluster.
- * Any of these wakes the tasks, which then run at their usual rate. Thread-safe.
+ * after two seconds without a command that uses data, a change in a node's status report or a
+ * problem in the cluster. Any of these events wakes the tasks, which then run at their usual rate.
+ * Time is counted in <i>ticks</i>, the runs of the node's main periodic task. Thread-safe.
  */
 public final class Activity {
-    /** The interval of the tick and of the replicas' threads on an idle node. */
+    /**
+     * How often the node's tick and each replica's maintenance thread run while the node is idle.
+     */
     public static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
 
     private static final int TICKS_UNTIL_IDLE = 20;
@@ -21,7 +24,10 @@ public final class Activity {
     /** The latch on which the tasks wait while the node is idle. Activity opens it. */
     private volatile CountDownLatch active = new CountDownLatch(0);
 
-    /** Records activity, and wakes the waiting tasks. Only the first call after a tick locks. */
+    /**
+     * Records activity, and wakes the waiting tasks. Only the first call after each tick takes the
+     * monitor, so frequent calls are cheap.
+     */
     public void record() {
         if (quietTicks != 0) {
             synchronized (this) {
@@ -31,7 +37,7 @@ public final class Activity {
         }
     }
 
-    /** Counts a tick of the node. */
+    /** Counts one tick, and marks the node as idle after enough ticks without activity. */
     public synchronized void tick() {
         int ticks = Math.min(quietTicks + 1, TICKS_UNTIL_IDLE);
         if (ticks == TICKS_UNTIL_IDLE && !isIdle()) {

@@ -45,20 +45,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A running member of a cluster. It creates the node's parts, gives each what it uses, and drives
- * those that are periodic. The package's documentation lists its threads.
+ * A running member of a cluster. It creates and connects the node's components, and schedules two
+ * periodic tasks.
+ *
+ * <p>The <i>tick</i> exchanges status {@linkplain Report reports} with the other nodes, publishes
+ * the {@link Topology} by which the server routes requests, and starts newly assigned replicas. It
+ * never waits for another node. The <i>chores</i> are the maintenance work that may block. The
+ * package documentation lists all threads.
  */
 final class ClusterNode implements Cluster, ReplicaListener {
     private static final long TICK_MILLIS = 100;
     private static final long CHORES_MILLIS = 500;
 
-    // How much longer the tick and the chores wait on an idle node.
+    // The extra delay between two ticks, and between two runs of the chores, on an idle node.
     private static final Duration IDLE_TICK_DELAY = Activity.IDLE_INTERVAL.minusMillis(TICK_MILLIS);
     private static final Duration IDLE_CHORES_DELAY = Duration.ofSeconds(5);
 
     private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(5);
 
-    /** An older topology, as after a pause or from a blocked tick, must not look healthy. */
+    /**
+     * The age at which the published topology is stale, as after a JVM pause or a blocked tick.
+     * {@link #topology()} then shows no replica as up to date, so that it does not look healthy.
+     */
     private static final long TOPOLOGY_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
 
     private final NodeDirectory directory;
@@ -80,7 +88,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().name("logkv-cluster").daemon().factory());
 
-    /** Runs what may block. */
+    /** Runs the work that may block: administrative requests, digests and periodic maintenance. */
     private final ScheduledThreadPoolExecutor chores =
             new ScheduledThreadPoolExecutor(
                     2, Thread.ofPlatform().name("logkv-cluster-admin-", 0).daemon().factory());
@@ -94,7 +102,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
     private volatile Topology topology;
     private volatile long topologyNanos;
 
-    // The thread of the ticks only.
+    // Only the tick thread uses the following fields.
     private long exchangeNanos;
     private boolean hasNews;
     private CompletableFuture<?> recording = CompletableFuture.completedFuture(true);
@@ -152,7 +160,8 @@ final class ClusterNode implements Cluster, ReplicaListener {
     public void start(Observer server) {
         observer = server;
         resources.raft().onThreadDeath(cause -> fail("a Raft thread has died", cause));
-        // Otherwise a request would be queued, and yet fail, if no thread can start.
+        // Start the pool's threads now. If a thread failed to start later, submitting a request
+        // would throw although the request stays queued.
         chores.prestartAllCoreThreads();
         CompletableFuture.runAsync(shards::startStored, ticks).join();
         gossip.start();
@@ -284,7 +293,7 @@ final class ClusterNode implements Cluster, ReplicaListener {
         return observer().detach(replica);
     }
 
-    /** Runs a tick soon, which tells the server and the other nodes. */
+    /** Schedules an immediate tick, which reports the change to the server and the other nodes. */
     @Override
     public void changed() {
         isNewsUrgent.set(true);
@@ -292,8 +301,9 @@ final class ClusterNode implements Cluster, ReplicaListener {
     }
 
     /**
-     * Tells the other nodes only a tick later. The voters know already, and their reports would
-     * take more CPU time than the election for which the clients wait.
+     * Schedules an immediate tick, which reports a replica's new Raft role to the server. The other
+     * nodes are told one tick interval later: the voters already know, and exchanging reports would
+     * take more CPU time than the election for which clients are waiting.
      */
     @Override
     public void roleChanged() {
@@ -307,7 +317,10 @@ final class ClusterNode implements Cluster, ReplicaListener {
         }
     }
 
-    /** It may be called again if it runs out of memory. */
+    /**
+     * Reports a fatal failure to the server, unless the node has already ended. The node is marked
+     * as ended only afterwards, so a call that runs out of memory can be repeated.
+     */
     @Override
     public void fail(String problem, Throwable cause) {
         if (!hasEnded.get()) {
@@ -321,7 +334,10 @@ final class ClusterNode implements Cluster, ReplicaListener {
         }
     }
 
-    /** Learns of a committed placement. An old one is ignored. */
+    /**
+     * Stores and publishes a committed placement, which lists the members and assigns the replicas
+     * to them. Ignores a placement that is not newer than the current version.
+     */
     synchronized void applyPlacement(Placement next) {
         if (next.version() <= view.placement().version() || hasEnded.get()) {
             return;
@@ -404,8 +420,8 @@ final class ClusterNode implements Cluster, ReplicaListener {
             hasNews = false;
         }
         publishTopology(hasChanged);
-        shards.startAssigned(
-                current, hasEnded::get); // only now, so that the server's topology has them
+        // Start new replicas only after publishing, so that the server already knows their shards.
+        shards.startAssigned(current, hasEnded::get);
         if (recording.isDone() && administration.knowsUnrecordedSplit()) {
             recording =
                     CompletableFuture.runAsync(
@@ -413,7 +429,10 @@ final class ClusterNode implements Cluster, ReplicaListener {
         }
     }
 
-    /** What could not get a thread is still due at the next tick. */
+    /**
+     * Handles a failure of the tick. If a thread could not be started, the next tick retries the
+     * work. Any other failure stops the node.
+     */
     private void tickFailed(Throwable cause) {
         if (Shortage.isOfThreads(cause)) {
             isChangePending.set(true);
@@ -490,10 +509,14 @@ final class ClusterNode implements Cluster, ReplicaListener {
                 .<@Nullable Void>thenApply(_ -> null);
     }
 
-    /** Completes when the topology shows what an action has done. */
+    /**
+     * Runs a tick after an action, and returns a future that completes with the action's result
+     * once that tick has updated the topology.
+     */
     private <T extends @Nullable Object> CompletableFuture<T> refreshAfter(
             CompletableFuture<T> action) {
-        view.activity().record(); // frees the threads of the chores and of the tick
+        // Wake the chore and tick threads, which sleep while the node is idle.
+        view.activity().record();
         return action.whenComplete((_, _) -> view.activity().record())
                 .whenCompleteAsync((_, _) -> tick.run(), ticks);
     }

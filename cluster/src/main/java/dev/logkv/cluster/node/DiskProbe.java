@@ -36,8 +36,8 @@ final class DiskProbe implements AutoCloseable {
             TimeUnit.MILLISECONDS.toNanos(Topology.Member.SLOW_FSYNC_MILLIS);
 
     /**
-     * How much longer an idle node waits between probes. It cannot stop them, because {@code logkv
-     * backup} warns about a file that is 20 seconds old, as that of a stopped node is.
+     * The extra delay between probes on an idle node. Probing must continue there, because {@code
+     * logkv backup} warns that the node may have stopped once the file is 20 seconds old.
      */
     private static final Duration IDLE_DELAY = Duration.ofSeconds(14);
 
@@ -90,8 +90,9 @@ final class DiskProbe implements AutoCloseable {
     }
 
     /**
-     * The file is overwritten in place, which mostly works on a full disk too, and is no failure
-     * there.
+     * Writes and fsyncs the file, and records the latency and the free space. The file is
+     * overwritten in place, which usually works even on a full disk. A write that fails only
+     * because the disk is full does not count as a disk failure.
      */
     private void probe() {
         byte[] content = content().getBytes(StandardCharsets.US_ASCII);
@@ -113,13 +114,17 @@ final class DiskProbe implements AutoCloseable {
                                     && (usableBytes > 0
                                             || !Files.isWritable(file.resolveSibling("."))));
         }
-        // It takes several probes to judge a disk, so a suspicious one is repeated soon.
+        // After a failed or slow probe, end the idle state so that the next probe follows soon. It
+        // takes several probes to classify a disk as slow.
         if (hasFailed || clock.nanos() - startNanos >= SLOW_NANOS) {
             view.activity().record();
         }
         view.activity().awaitWhileIdle(IDLE_DELAY);
     }
 
+    /**
+     * Returns the file's text: for each local replica, its shard and when it was last up to date.
+     */
     private String content() {
         Report own = view.reports().last(view.id());
         var text = new StringBuilder();

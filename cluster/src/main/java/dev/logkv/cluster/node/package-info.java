@@ -5,34 +5,34 @@
  * <h2>Starting</h2>
  *
  * <p>{@link NodeOpener} binds the Raft port before it changes the directory, so that a port in use
- * leaves it as it was. The identity file is the commit point of founding and joining: it is written
- * last, and until it exists the same command can be repeated. The id in it is random, so a node
- * that has lost its disk returns as a stranger and never as a voter that has forgotten its votes.
- * {@code DirectoryConversion} and {@code Recovery} change existing data, so each first writes a
- * file that keeps the directory from being opened in the old way. {@code Bootstrap} argues why
- * peers found only one cluster.
+ * leaves the directory unchanged. The identity file is the commit point of founding and joining: it
+ * is written last, and until it exists the same command can be repeated. The id in it is random, so
+ * a node that has lost its disk returns as a new member and never as a voter that has forgotten its
+ * votes. {@code DirectoryConversion} and {@code Recovery} change existing data, so each first
+ * writes a file that keeps the directory from being opened in the old way. {@code Bootstrap}
+ * explains why nodes that start together create only one cluster.
  *
  * <h2>Running</h2>
  *
- * <p>No node directs another. The leader of shard 0 only commits the next placement ({@code
- * Administration}), and {@code Gossip} spreads it. Each node stores it, and then starts the
- * replicas that it is assigned; each shard's leader changes its own voters. A move is thus not a
- * procedure with a coordinator and a progress record, but a difference that every step makes
- * smaller, and one that is interrupted needs no recovery.
+ * <p>No node directs another. The leader of shard 0 only commits the next placement, which assigns
+ * replicas to nodes ({@code Administration}), and {@code Gossip} spreads it. Each node stores it,
+ * and then starts the replicas that it is assigned; each shard's leader changes its own voters.
+ * Moving a replica therefore needs no coordinator or progress record. Each step brings the actual
+ * state closer to the placement, so an interrupted move needs no recovery.
  *
  * <p>The {@link dev.logkv.server.spi.Topology} by which the server routes is derived from the same
  * placement and reports. It may be stale without harm: a replica that does not lead refuses to
- * begin a round, and one that wrongly believes that it leads cannot commit it.
+ * begin a round (a batch of commands), and a deposed leader cannot commit its round.
  *
  * <h2>Threads</h2>
  *
  * <ul>
  *   <li>{@code logkv-cluster} runs the tick, ten times a second and after each change. It starts
  *       shards, times out rounds, sends this node's report and publishes the topology. It never
- *       waits for another node, since a silent one is what it has to notice. Once the node runs,
- *       only this thread adds or removes shards and replaces the topology; the server reads that as
- *       one immutable value.
- *   <li>The two {@code logkv-cluster-admin} threads do what may block: the operator's requests,
+ *       waits for another node, because it must detect unresponsive nodes. Once the node runs, only
+ *       this thread adds or removes shards and replaces the topology; the server reads the topology
+ *       as one immutable value.
+ *   <li>The two {@code logkv-cluster-admin} threads run the blocking work: the operator's requests,
  *       digests and periodic cleaning.
  *   <li>gRPC's threads answer other nodes and receive their replies. They update the reports and
  *       clocks, and apply placements, which {@code ClusterNode} serializes and stores before it
@@ -50,7 +50,6 @@
  * store is replaced. Any other failure of the tick or of a replica, such as a log that cannot be
  * written, stops the whole node through {@code ClusterNode.fail}. Raft tolerates a member that has
  * stopped, but not one that continues with a state it cannot vouch for. An exhausted heap is such a
- * failure. A thread that cannot be started is one only inside Ratis; the node's own tasks try
- * again.
+ * failure. A failure to start a thread is fatal only inside Ratis; the node's own tasks try again.
  */
 package dev.logkv.cluster.node;

@@ -13,12 +13,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node tells the others about itself, about twice a second, or once a second if it is idle.
+ * The status that a node sends to all other nodes, about twice a second, or once a second if it is
+ * idle.
  *
  * @param run a random number for each start of the node
  * @param serial orders the reports of one run
- * @param formatMax the newest format version that it reads
- * @param mayLead false if it is stopping, or its clock is wrong or its disk slow
+ * @param formatMax the newest format version that the node can read
+ * @param mayLead false if the node is stopping, or its clock is wrong or its disk slow
  */
 public record Report(
         String id,
@@ -31,7 +32,7 @@ public record Report(
         boolean mayLead,
         List<Copy> copies,
         Details details) {
-    /** Creates a report of format 1. */
+    /** Creates a report in format version 1, which has no {@link Details}. */
     public Report(
             String id,
             long run,
@@ -56,14 +57,16 @@ public record Report(
     }
 
     /**
-     * What format 2 adds. It is at the end of a message, where an earlier release ignores it.
+     * The fields that format version 2 adds to a report. They are encoded at the end of a message,
+     * where an earlier release ignores them.
      *
      * @param zone empty if the node was started without one
-     * @param unreached the members that do not answer it
+     * @param unreached the members that do not answer the node
      * @param leaderless the shards whose replica runs, but knows no leader
-     * @param logStarts by shard, the first index of its Raft log
-     * @param splits its replicas that are part of an unfinished split
-     * @param backups by shard; empty in the reports of a release that lacks this field
+     * @param logStarts by shard, the first index of the node's Raft log
+     * @param splits the node's replicas that are part of an unfinished split
+     * @param backups the backup state of each shard; empty in the reports of a release that lacks
+     *     this field
      */
     public record Details(
             String zone,
@@ -102,11 +105,13 @@ public record Report(
     }
 
     /**
-     * A replica that prepares a split, has other slots than the placement says, or still has data
-     * of lost slots.
+     * The state of a replica during an unfinished shard split. The replica is preparing the split,
+     * owns a slot range that differs from the placement's, or still stores keys of the slots that
+     * it has given up.
      *
-     * @param lastSlot as of its last applied entry, which is thus committed
-     * @param progress the keys that it has counted or deleted as a leader
+     * @param lastSlot the end of the replica's slot range as of its last applied entry, and
+     *     therefore a committed value
+     * @param progress the number of keys that the replica has counted or deleted as a leader
      */
     public record Split(int shard, int generation, int lastSlot, long progress) {}
 
@@ -115,7 +120,8 @@ public record Report(
      *
      * @param isRunning whether it has its data and follows the log
      * @param leads whether it serves commands
-     * @param applied its applied index; while it is copying, the snapshot's, or else -1
+     * @param applied its applied index; while it fetches a snapshot, the snapshot's index; -1 if it
+     *     has neither
      * @param configuration its latest Raft configuration, committed or not
      * @param lags if it leads, how many committed entries each replica lacks
      */
@@ -133,8 +139,8 @@ public record Report(
     /**
      * The voters of a shard.
      *
-     * @param index of its log entry
-     * @param isStable whether it is committed, and no change is in progress
+     * @param index the log index of the configuration entry
+     * @param isStable whether the configuration is committed, and no change is in progress
      */
     public record Configuration(long index, boolean isStable, List<String> voters) {
         public static final Configuration UNKNOWN = new Configuration(-1, false, List.of());
@@ -160,7 +166,10 @@ public record Report(
                 || !details.leaderless().equals(earlier.details.leaderless());
     }
 
-    /** Returns what its replica in a shard's current Raft group says of a split. */
+    /**
+     * Returns the split state of the node's replica of a shard, if the replica takes part in a
+     * split and belongs to the given generation of the shard's Raft group.
+     */
     public Optional<Split> split(ShardId shard) {
         return details.splits().stream()
                 .filter(
@@ -171,13 +180,17 @@ public record Report(
     }
 
     /**
-     * Returns the index from which a replica's log can continue a store, or -1 if it is unknown.
+     * Returns the lowest applied index from which a store can catch up using this node's Raft log
+     * of a shard, or -1 if the start of that log is unknown.
      */
     public long indexMin(int shard) {
         return details.logStarts().getOrDefault(shard, 0L) - 1;
     }
 
-    /** Returns this report with the details that end a message, if it has them. */
+    /**
+     * Returns a copy of this report with the {@link Details} decoded from the rest of a message, or
+     * this report if the message has no more bytes.
+     */
     public Report withDetailsFrom(Decoder in) {
         if (!in.hasMore()) {
             return this;
@@ -218,7 +231,7 @@ public record Report(
                 .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
-    /** Writes all but the details. */
+    /** Encodes all fields except the {@link Details}, which belong at the end of the message. */
     public Encoder writeTo(Encoder out) {
         return out.putString(id)
                 .putLong(run)

@@ -13,19 +13,26 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest report of each node, this one included. Thread-safe.
+ * The latest status report of each node, including this node. Thread-safe.
  *
- * <p>A node is <i>heard</i> if a report of it is recent, whichever side has asked. It is
- * <i>reachable</i> only if it also answers this node's requests, since Raft needs that direction. A
- * request counts as unanswered once it is no longer recent, even if it has not timed out.
+ * <p>A node is <i>heard</i> if its last report is recent, regardless of which node began the
+ * exchange. It is <i>reachable</i> only if it also answers this node's requests, because Raft needs
+ * connections in that direction. A pending request counts as unanswered after {@link #MISSED_MAX}
+ * report intervals, even if it has not timed out.
  */
 public final class Reports {
     private static final long INTERVAL_MILLIS_MIN = 500;
 
-    /** Every node asks every other, so a large cluster asks less often. */
+    /**
+     * The report interval per cluster member. Every node polls every other node, so the interval
+     * grows with the cluster to limit the traffic.
+     */
     private static final long INTERVAL_MILLIS_PER_MEMBER = 20;
 
-    /** A report is old after this many intervals, although an idle node asks only half as often. */
+    /**
+     * The number of report intervals for which a report counts as recent. The same limit applies on
+     * an idle node, which polls only half as often.
+     */
     private static final int MISSED_MAX = 4;
 
     private record Received(Report report, long nanos) {}
@@ -36,7 +43,7 @@ public final class Reports {
     private final Map<String, Received> latest = new ConcurrentHashMap<>();
     private final Set<String> answering = ConcurrentHashMap.newKeySet();
 
-    /** By node, when the request in flight was sent. */
+    /** The send time of the pending request to each node, by node id. */
     private final Map<String, Long> askedNanos = new ConcurrentHashMap<>();
 
     private final NodeClock clock;
@@ -105,7 +112,11 @@ public final class Reports {
         return isReachable(id) && fsyncMillis(id) < Topology.Member.HUNG_FSYNC_MILLIS;
     }
 
-    /** Returns whether a node works for this one, or for any other that says whom it reaches. */
+    /**
+     * Returns whether a node's disk is not known to hang, and some node can reach it: either this
+     * node, or another node whose recent report does not list it as unreachable. Reports in format
+     * version 1 have no such list, and are ignored.
+     */
     boolean servesAny(String id) {
         if (isReachable(id)
                 || (isHeard(id) && fsyncMillis(id) >= Topology.Member.HUNG_FSYNC_MILLIS)) {
@@ -138,7 +149,9 @@ public final class Reports {
         return latest.keySet().stream().flatMap(id -> Stream.ofNullable(copy(id, shard))).toList();
     }
 
-    /** Returns a split that some replica has applied, but a placement lacks. */
+    /**
+     * Returns a shard split that some replica has applied but the placement does not record yet.
+     */
     public Optional<Report.Split> unrecordedSplit(Placement placement) {
         return latest.values().stream()
                 .flatMap(received -> received.report.details().splits().stream())
@@ -174,7 +187,9 @@ public final class Reports {
         return isHeard(id) ? last(id) : null;
     }
 
-    /** Returns a node's replica of a shard by a recent report, or null. */
+    /**
+     * Returns the state of a node's replica of a shard, or null if no recent report contains it.
+     */
     public Report.@Nullable Copy copy(String id, int shard) {
         Report report = recent(id);
         return report == null ? null : report.copy(shard);

@@ -39,29 +39,32 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests between nodes that are not Raft's. They are a second gRPC service on the Raft port,
- * and so share its mutual TLS. Thread-safe.
+ * Sends and serves the requests between nodes that are not part of the Raft protocol. They form a
+ * second gRPC service on the Raft port, and so share its mutual TLS. Thread-safe.
  */
 public final class PeerNetwork implements Closeable {
-    /** A silent connection is probed after this time, and closed after as long again. */
+    /** The idle time before a connection gets a keepalive ping, and the timeout of that ping. */
     public static final long PING_SECONDS = 10;
 
-    /** After a partition, a new attempt succeeds sooner than an old one that TCP keeps delaying. */
+    /**
+     * The connect timeout. It is short because, after a network partition, a new attempt succeeds
+     * sooner than an old attempt that is in TCP's retransmission backoff.
+     */
     private static final int CONNECT_MILLIS = 3_000;
 
     private static final String SERVICE = "logkv.Cluster";
     private static final int MESSAGE_BYTES_MAX = 16 << 20;
 
     static {
-        // The Netty inside Ratis would otherwise load native libraries from temporary files. It is
-        // first used here, because a RaftHost needs a network.
+        // Stop the Netty inside Ratis from loading native libraries from temporary files. This runs
+        // before Netty's first use, because a RaftHost is created from a PeerNetwork.
         for (String name : List.of("transport.noNative", "handler.ssl.noOpenSsl")) {
             System.getProperties()
                     .putIfAbsent("org.apache.ratis.thirdparty.io.netty." + name, "true");
         }
     }
 
-    /** A kind of request. On the wire: never rename. */
+    /** A kind of request, with its timeout. The names are sent on the wire: never rename them. */
     public enum Method {
         HELLO(3),
         REPORT(5),
@@ -75,7 +78,10 @@ public final class PeerNetwork implements Closeable {
         SURVEY(10),
         SPLIT(8),
         RECOVER(15),
-        /** See {@link #stream}. */
+        /**
+         * Asks for a replica's Raft term and read index. Sent with {@link #stream}, without a
+         * timeout.
+         */
         TERM(0),
         OPEN_SNAPSHOT(60),
         READ_SNAPSHOT(15),
@@ -88,7 +94,7 @@ public final class PeerNetwork implements Closeable {
         }
     }
 
-    /** The node runs an earlier release, which lacks the method. */
+    /** Thrown if the remote node runs an earlier release, which lacks the requested method. */
     public static final class UnknownMethodException extends IllegalStateException {
         private static final long serialVersionUID = 1;
 
@@ -149,8 +155,8 @@ public final class PeerNetwork implements Closeable {
 
     /**
      * Sends a request to a Raft address, and never throws. The result fails with an {@link
-     * IllegalStateException}, which is a {@link RetryException} unless the node has refused for
-     * good.
+     * IllegalStateException}, which is a {@link RetryException} unless the node has refused
+     * permanently.
      */
     public CompletableFuture<Decoder> send(String address, Method method, Encoder request) {
         var result = new CompletableFuture<byte[]>();
@@ -211,7 +217,10 @@ public final class PeerNetwork implements Closeable {
         }
     }
 
-    /** Returns the executor of a call that this node serves, or null for the default one. */
+    /**
+     * Returns the executor for an incoming call: a direct executor for {@link Method#TERM}, whose
+     * handler never blocks, and otherwise null, which selects gRPC's default.
+     */
     static @Nullable Executor executorOf(ServerCall<?, ?> call, Metadata headers) {
         return Method.TERM.name().equals(call.getMethodDescriptor().getBareMethodName())
                 ? Runnable::run
@@ -227,14 +236,19 @@ public final class PeerNetwork implements Closeable {
         }
     }
 
-    /** Closes the connections to all other addresses, after their requests in progress. */
+    /**
+     * Closes the connections to all addresses outside the set, once their pending requests finish.
+     */
     public void retain(Set<String> addresses) {
         channels.keySet().stream()
                 .filter(address -> !addresses.contains(address))
                 .forEach(this::disconnect);
     }
 
-    /** Makes the next request to an address resolve it and connect again, as any failure does. */
+    /**
+     * Drops the connection to an address, as a failed request does. The next request resolves the
+     * address again and reconnects.
+     */
     public void disconnect(String address) {
         ManagedChannel channel = channels.get(address);
         if (channel != null) {
@@ -242,7 +256,7 @@ public final class PeerNetwork implements Closeable {
         }
     }
 
-    /** Fails the requests in progress. */
+    /** Closes all connections immediately, which fails the requests in progress. */
     @Override
     public void close() {
         retain(Set.of());

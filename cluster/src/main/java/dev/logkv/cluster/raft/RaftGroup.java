@@ -30,13 +30,13 @@ import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's running member of one Raft group. What it says about roles and other members is this
- * member's belief, and may be stale. Thread-safe.
+ * This node's running member of one Raft group. Information about roles and other members is this
+ * member's local view, and may be stale. Thread-safe.
  */
 public final class RaftGroup {
     private record Converted(RaftConfiguration source, Configuration configuration) {}
 
-    /** The limit for a proposal. A larger one would depose the leader. */
+    /** The maximum size of a proposed entry. A larger entry would make the leader step down. */
     public static final int ENTRY_BYTES_MAX = (4 << 20) + (256 << 10);
 
     /** A number that {@link #nextCall} never returns. */
@@ -47,9 +47,10 @@ public final class RaftGroup {
     /**
      * The latest configuration in the log, committed or not.
      *
-     * @param index of its entry
-     * @param isJoint whether it is the first half of a change, and needs two majorities
-     * @param voters during a change those of both configurations
+     * @param index the log index of the configuration entry
+     * @param isJoint whether this is the joint phase of a membership change, which needs majorities
+     *     of both the old and the new voters
+     * @param voters the voters; in the joint phase, both the old and the new voters
      */
     public record Configuration(long index, boolean isJoint, List<Voter> voters) {}
 
@@ -63,14 +64,14 @@ public final class RaftGroup {
     private final RaftServer server;
     private final RaftServer.Division division;
 
-    /** The last result of {@link #configuration}, which every round needs. */
+    /** The cached result of {@link #configuration}, which is called for every batch of commands. */
     private volatile @Nullable Converted converted;
 
     private final RaftGroupId id;
     private final RatisStateMachine machine;
     private final Caller caller;
 
-    /** The longest election timeout with which the current wait may have begun. */
+    /** The longest earlier election timeout that the running election timer may still be using. */
     private final AtomicLong timerMillisMax = new AtomicLong();
 
     RaftGroup(RaftServer server, RaftGroupId id, RatisStateMachine machine, Caller caller)
@@ -82,7 +83,10 @@ public final class RaftGroup {
         division = server.getDivision(id);
     }
 
-    /** Returns a number by which the {@link StateMachine} can recognize a proposal. */
+    /**
+     * Returns a new call id for {@link #propose}, by which the {@link StateMachine} recognizes the
+     * proposal.
+     */
     public long nextCall() {
         return caller.nextCall();
     }
@@ -104,7 +108,8 @@ public final class RaftGroup {
                         .setType(RaftClientRequest.writeRequestType())
                         .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(entry)))
                         .build();
-        // The server's method of the same name would wait for another thread to do this.
+        // Submit directly to the division (Ratis's group member). RaftServer's method of the same
+        // name would hand the request to another thread.
         return attempt(
                         () ->
                                 ((RaftClientAsynchronousProtocol) division)
@@ -123,7 +128,7 @@ public final class RaftGroup {
         return division.getInfo().isLeader();
     }
 
-    /** Makes a leader a follower, which needs no disk. An election follows. */
+    /** Makes a leader step down to follower, without any disk I/O. An election follows. */
     public void stepDown() {
         var request =
                 new TransferLeadershipRequest(
@@ -131,10 +136,11 @@ public final class RaftGroup {
         var _ = attempt(() -> server.transferLeadershipAsync(request));
     }
 
-    /** Sets the least time for which this member waits for a leader, and for votes. */
+    /** Sets the minimum election timeout. One call lowers it by at most a third. */
     public void setElectionTimeout(long millis) {
         long current = division.properties().minRpcTimeoutMs();
-        // Ratis may combine an old minimum with a new maximum, so the ranges must overlap.
+        // Lower the timeout in steps, so that the old and the new range overlap: a concurrent Ratis
+        // thread may read the old minimum together with the new maximum.
         long next = Math.max(millis, current * 2 / 3);
         if (next != current) {
             ElectionTimeout.set(division, next);
@@ -144,9 +150,10 @@ public final class RaftGroup {
     }
 
     /**
-     * Restarts the election timer if the timeout has fallen by more than half. Ratis sleeps through
-     * the one that it has picked, so a member whose disk has recovered would not stand for half a
-     * minute, although it may have the only eligible log. This may block.
+     * Restarts the election timer if the timeout has fallen by more than half. Ratis otherwise
+     * sleeps for the whole timeout that it picked earlier. A member whose slow disk has recovered
+     * could then wait half a minute before it starts an election, although it may be the only
+     * member that can win. This may block.
      */
     public void shortenElectionTimer() {
         if (timerMillisMax.get() > 2L * division.properties().minRpcTimeoutMs()) {
@@ -155,7 +162,7 @@ public final class RaftGroup {
         }
     }
 
-    /** Returns the node that this member takes for the leader, or null. */
+    /** Returns the id of the leader as known to this member, or null. */
     public @Nullable String leader() {
         RaftPeerId leader = division.getInfo().getLeaderId();
         return leader == null ? null : leader.toString();
@@ -192,7 +199,7 @@ public final class RaftGroup {
         return configuration().voters().size() == 1;
     }
 
-    /** Returns the followers of a leader, and none for another member. */
+    /** Returns this leader's followers, or an empty list if this member is not the leader. */
     public List<Follower> followers() {
         return division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
                 .map(
@@ -203,7 +210,9 @@ public final class RaftGroup {
                 .toList();
     }
 
-    /** Returns for a leader how many committed entries each member lacks. */
+    /**
+     * Returns how many committed entries each member lacks, by id. Meaningful only on the leader.
+     */
     public Map<String, Long> lags() {
         long committed = division.getRaftLog().getLastCommittedIndex();
         var lags = new HashMap<String, Long>();
@@ -216,8 +225,9 @@ public final class RaftGroup {
     }
 
     /**
-     * Returns how many other members are known to have applied the log up to a committed index. A
-     * leader {@linkplain #hurry hurries} the rest, and a follower learns with its heartbeats.
+     * Returns how many other members are known to have applied the log up to a committed index. On
+     * a leader, this also calls {@link #hurry} for each member that is behind. A follower learns
+     * the other members' progress from the leader's heartbeats.
      *
      * @throws IllegalStateException if this member has stopped
      */
@@ -238,21 +248,24 @@ public final class RaftGroup {
     }
 
     /**
-     * Returns an index up to which the log has all entries that were committed before this call, if
-     * this member is the leader of a term and no later term has one. Returns -1 if it is not.
+     * Returns Raft's read index, or -1 if this member is not the leader in the given term. The
+     * index covers every entry committed before this call, provided that no later term has a
+     * leader. The caller must confirm that condition with a majority.
      */
     public long readIndex(long term) {
         if (term() != term || !isElected()) {
             return -1;
         }
-        // A new leader has all committed entries, but does not know yet which they are.
+        // A new leader has all committed entries but does not know the commit index yet, so it uses
+        // the end of its log.
         long index = leads() ? division.getRaftLog().getLastCommittedIndex() : lastIndex();
         return term() == term ? index : -1;
     }
 
     /**
-     * Makes a leader send a follower the log up to an index, and the news of its commit, as soon as
-     * it can. Otherwise the former may wait for a batch, and the latter for the next heartbeat.
+     * Makes a leader send a follower the entries up to an index, and then the commit index, as soon
+     * as possible. Otherwise the entries may wait to be batched, and the commit index may wait for
+     * the next heartbeat.
      */
     public void hurry(String follower, long index) {
         ((LogKVDivision) division)
@@ -289,9 +302,9 @@ public final class RaftGroup {
     }
 
     /**
-     * Lets this member vote, if it does not yet. One that was started as a newcomer, or in a joint
-     * configuration, votes only after a leader's heartbeat. This delivers one that changes neither
-     * its term nor its log.
+     * Enables voting on this member, if it is not enabled yet. Ratis lets a member that started as
+     * a newcomer, or in a joint configuration, vote only after a leader's heartbeat. This method
+     * delivers a synthetic heartbeat, which changes neither the term nor the log.
      *
      * @param voter another voter, which is named as the sender if no leader is known
      */
@@ -314,8 +327,9 @@ public final class RaftGroup {
     }
 
     /**
-     * Returns the lowest applied index from which the leader's log continues, as the leader has
-     * last announced it; -1 if it never has. A member that is behind it needs a snapshot.
+     * Returns the lowest applied index from which a member can catch up using the leader's log, as
+     * last announced by the leader, or -1 if none was announced. A member with a lower applied
+     * index needs a snapshot.
      */
     public long neededIndex() {
         return machine.neededIndex();
@@ -335,12 +349,13 @@ public final class RaftGroup {
     public long startIndex() {
         try {
             return division.getRaftLog().getStartIndex();
-        } catch (IndexOutOfBoundsException _) { // its last closed segment was purged meanwhile
+        } catch (IndexOutOfBoundsException _) {
+            // Retry: the log's last closed segment was purged during the call.
             return division.getRaftLog().getStartIndex();
         }
     }
 
-    /** Returns the index up to which the log knows that the state machine is durable. */
+    /** Returns the log's snapshot index, up to which the state machine is known to be durable. */
     public long snapshotIndex() {
         return division.getRaftLog().getSnapshotIndex();
     }
@@ -350,7 +365,10 @@ public final class RaftGroup {
         division.getRaftLog().updateSnapshotIndex(index);
     }
 
-    /** Deletes the log's closed segments up to a durable index. The files go in the background. */
+    /**
+     * Deletes the log's closed segments up to a durable index. The files are deleted in the
+     * background.
+     */
     public CompletableFuture<?> purge(long index) {
         return division.getRaftLog().purge(index);
     }

@@ -41,7 +41,10 @@ public final class RaftHost implements Closeable {
     private final RaftServer server;
     private volatile Consumer<Throwable> onThreadDeath = _ -> {};
 
-    /** Ratis replaces no thread that has run out of memory, or could not start its successor. */
+    /**
+     * The group of Ratis's threads. It reports a thread that dies for lack of memory or because it
+     * could not start another thread, since Ratis never replaces a dead thread.
+     */
     private final ThreadGroup threads =
             new ThreadGroup("logkv-raft") {
                 @Override
@@ -53,13 +56,14 @@ public final class RaftHost implements Closeable {
                 }
             };
 
-    /** Binds the Raft port, on which the network's requests are served too. */
+    /** Starts the Ratis server on the Raft port, which also serves the {@link PeerNetwork}. */
     public RaftHost(String id, NodeSettings settings, PeerNetwork network, NodeClock clock)
             throws IOException {
         this.settings = settings;
         Thread.UncaughtExceptionHandler ofApplication = Thread.getDefaultUncaughtExceptionHandler();
         ExitUtils.disableSystemExit(); // Ratis would end the process if it cannot bind the port
-        Thread.setDefaultUncaughtExceptionHandler(ofApplication); // Ratis has replaced it
+        // Restore the application's handler, which loading Ratis's ExitUtils has replaced.
+        Thread.setDefaultUncaughtExceptionHandler(ofApplication);
         SharedThreads.start(RaftHost::startTimers);
         var parameters = new Parameters();
         Appender.setClock(parameters, clock);
@@ -101,30 +105,35 @@ public final class RaftHost implements Closeable {
                             + Problems.rootMessage(e),
                     e);
         }
-        // This thread polls for pauses of the JVM, and would close the server after a long one. A
-        // leader that was paused learns of its successor from the next heartbeat's reply.
+        // Stop Ratis's JVM pause monitor, which polls and would close the server after a long
+        // pause. It is not needed: a leader that was paused learns of its successor from the reply
+        // to its next heartbeat.
         LogKVDivision.<JvmPauseMonitor>read(server, "pauseMonitor").stop();
     }
 
-    /** Ratis starts one of its timer threads for each pending task, and never stops them. */
+    /**
+     * Starts all of Ratis's shared timer threads by scheduling empty tasks. Ratis starts one timer
+     * thread per pending task, up to the pool size, and never stops them.
+     */
     private static void startTimers() {
         for (int i = 0; i < TimeoutExecutor.MAXIMUM_POOL_SIZE; i++) {
             TimeoutExecutor.getInstance().onTimeout(TimeDuration.ONE_SECOND, () -> {}, _ -> {});
         }
     }
 
-    /** Sets who learns that a lack of memory or threads has ended a thread of Ratis. */
+    /** Sets the callback that runs when a Ratis thread dies for lack of memory or threads. */
     public void onThreadDeath(Consumer<Throwable> action) {
         onThreadDeath = action;
     }
 
-    /** Starts a group from its files, whose log must continue the state machine. */
+    /** Starts a group from its files. The Raft log must resume where the state machine ends. */
     public synchronized RaftGroup start(RaftDirectory directory, StateMachine state)
             throws IOException {
         RaftGroupId group = RaftGroupId.valueOf(directory.shard().group());
         var machine = new RatisStateMachine(state, caller, directory.voteFile());
         machines.put(group, machine);
-        // Ratis has no directory per group, but reads this property whenever it starts one.
+        // Point the server's storage directory at this group's files. Ratis has no setting per
+        // group, but reads this property whenever it starts a group.
         RaftServerConfigKeys.setStorageDir(
                 server.getProperties(), List.of(directory.root().toFile()));
         try {
@@ -161,7 +170,10 @@ public final class RaftHost implements Closeable {
                                         true));
     }
 
-    /** Releases the port, for which Ratis would not wait on an interrupted thread. */
+    /**
+     * Closes the server, and waits until its port is free. The interrupt status is cleared
+     * meanwhile, because Ratis does not wait for the shutdown on an interrupted thread.
+     */
     @Override
     public void close() throws IOException {
         boolean wasInterrupted = Thread.interrupted();
@@ -176,8 +188,8 @@ public final class RaftHost implements Closeable {
     }
 
     /**
-     * Netty reports its socket as closed before its selector releases it. The wait is bounded,
-     * since another process may have taken the port.
+     * Waits until the Raft port can be bound again. Netty reports its socket as closed before its
+     * selector releases it. The wait is bounded, since another process may have taken the port.
      */
     private void awaitFreePort() {
         for (int i = 0; i < PORT_PAUSES_MAX; i++) {

@@ -17,14 +17,14 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a scratch Raft group of two members in this process, on loopback ports. They take turns to
- * lead, and replicate some entries. A node would otherwise load and link that code while its
- * clients wait for its first election.
+ * Warms up the Raft code by running a temporary group of two members in this process, on loopback
+ * ports. The members alternate as leader and replicate some entries. A node would otherwise load
+ * and link that code while its clients wait for its first election.
  */
 public final class Rehearsal {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    /** No further term begins after this time. */
+    /** The time budget of the warm-up. Once it has elapsed, no further Raft term is run. */
     private static final Duration TIME = Duration.ofSeconds(3);
 
     private static final int TERMS_MAX = 3;
@@ -32,7 +32,7 @@ public final class Rehearsal {
 
     private Rehearsal() {}
 
-    /** Returns when both members have stopped. Their files remain in the directory. */
+    /** Runs the warm-up, and stops both members. Their files remain in the directory. */
     public static void run(Path directory, NodeClock clock) throws IOException {
         long startNanos = clock.nanos();
         List<NodeSettings> nodes = freeNodes(directory, clock);
@@ -63,12 +63,12 @@ public final class Rehearsal {
         }
     }
 
-    /** Has the leader commit some entries, and hand over. */
+    /** Waits for a leader, commits some entries, and transfers leadership to the other member. */
     private static void lead(List<RaftGroup> groups, List<Voter> voters, NodeClock clock) {
         RaftGroup leader =
                 RetryException.retry(
                         clock,
-                        PATIENCE,
+                        TIMEOUT,
                         () ->
                                 groups.stream()
                                         .filter(RaftGroup::leads)
@@ -76,16 +76,17 @@ public final class Rehearsal {
                                         .orElseThrow(() -> new RetryException("no leader")));
         for (int i = 0; i < ENTRIES_PER_TERM; i++) {
             leader.propose(leader.nextCall(), new byte[100])
-                    .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                    .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         }
         String successor = voters.get(1 - groups.indexOf(leader)).id();
         leader.hurry(successor, leader.lastIndex());
-        leader.transferLeadership(successor, PATIENCE.toMillis())
-                .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+        leader.transferLeadership(successor, TIMEOUT.toMillis())
+                .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }
 
+    /** Returns the settings of two nodes on loopback ports that are currently free. */
     static List<NodeSettings> freeNodes(Path directory, NodeClock clock) throws IOException {
         InetAddress host = InetAddress.getLoopbackAddress();
         try (var first = new ServerSocket(0, 1, host);

@@ -19,11 +19,11 @@
  *
  * <h2>What a reply proves</h2>
  *
- * <p>A successful reply to a proposal proves that it was committed. A failed one proves nothing
- * once the entry is in the leader's log: a leader that steps down fails all its pending requests,
- * yet its successor may have their entries and commit them. The state machine is therefore told
- * when a proposal is appended, and which applied entry was which proposal, and can work out the
- * outcome from the log alone.
+ * <p>A successful reply to a proposal proves that it was committed. A failure proves nothing once
+ * the entry is in the leader's log: a leader that steps down fails all its pending requests, yet
+ * its successor may have their entries and commit them. The state machine is therefore told when a
+ * proposal is appended, and which applied entry was which proposal, and can work out the outcome
+ * from the log alone.
  *
  * <h2>Corrections</h2>
  *
@@ -35,26 +35,27 @@
  *       request that was meant for a former node at the same address, grants a vote before the
  *       rename of its file is durable, and acknowledges a repeated entry whose first copy still
  *       awaits its fsync. Each could let a majority forget a vote or an entry. {@code
- *       RaftInterceptor} refuses the first, syncs the second and takes back the third.
+ *       RaftInterceptor} refuses the misdirected request, syncs the vote, and withdraws the early
+ *       acknowledgement.
  *   <li>A full disk must not cost a replica its vote. Ratis replaces the vote's file even if it
  *       could not write the new one. {@code VoteFile} keeps a bound on the lost term.
  *   <li>A power loss must not stop a replica. Ratis takes a partly written last entry for
  *       corruption, and all replicas can lose power together. {@code TornTail} removes such an
  *       entry, which was never acknowledged.
- *   <li>The log must continue the state machine. Ratis's own snapshots purge the log before the new
- *       state is installed, so they are disabled, and a replica replaces its store while its group
- *       is stopped. {@link RaftDirectory#alignWith} then drops a log that no longer fits, but never
- *       the vote.
+ *   <li>The log must resume where the state machine ends. Ratis's own snapshots purge the log
+ *       before the new state is installed, so they are disabled, and a replica replaces its store
+ *       while its group is stopped. {@link RaftDirectory#alignWith} then drops a log that no longer
+ *       fits, but never the vote.
  *   <li>A majority that runs must be able to elect a leader. A member that Ratis has started as a
- *       newcomer does not vote before it has heard from one; {@link RaftGroup#startVoting} ends
- *       that wait.
+ *       newcomer does not vote before it has heard from a leader; {@link RaftGroup#startVoting}
+ *       ends that wait.
  *   <li>An entry must be sent at once. Ratis's sender can miss its wake-up and sleep until the next
  *       heartbeat; see {@code Appender}.
  *   <li>A leader must learn what a follower has. In Ratis, only the next entry makes up for a lost
  *       acknowledgement; for a committed entry, {@code Appender} also uses the heartbeats.
  *   <li>A group must be able to close. Ratis waits forever for an entry whose application has
- *       thrown, so {@code RatisStateMachine} reports the failure instead of throwing it. Its close
- *       can also deadlock with the group's own threads; see {@code LogKVDivision.close}.
+ *       thrown, so {@code RatisStateMachine} reports the failure instead of throwing it. Closing a
+ *       group can also deadlock with the group's own threads; see {@code LogKVDivision.close}.
  * </ul>
  *
  * <p>Ratis's linearizable reads are not offered, because they can be stale on a deposed leader

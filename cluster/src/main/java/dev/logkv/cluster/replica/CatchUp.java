@@ -16,23 +16,29 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings a follower up to date before it reads. It asks the leader for its read index, and waits
- * until that entry is applied. The index counts only if a majority is still in the leader's term;
- * of three voters, the leader and this follower are that majority. Thread-safe, and never blocks.
+ * Brings a follower up to date before it serves reads. The follower asks the leader for its read
+ * index, which covers all committed entries, and waits until it has applied that index. The index
+ * is valid only if a majority is still in the leader's term. With three voters, the leader and this
+ * follower are that majority. Thread-safe, and never blocks.
  *
- * <p>If that takes too long, later reads get the same result without a wait, and the node's tick
- * repeats the attempt until one succeeds in time.
+ * <p>An attempt that times out ends as {@code BEHIND} if a leader has answered, and otherwise as
+ * {@code CUT_OFF}. Later reads get that result immediately, while the periodic {@link #tick}
+ * retries until an attempt succeeds in time.
  *
- * <p>A replica that has not caught up since its node's start is behind, and never cut off. Its data
- * is as old as the outage, and a working leader may take more than a second to contact it again.
+ * <p>A replica that has not caught up since its node started is never {@code CUT_OFF}, which may
+ * permit stale reads, but {@code BEHIND}. Its data is as old as the node's outage, and a working
+ * leader may take more than a second to contact it again.
  */
 final class CatchUp {
-    /** Enough for a handover, and for most elections. */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** The timeout of one attempt: long enough for a leadership transfer and for most elections. */
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long UNKNOWN = Long.MAX_VALUE;
 
-    /** A read index that holds if the configuration that has confirmed it is still the latest. */
+    /**
+     * The read index to wait for, and the log index of the Raft configuration whose majority has
+     * confirmed it. The read index is valid only while that configuration is the latest.
+     */
     private record Target(long index, long configurationIndex) {}
 
     private static final class Attempt {
@@ -76,14 +82,17 @@ final class CatchUp {
                 : CompletableFuture.completedFuture(known);
     }
 
-    /** Ends an attempt that is late, or asks again, because the leader may have changed. */
+    /**
+     * Times out the pending attempt, or repeats its request in case the leader has changed. If no
+     * attempt is pending and the last attempt failed, starts a new attempt.
+     */
     void tick() {
         Attempt attempt = pending.get();
         if (attempt == null) {
             if (last != Freshness.CURRENT) {
                 begin();
             }
-        } else if (clock.nanos() - attempt.startNanos > PATIENCE_NANOS) {
+        } else if (clock.nanos() - attempt.startNanos > TIMEOUT_NANOS) {
             end(attempt, attempt.hasLeader ? Freshness.BEHIND : unconfirmed());
         } else {
             ask(attempt);
@@ -125,13 +134,17 @@ final class CatchUp {
         return attempt;
     }
 
+    /**
+     * Asks the leader for its read index, and enough voters for their terms to confirm the index.
+     */
     private void ask(Attempt attempt) {
         long term = group.term();
         String leader = group.leader();
         RaftGroup.Configuration configuration = group.configuration();
         String self = terms.peers().self().id();
         boolean votes = configuration.voters().stream().anyMatch(voter -> voter.id().equals(self));
-        // No leader contacts a newcomer before it is added, so that one looks for a leader itself.
+        // Wait for a later tick during a membership change, or if this voter knows no leader. A
+        // replica that is not a voter yet hears from no leader, so it asks all voters instead.
         if (configuration.isJoint() || (leader == null && votes)) {
             return;
         }
@@ -179,7 +192,11 @@ final class CatchUp {
         return hasCaughtUp ? Freshness.CUT_OFF : Freshness.BEHIND;
     }
 
-    /** A later answer has a higher index, which a busy follower might chase forever. */
+    /**
+     * Sets the read index that an attempt waits for. Keeps the lowest index unless the
+     * configuration has changed: later answers have higher indexes, so a busy follower that adopted
+     * each of them might never finish.
+     */
     private void aim(Attempt attempt, Target target) {
         Target earlier = attempt.target;
         if (target.index() < earlier.index()

@@ -30,17 +30,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings this node's replica of one shard into the state that the placement asks for, on a thread
- * of its own. Thread-safe.
+ * Manages this node's replica of one shard on a dedicated thread: opens, maintains, repairs or
+ * deletes the replica, as the cluster's {@link Placement} requires. Thread-safe.
  *
  * <p>Whatever is wrong with a store, the remedy is the same: it is replaced by a snapshot from
- * another replica, and the group is restarted on that. A new replica is one whose store is missing.
- * The old store is deleted only when the new one is durable, and its first complete pass verified;
- * a crash between that and the rename leaves a missing store, and so leads to another copy.
+ * another replica, and the group is restarted on the new store. A new replica is treated as a
+ * replica whose store is missing. A snapshot copy may take several <i>passes</i>, each of which
+ * resumes the previous pass. The old store is deleted only when the new store is durable and its
+ * first complete pass has been verified. A crash between the deletion and the rename leaves no
+ * store, so the snapshot is copied again.
  *
  * <p>A replica is deleted only when it is no longer assigned, and a leader reports a committed
- * configuration without it that is at least as new as its own. Until then the shard may need its
- * vote.
+ * configuration without it that is at least as new as the replica's own configuration. Until then
+ * the shard may need its vote.
  */
 public final class LocalShard {
     private static final long STEP_MILLIS = 100;
@@ -49,7 +51,10 @@ public final class LocalShard {
     private static final long BACKOFF_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int BACKOFF_DOUBLINGS_MAX = 6;
 
-    /** A copy starts over, from another source, after this many passes without progress. */
+    /**
+     * The number of passes without progress after which a snapshot copy restarts from another
+     * source.
+     */
     private static final int RESUMPTIONS_MAX = 3;
 
     private static final long MEASURE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -84,19 +89,25 @@ public final class LocalShard {
     private volatile long storeBytes;
     private volatile long headroomBytes = Long.MAX_VALUE;
 
-    // The rest is used by the shard's thread only.
+    // Only the shard's thread uses the following fields.
     private long measuredNanos;
     private int attempts;
 
-    /** The index at which the leader has confirmed that a replica without files has no vote. */
+    /**
+     * The index of the snapshot with which the leader confirmed that this replica, which has no
+     * Raft files, is not a voter; -1 without a confirmation. See {@link #isCleared}.
+     */
     private long clearedIndex = -1;
 
-    /** Each copy that fails costs its source a checkpoint, so the next one waits twice as long. */
+    /**
+     * The number of consecutive snapshot passes that failed without progress. Each failure doubles
+     * the retry delay, because every pass makes the source node create a checkpoint.
+     */
     private int failedCopies;
 
     private long nextCopyNanos;
 
-    /** The copy that has made progress, and should be continued; or null. */
+    /** An incomplete snapshot copy that has made progress and should be resumed, or null. */
     private @Nullable SnapshotFetch unfinished;
 
     public LocalShard(
@@ -148,13 +159,19 @@ public final class LocalShard {
         return current == null ? null : current.replica();
     }
 
-    /** Returns whether the replica has a slot and follows its log, or has not been opened yet. */
+    /**
+     * Returns whether this replica may own a hash slot: it needs no snapshot, and either its slot
+     * range contains the slot or it has not been opened yet.
+     */
     public boolean mayHave(int slot) {
         ShardReplica replica = replica();
         return defect == null && (replica == null || replica.slots().contains(slot));
     }
 
-    /** Runs the {@link Watchdog}, which never blocks. Only the node's tick calls this. */
+    /**
+     * Runs the {@link Watchdog}, which reacts to a slow or hung disk and never blocks. Only the
+     * node's periodic tick calls this.
+     */
     public void watch() {
         Running current = running;
         if (current != null) {
@@ -162,7 +179,7 @@ public final class LocalShard {
         }
     }
 
-    /** Returns the headroom of the store, or {@link Long#MAX_VALUE} if none is open. */
+    /** Returns the disk space left for writes, or {@link Long#MAX_VALUE} if no store is open. */
     public long headroomBytes() {
         return headroomBytes;
     }
@@ -220,7 +237,9 @@ public final class LocalShard {
         listener.fail(shard + " has failed", cause);
     }
 
-    /** Does what is due, and returns the milliseconds until the next step. */
+    /**
+     * Opens, replaces or maintains the replica, and returns the milliseconds until the next step.
+     */
     private long step() throws IOException {
         Running current = running;
         try {
@@ -244,7 +263,8 @@ public final class LocalShard {
             }
             return RETRY_MILLIS;
         } catch (OutOfMemoryError e) {
-            // A group that has started in part cannot be started again.
+            // Retry only if a running replica could not start a thread. A failure while opening is
+            // fatal, because a partly started Raft group cannot be started again.
             if (current == null || !Shortage.isOfThreads(e)) {
                 throw e;
             }
@@ -282,7 +302,8 @@ public final class LocalShard {
                 listener.attach(replica);
                 listener.changed();
             } catch (IOException | RuntimeException e) {
-                Shortage.rethrow(e); // the files are not to blame
+                // Rethrow a lack of memory or threads, so that it is not reported as corrupt files.
+                Shortage.rethrow(e);
                 throw new IOException(
                         "cannot start from "
                                 + raft.root()
@@ -342,7 +363,13 @@ public final class LocalShard {
         }
     }
 
-    /** The old store is kept until the new one is complete, and the group runs until then. */
+    /**
+     * Copies a snapshot from another replica, and restarts this replica on it. The old store and
+     * its Raft group keep running until the copy is complete. Does nothing if no copy can start
+     * now.
+     *
+     * @param indexMin the lowest applied index that the snapshot may have
+     */
     private void replaceStore(long indexMin) throws IOException {
         Placement.Member source = chooseSource();
         if (source == null
@@ -387,7 +414,10 @@ public final class LocalShard {
         }
     }
 
-    /** Runs one pass of a copy. Nothing that the source does may stop this node. */
+    /**
+     * Runs one pass of a snapshot copy. A failed pass throws {@link RetryException}, so that a
+     * faulty source node cannot stop this node.
+     */
     private void copy(SnapshotFetch copying, long indexMin) throws IOException {
         try {
             copying.run(shard.index(), isCleared(), indexMin, incoming);
@@ -425,8 +455,9 @@ public final class LocalShard {
     }
 
     /**
-     * Copies the holds of the old store's named change feeds to the new one, where they count as
-     * lost. Otherwise a consumer would start there as a new one, and miss changes silently.
+     * Copies the hold files, which record the positions of named change feeds, from the old store
+     * to the new store. The new store then reports these feeds as lost. Otherwise it would treat a
+     * returning consumer as new, and the consumer would silently miss changes.
      */
     private void inheritFeeds() throws IOException {
         if (!Files.isDirectory(storePath)) {
@@ -451,7 +482,11 @@ public final class LocalShard {
         }
     }
 
-    /** Any replica can replace a store, but only the leader knows whether this node has a vote. */
+    /**
+     * Returns the node to copy a snapshot from, or null if there is none. Any running replica
+     * qualifies once {@link #isCleared} is true. Until then only the leader does, because only the
+     * leader knows whether this node is a voter.
+     */
     private Placement.@Nullable Member chooseSource() {
         Placement placement = view.placement();
         Reports.Leader leader = view.reports().leader(shard.index());
@@ -474,6 +509,10 @@ public final class LocalShard {
                 : sources.get(attempts % sources.size());
     }
 
+    /**
+     * Returns whether this replica can start without having forgotten a vote: it still has its Raft
+     * files, the leader has confirmed that it is not a voter, or it has never voted.
+     */
     private boolean isCleared() {
         return raft.exists() || clearedIndex >= 0 || origin.hasUnusedVote();
     }

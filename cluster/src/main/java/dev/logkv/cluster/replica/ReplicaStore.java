@@ -44,17 +44,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The store of a replica, to which log entries are applied. Thread-safe.
  *
- * <p>A round's changes and the new {@link Applied} record are one batch, which is not synced. A
- * crash may lose the last batches, but never half of one, so the store always says exactly where
- * the Raft log must resume. The log is its write-ahead log, and is purged only up to {@link
- * #synced}.
+ * <p>The changes of a <i>round</i> (commands that the server commits together) and the new {@link
+ * Applied} record, which contains the log position, are written as one unsynced batch. A crash may
+ * lose the last batches, but never part of a batch, so the store always records exactly where
+ * replay must resume. The Raft log serves as the store's write-ahead log, and is purged only up to
+ * {@link #synced}.
  *
- * <p>The store's compactions drop expired entries by the time of the last synced entry, not by the
- * node's clock. With a later time, they could drop one that is still live in the state to which a
+ * <p>The store's compactions judge expiry by the timestamp of the last synced log entry, not by the
+ * node's clock. With a later time, they could drop a key that is still live in the state to which a
  * crash returns the store.
  */
 public final class ReplicaStore implements AutoCloseable {
-    // On disk: never change.
+    // The keys of the replica's metadata in the state bucket. They are stored: never change them.
     private static final byte[] APPLIED_KEY = key("applied");
     private static final byte[] CONFIGURATION_KEY = key("configuration");
     private static final byte[] PLACEMENT_KEY = key("placement");
@@ -67,11 +68,15 @@ public final class ReplicaStore implements AutoCloseable {
     private static final int REWIND_BATCH_KEYS = 256;
 
     /**
-     * A failed apply stops the node, so it waits for compaction much longer than a client would.
+     * How long a write may stall while it waits for compaction. This is much longer than a client
+     * would wait, because a failure to apply an entry stops the node.
      */
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(10);
 
-    /** The heap has room for one assembled round, not for one per shard. */
+    /**
+     * A lock that lets only one shard at a time reassemble and apply a round that was split into
+     * fragments. The heap has room for one such round, not for one per shard.
+     */
     private static final Object LARGE_ROUND = new Object();
 
     private final LogKV store;
@@ -79,7 +84,7 @@ public final class ReplicaStore implements AutoCloseable {
     private final Fragments fragments;
     private final UUID opening = UUID.randomUUID();
 
-    /** The store's expiry clock: the last time that is durably applied. */
+    /** The store's expiry clock: the timestamp of the last entry that is applied and durable. */
     private final AtomicLong expiryMillis;
 
     private volatile Applied applied;
@@ -88,7 +93,10 @@ public final class ReplicaStore implements AutoCloseable {
     private volatile Leftovers leftovers;
     private volatile Replica.@Nullable Observer observer;
 
-    /** The store's sequence number before the latest write that has begun and not failed. */
+    /**
+     * The store's sequence number just before the latest write, which may still be in progress; -1
+     * if that write failed or there was none.
+     */
     private volatile long writeSequence = -1;
 
     private ReplicaStore(LogKV store, AtomicLong expiryMillis, Applied applied) {
@@ -114,7 +122,10 @@ public final class ReplicaStore implements AutoCloseable {
         return openIf(directory, applied -> applied.shard().equals(shard), options);
     }
 
-    /** Opens the store of any shard that meets a condition, like {@link #open}. */
+    /**
+     * Opens a store like {@link #open}, but accepts any store whose applied state matches the
+     * predicate.
+     */
     public static ReplicaStore openIf(
             Path directory, Predicate<Applied> belongs, Options.Builder options)
             throws UnusableException {
@@ -133,7 +144,8 @@ public final class ReplicaStore implements AutoCloseable {
             if (sequence(store) > stored.sequenceMax()) {
                 throw new UnusableException("the store was written by another program");
             }
-            // Corruption of these must be found now, because applying entries reads them.
+            // Read the configuration and the placement to detect corruption now, rather than later
+            // while a log entry is being applied.
             read(store, CONFIGURATION_KEY);
             read(store, PLACEMENT_KEY);
             var opened = new ReplicaStore(store, expiryMillis, stored.applied());
@@ -149,9 +161,9 @@ public final class ReplicaStore implements AutoCloseable {
     }
 
     /**
-     * Makes a store, which is created if it is missing, the start of a new shard's history.
+     * Initializes a store as the first state of a new shard. Creates the store if it is missing.
      *
-     * @param placement is stored in shard 0
+     * @param placement the cluster's placement, which is stored only in shard 0
      */
     public static void found(
             Path directory,
@@ -171,11 +183,14 @@ public final class ReplicaStore implements AutoCloseable {
     }
 
     /**
-     * Makes this store the start of another Raft group, atomically and durably.
+     * Resets the replica's metadata, atomically and durably, so that the store's data becomes the
+     * initial state of a new Raft group.
      *
-     * @param voters null if the group's log starts with them
-     * @param placement is stored in shard 0
-     * @param split the entry that has made the shard, if its store has not applied that
+     * @param voters the group's first configuration entry, or null if its log starts with that
+     *     entry
+     * @param placement the cluster's placement, which is stored only in shard 0
+     * @param split the split entry that created the shard, if this store has yet to apply it;
+     *     otherwise null
      */
     synchronized void begin(
             Applied first,
@@ -247,7 +262,10 @@ public final class ReplicaStore implements AutoCloseable {
         newObserver.beforeApply(writeSequence, List.of());
     }
 
-    /** Returns an id that is new at each open. Under one id, a file's name is never used again. */
+    /**
+     * Returns a random id that changes each time the store is opened. While the id stays the same,
+     * the store never reuses a file name.
+     */
     UUID opening() {
         return opening;
     }
@@ -279,7 +297,8 @@ public final class ReplicaStore implements AutoCloseable {
                     "entry " + logged.index() + " cannot follow entry " + applied.index());
         }
         if (logged.isConfiguration()) {
-            // A snapshot must carry the configuration, as it replaces the entries up to it.
+            // Save the configuration in the store, because a replica that starts from a snapshot of
+            // the store does not receive the earlier log entries.
             write(
                     applied.after(logged),
                     batch -> batch.put(state, CONFIGURATION_KEY, logged.encode()));
@@ -335,7 +354,9 @@ public final class ReplicaStore implements AutoCloseable {
         return true;
     }
 
-    /** Makes the applied state durable. Entries are applied meanwhile. */
+    /**
+     * Makes the applied state durable. Other threads can keep applying entries during the fsync.
+     */
     public void sync() {
         Applied target;
         synchronized (this) {
@@ -380,7 +401,9 @@ public final class ReplicaStore implements AutoCloseable {
     private boolean applyRound(LogEntry logged, Entry.Round round) {
         Applied next = applied.accepting(logged, round.millis());
         if (round.changes().isEmpty()) {
-            applied = next; // the next write records it, as replaying it is harmless
+            // Advance only in memory, until the next write stores the position. Replaying an empty
+            // round after a crash is harmless.
+            applied = next;
             return true;
         }
         try {
@@ -390,7 +413,8 @@ public final class ReplicaStore implements AutoCloseable {
             }
             return true;
         } catch (IllegalArgumentException e) {
-            // Every replica's store refuses it alike, so a failure would stop them all.
+            // Skip the invalid batch. Every replica's store rejects it in the same way, so throwing
+            // would stop all replicas.
             Problems.LOG.log(Level.ERROR, applied.shard() + ": skipped entry " + logged.index(), e);
             return skip(logged);
         }
@@ -430,8 +454,9 @@ public final class ReplicaStore implements AutoCloseable {
     }
 
     /**
-     * Deletes the entries that have expired by the old time. Otherwise they would return on those
-     * replicas whose compactions have not dropped them yet.
+     * Sets the shard's time back, after deleting the keys that have expired by the old time. Those
+     * keys would otherwise reappear, but only on replicas whose compactions have not dropped them
+     * yet.
      */
     private void rewind(Applied next) {
         expiryMillis.accumulateAndGet(next.millis(), Math::min);
@@ -464,7 +489,14 @@ public final class ReplicaStore implements AutoCloseable {
         write(next, 0, List.of(), changes);
     }
 
-    /** Committed entries cannot be refused, so they may use the disk's reserve. */
+    /**
+     * Writes changes and the new applied record as one unsynced batch. The batch may use the disk
+     * space reserved for deletions, because a committed entry cannot be refused.
+     *
+     * @param spareSequences how many sequence numbers the store may use after this batch without
+     *     {@link #openIf} taking them for another program's writes
+     * @param reported the changes that are passed to the observer
+     */
     private void write(
             Applied next,
             int spareSequences,

@@ -26,29 +26,47 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A running replica: a store and its Raft group. It commits the server's rounds while it leads; the
- * package's documentation says why that is linearizable. Rounds are begun and committed on one
- * thread of the server, and the methods that are not {@link Replica}'s may be called on any.
+ * A running replica: a store and its Raft group. While it leads, it commits the server's
+ * <i>rounds</i>, which are groups of commands whose writes form one batch. The package
+ * documentation explains why that is linearizable. One server thread at a time begins and commits
+ * rounds. Any thread may call the methods that {@link Replica} does not declare.
  */
 public final class ShardReplica implements Replica {
-    /** Applying more at once would take long enough to look like a hung disk. */
+    /**
+     * The maximum size of a round's writes. Applying a larger round would take so long that the
+     * disk would appear to hang.
+     */
     private static final long EFFECTS_BYTES_MAX = 33 << 20;
 
-    /** What fits into one entry. A cluster of format 1 has no fragments. */
+    /**
+     * The maximum size of a round's writes in cluster format 1, where a round must fit into one log
+     * entry and cannot be split into fragments.
+     */
     private static final long FORMAT_1_BYTES_MAX = 4 << 20;
 
     private static final int FRAGMENT_BYTES = 2 << 20;
 
-    /** Disk space for the Raft log, and for the writes that follow a follower's last report. */
+    /**
+     * The disk space that is kept free for the Raft log, and for writes made since a follower last
+     * reported its free space.
+     */
     public static final long RESERVE_BYTES = 32 << 20;
 
-    /** Ratis caches the end of each log, and has a direct buffer that counts against -Xmx too. */
+    /**
+     * The heap to budget for each replica. It covers Ratis's cache of the log's tail, and a direct
+     * buffer, which also counts against -Xmx.
+     */
     public static final long HEAP_BYTES = 16 << 20;
 
-    /** A bounded store reports its headroom only below this part of its bound. */
+    /**
+     * A store with a disk limit reports its free space only once that is at most 1/32 of the limit.
+     */
     private static final int LOW_HEADROOM_PART = 32;
 
-    /** A proposal can wait for a hung disk, and in a shared pool would hold up other shards'. */
+    /**
+     * Runs each proposal on a new virtual thread. A proposal can block on a hung disk, and in a
+     * shared pool it would delay the proposals of other shards.
+     */
     private static final Executor OWN_THREAD = Thread::startVirtualThread;
 
     private final ShardId shard;
@@ -61,16 +79,20 @@ public final class ShardReplica implements Replica {
     private final ReadIndex reads;
     private final CatchUp catchUp;
 
-    /** Null unless it is suspended. Completes once no round of the leader is in progress. */
+    /**
+     * The result of {@link #suspend}, or null if the replica is not suspended. It completes once no
+     * round that began as leader is in progress.
+     */
     private volatile @Nullable CompletableFuture<Boolean> suspension;
 
-    // Only the thread that runs the round, which the server hands over between its threads.
+    // The state of the current round. Only the thread that runs the round uses these fields; the
+    // server may hand a round from one of its threads to another.
     private Entry.@Nullable Basis basis;
     private Applied read;
     private long millis;
     private long epoch;
 
-    /** Starts the group on a store that its log continues. */
+    /** Starts the replica's Raft group. The Raft log must resume where the store ends. */
     ShardReplica(
             ReplicaStore store,
             RaftDirectory directory,
@@ -126,7 +148,8 @@ public final class ShardReplica implements Replica {
     @Override
     public long appliedTerm() {
         Applied applied = store.applied();
-        return ((long) applied.shard().generation() << 40) + applied.term(); // terms restart
+        // The generation is in the high bits, because terms restart in each new Raft group.
+        return ((long) applied.shard().generation() << 40) + applied.term();
     }
 
     @Override
@@ -154,14 +177,16 @@ public final class ShardReplica implements Replica {
     @Override
     public @Nullable Lead beginRound(long nodeMillis) {
         Applied applied = store.applied();
-        long term = group.term(); // first, so that it is not a successor's
+        // Read the term before checking leadership, so that it cannot be a later leader's term.
+        long term = group.term();
         Clocks.Time time = servedTime(nodeMillis);
         basis = null;
         split.beginRound();
         if (time == null) {
             CompletableFuture<Boolean> suspended = suspension;
             if (suspended != null) {
-                suspended.complete(true); // rounds do not overlap
+                // Rounds do not overlap, so the last round that began as leader has ended.
+                suspended.complete(true);
             }
             return null;
         }
@@ -201,7 +226,10 @@ public final class ShardReplica implements Replica {
         return fits ? machine.propose(group, begun, entry) : proposeFragments(begun, entry, 0);
     }
 
-    /** It checks the timeout itself, because the node's tick may be waiting for the server. */
+    /**
+     * Commits one part of a large round, and waits for the outcome. This method checks the timeout
+     * itself, because the node's tick, which normally does so, may be waiting for the server.
+     */
     @Override
     public void commitPart(Effects effects) {
         CompletableFuture<@Nullable Void> outcome = commit(effects);
@@ -212,7 +240,7 @@ public final class ShardReplica implements Replica {
                 checkTimeout();
             }
         } catch (CompletionException e) {
-            // Even if this part is applied, the round is not.
+            // Report the round as not committed. That is true even if this part is applied later.
             throw e.getCause() instanceof NotCommittedException cause
                     ? new NotCommittedException(String.valueOf(cause.getMessage()), false)
                     : e;
@@ -220,7 +248,11 @@ public final class ShardReplica implements Replica {
         basis = machine.nextBasis();
     }
 
-    /** Neither the network's thread nor the tick may wait for the log. */
+    /**
+     * Confirms that a read-only round has read the newest state. If asking the voters does not
+     * prove that, proposes the round as a log entry. The proposal gets its own thread, because the
+     * answer arrives on a network thread or the node's tick, which must not block on the log.
+     */
     private CompletableFuture<@Nullable Void> confirm(Entry.Basis begun, Entry round) {
         var done = CompletableFuture.<@Nullable Void>completedFuture(null);
         return reads.confirm(read, begun.term())
@@ -233,6 +265,7 @@ public final class ShardReplica implements Replica {
                                                 OWN_THREAD));
     }
 
+    /** Proposes a round that exceeds one log entry as a series of fragments, one at a time. */
     private CompletableFuture<@Nullable Void> proposeFragments(
             Entry.Basis first, byte[] round, int number) {
         int from = number * FRAGMENT_BYTES;
@@ -242,7 +275,8 @@ public final class ShardReplica implements Replica {
                         first, number, to == round.length, Arrays.copyOfRange(round, from, to));
         CompletableFuture<@Nullable Void> outcome =
                 machine.propose(group, first, fragment.encode());
-        // The applying thread completes the outcome, and must not wait for the log.
+        // Propose the next fragment on a new thread. The outcome is completed by the thread that
+        // applies entries, which must not block on the log.
         return fragment.isLast()
                 ? outcome
                 : outcome.<@Nullable Void>thenComposeAsync(
@@ -280,26 +314,34 @@ public final class ShardReplica implements Replica {
         return group.leads();
     }
 
-    /** Returns the time at a reading of the node's clock, or null unless it may run rounds. */
+    /**
+     * Returns the cluster's agreed time for a reading of this node's clock, or null if this replica
+     * cannot run rounds as leader now.
+     */
     Clocks.@Nullable Time servedTime(long nodeMillis) {
         return !isSuspended() && leads()
                 ? view.clocks().time(nodeMillis, group.hasOneVoter())
                 : null;
     }
 
-    /** Returns whether a split or a recovery has made the group, and it has seen no election. */
+    /**
+     * Returns whether the Raft group was created by a split or a recovery and has had no election.
+     */
     boolean isNewGroup() {
         return shard.generation() != ShardId.FOUNDED && group.term() == 0;
     }
 
-    /** Returns whether it was elected, and waits for an entry to be applied. */
+    /**
+     * Returns whether this replica is the elected leader and is waiting for an entry to be applied.
+     */
     boolean isWaitingLeader() {
         return group.isElected() && (!leads() || machine.awaitsEntry());
     }
 
     /**
-     * Lets no further round lead, because the leadership is about to move. The result completes
-     * with the server's next round, which any waiting request starts.
+     * Stops this replica from beginning rounds as leader, before a leadership transfer. The result
+     * completes at the server's next call of {@link #beginRound}, which any waiting request
+     * triggers.
      */
     CompletableFuture<Boolean> suspend() {
         var suspended = new CompletableFuture<Boolean>();
@@ -350,8 +392,9 @@ public final class ShardReplica implements Replica {
     }
 
     /**
-     * Returns the headroom that other nodes should know. A bounded store always has little, which
-     * is no reason to warn or to place replicas elsewhere.
+     * Returns the headroom (disk space left for writes) to report to other nodes. A store with a
+     * disk limit reports {@link Long#MAX_VALUE} until it is nearly full. Its headroom is always
+     * small, which should neither cause warnings nor move replicas to other nodes.
      */
     long reportedHeadroomBytes() {
         long bound = store().diskBytesMax();
@@ -361,13 +404,20 @@ public final class ShardReplica implements Replica {
                 : bytes;
     }
 
-    /** The Raft log of a bounded store has its own {@link DiskShare}. */
+    /**
+     * Returns the disk space left for writes to the local store. For a store with a disk limit,
+     * adds {@link #RESERVE_BYTES} to cancel the callers' subtraction, because the Raft log then has
+     * a separate {@link DiskShare}.
+     */
     private long ownHeadroomBytes() {
         long bytes = store().headroomBytes();
         return store().diskBytesMax() == 0 ? bytes : bytes + RESERVE_BYTES;
     }
 
-    /** A replica whose disk fills up must stop, so the fullest one decides. */
+    /**
+     * Returns the disk space left for writes to the shard: the minimum over its replicas, less the
+     * reserve. The fullest replica sets the limit, because a replica whose disk fills up must stop.
+     */
     private long headroomBytes() {
         long bytes = ownHeadroomBytes();
         boolean coversOwnDisk = store().diskBytesMax() == 0;

@@ -18,19 +18,21 @@ import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cycles of a continuous backup. Each extends the latest backup with the store's log, and makes
- * a new backup and prunes if that is due. The log is also copied meanwhile. Engine threads only;
- * not thread-safe.
+ * Runs the cycles of a continuous backup. Each cycle appends the store's new log records to the
+ * latest backup. When a new backup is due, the cycle also creates it and prunes old backups, and
+ * keeps copying the log meanwhile. A {@linkplain LogHold hold} stops the store from deleting log
+ * segments that have not been copied. Engine threads only; not thread-safe.
  */
 final class BackupFollower implements AutoCloseable {
 
     /**
-     * What the cycles do.
+     * The intervals and retention limits of a continuous backup.
      *
+     * @param every the interval between new backups
      * @param keep the number of backups that are kept at any age
-     * @param retention the age up to which all are kept. If null, only their number counts, and an
-     *     idle store gets backups too
-     * @param heldBytes the limit of the hold on the store's log
+     * @param retention the age up to which all backups are kept. If null, only their number counts,
+     *     and an idle store gets backups too
+     * @param heldBytes the maximum size of the log that the store retains for the backup
      * @param copyMillis the interval at which the log is copied
      */
     record Schedule(
@@ -41,31 +43,39 @@ final class BackupFollower implements AutoCloseable {
             long copyMillis) {}
 
     /**
-     * A longer log than this and than the tables causes a new backup, since a restored store must
-     * replay it.
+     * The minimum log growth that triggers an early backup. The log copied since the last backup
+     * must exceed both this size and the size of the tables. A new backup shortens the log that a
+     * restored store must replay.
      */
     private static final long LOG_BYTES_MIN = 256 << 20;
 
-    /** A longer log always does, since its memtables must fit into memory. */
+    /**
+     * The log growth that triggers an early backup regardless of the size of the tables, because a
+     * restored store must fit the log's memtables into memory.
+     */
     private static final long LOG_BYTES_MAX = 1 << 30;
 
-    /** The longest time until a backup that has failed is due again. */
+    /** The maximum delay before a failed backup is retried. */
     private static final long RETRY_MILLIS_MAX = 60_000;
 
-    /** A {@link ChunkList}'s entry, and three of {@link ObjectSizes} during a sweep. */
+    /**
+     * The estimated heap use per stored chunk: one entry in a {@link ChunkList}, and three entries
+     * in {@link ObjectSizes} while unused chunks are being deleted.
+     */
     private static final long HEAP_BYTES_PER_CHUNK = 100;
 
     /**
-     * How far the repository reaches.
+     * The latest backup in the repository, and how up to date it is.
      *
-     * @param millis the time up to which it has all writes
+     * @param millis the time up to which the backup contains all writes
      */
     record Reach(StoredBackup backup, long millis) {}
 
     /**
-     * When a replica has last caught up.
+     * The time at which a cluster replica last caught up with its leader.
      *
-     * @param lapses see {@link dev.logkv.ContinuousBackup.Replica#lapses}
+     * @param lapses how often the replica has caught up after falling behind; see {@link
+     *     dev.logkv.ContinuousBackup.Replica#lapses}
      */
     record CatchUp(long millis, long lapses) {}
 
@@ -76,25 +86,30 @@ final class BackupFollower implements AutoCloseable {
     private final LogHold hold;
     private final Schedule schedule;
 
-    /** Null if the latest backup cannot be extended. */
+    /** Copies new log records into the latest backup; null if that backup cannot be extended. */
     private @Nullable LogTail tail;
 
     private volatile @Nullable Reach reach;
 
-    /** The files that this follower has compared with the store's. */
+    /**
+     * The backed-up files that are known to match the store's files, and need no new comparison.
+     */
     private List<StoredFile> compared = List.of();
 
     private long newBytes;
     private long sharedBytes;
     private Duration duration = Duration.ZERO;
 
-    /** The segment that the hold was last moved to. */
+    /** The number of the first log segment that the hold retains, as of its last update. */
     private long heldSegment;
 
     /** When the log was last copied. */
     private long copiedMillis;
 
-    /** When the head was last committed only to show that this writer is alive. */
+    /**
+     * The time of the last heartbeat, a repository commit that only shows that this writer is
+     * alive.
+     */
     private long beatMillis;
 
     private long dueMillis = Long.MIN_VALUE;
@@ -106,11 +121,15 @@ final class BackupFollower implements AutoCloseable {
     private volatile @Nullable String olderLoss;
     private long lapses;
 
-    /** Present while the next commit must start a timeline; see {@link #fork}. */
+    /**
+     * The replica's catch-up time while the next commit must start a new timeline, otherwise empty.
+     * See {@link #fork}.
+     */
     private OptionalLong forkMillis = OptionalLong.empty();
 
     /**
-     * Claims a repository that has accepted the store, and places a hold on the store's log.
+     * Claims a repository for writing, and places a hold on the store's log. The caller has checked
+     * that the store may be backed up to this repository.
      *
      * @param repository is closed with this object, but not if this throws
      */
@@ -135,20 +154,20 @@ final class BackupFollower implements AutoCloseable {
 
     /**
      * Runs one cycle. If a new backup fails, as on a corrupt table, later cycles still copy the log
-     * until it is due again.
+     * until the backup is retried.
      *
-     * @param isLast see {@link LogTail#copy}; no backup is then made unless the log has a gap
+     * @param isLast whether this is the final cycle, which also syncs and copies the records that
+     *     are not durable yet, and makes no new backup unless the log has a gap
      * @param listener receives the progress of a new backup
      */
     void cycle(boolean isLast, ProgressListener listener) throws IOException {
         long now = clock.millis();
-        dueMillis =
-                Math.min(
-                        dueMillis,
-                        now + schedule.every.toMillis()); // the clock may have been set back
+        // Limit the wait to one interval, in case the clock was set back.
+        dueMillis = Math.min(dueMillis, now + schedule.every.toMillis());
         boolean isDue = now >= dueMillis;
         boolean isExtended = extend(isLast);
-        // What has deleted the head may have deleted more.
+        // If the head (the object that lists the backups) was found missing, check whether other
+        // objects were deleted too.
         boolean mustAudit = repository.catalog().chain().losses() != auditedLosses;
         if (isExtended && !mustAudit && (isLast || !(isDue || (!isBackupOwed && hasLongLog())))) {
             return;
@@ -196,7 +215,8 @@ final class BackupFollower implements AutoCloseable {
     }
 
     /**
-     * Returns what is wrong although the newest state can be restored. Any thread may call this.
+     * Returns a problem that does not prevent restoring the newest state: missing objects of older
+     * backups, or a failed deletion. Any thread may call this.
      */
     Optional<String> warning() {
         return Optional.ofNullable(olderLoss)
@@ -209,19 +229,24 @@ final class BackupFollower implements AutoCloseable {
     }
 
     /**
-     * Makes the next {@link #resume} start a timeline. A replica that has been behind has applied
-     * writes long after they were made, so the times in between must not be restored from its log.
+     * Makes the next {@link #resume} start a new timeline, which is a separate history of restore
+     * points. A replica that was behind has logged writes long after clients made them, so its log
+     * must not be used to restore a point in time within that period.
      */
     void fork(CatchUp since) {
         forkMillis = OptionalLong.of(since.millis);
         lapses = since.lapses;
     }
 
-    /** Ends the cycle if a replica is behind, or has been since the last fork. */
+    /**
+     * Cancels the cycle if the store is a replica that is behind its leader, or has been behind
+     * since the last {@link #fork}.
+     */
     private void checkCurrent() {
         ShardRole role = places.role();
         if (role != null && (role.isBehind() || role.replica().lapses() != lapses)) {
-            throw new CancellationException(); // the caller forks first
+            // The caller must call fork before the next cycle.
+            throw new CancellationException();
         }
     }
 
@@ -236,7 +261,10 @@ final class BackupFollower implements AutoCloseable {
         return clock.millis() - (role == null ? 0 : role.replica().staleness().toMillis());
     }
 
-    /** Returns null before the first commit. Any thread may call this. */
+    /**
+     * Returns the latest backup and how up to date it is, or null before the first commit. Any
+     * thread may call this.
+     */
     @Nullable Reach reach() {
         return reach;
     }
@@ -252,9 +280,9 @@ final class BackupFollower implements AutoCloseable {
     }
 
     /**
-     * Continues from the repository's newest backup if the store's log does, after a failure or a
-     * restart. Another writer's backup stays as it is, and an extra one with the same tables grows
-     * instead.
+     * Resumes copying the log after a failure or a restart, if the store still has its log from the
+     * end of the repository's newest backup. A backup of another writer is not modified: the log is
+     * appended to an extra backup that shares its tables.
      */
     void resume() throws IOException {
         closeTail();
@@ -279,7 +307,8 @@ final class BackupFollower implements AutoCloseable {
                                         : previous.asExtra(
                                                 contents.nextNumber(), accepted.lineage()));
             } catch (LogKVException.Corruption unreadable) {
-                // A new backup will show whether this is more than a gap.
+                // Treat the unreadable log as a gap. The next cycle makes a new backup, which fails
+                // if the store is really corrupt.
             }
         }
     }
@@ -288,10 +317,11 @@ final class BackupFollower implements AutoCloseable {
      * Extends the latest backup with new log records.
      *
      * @param isLast see {@link LogTail#copy}
-     * @return false if that takes a new backup
+     * @return false if the backup cannot be extended, so that a new backup is needed
      */
     boolean extend(boolean isLast) throws IOException {
-        // A cluster cannot claim a locked directory, so its standalone writer must look for one.
+        // Stop if a cluster has begun to back up to this directory. The cluster cannot claim a
+        // directory that a standalone store's backup has locked, so the lock holder must check.
         if (places.role() == null && isLocal() && places.hasCluster()) {
             throw Ownership.ofCluster(places.site().text());
         }
@@ -305,15 +335,19 @@ final class BackupFollower implements AutoCloseable {
         StoredBackup longer;
         try {
             present.checkPath(places.fileSystem(), store);
-            // Backup.follow, which has no retention, keeps a directory restorable to every cycle.
+            // Backup.follow, which has no retention, records the time of every cycle in a local
+            // repository, so that each of those times can be restored.
             boolean recordsTime = isLast || (schedule.retention == null && isLocal());
             longer = present.copy(began, isLast, recordsTime);
         } catch (ObjectStore.Failure outage) {
-            Cleanup.after(outage, this::closeTail); // it has read what it could not copy
+            // Discard the tail, whose reader has advanced past records that were not copied.
+            Cleanup.after(outage, this::closeTail);
             throw outage;
         } catch (IOException | LogKVException.Corruption | LogKVException.Io missed) {
             closeTail();
-            return false; // a new backup will show whether this is more than a gap
+            // Treat the failure as a gap in the log. The new backup that follows fails if the
+            // problem is more serious.
+            return false;
         }
         copiedMillis = clock.millis();
         newBytes += present.newBytes() - before;
@@ -321,7 +355,12 @@ final class BackupFollower implements AutoCloseable {
         return true;
     }
 
-    /** Makes a new backup. One that is due reads the files of the last again, in a directory. */
+    /**
+     * Makes a new backup. A scheduled backup to a local directory also rereads the files that it
+     * shares with the previous backup.
+     *
+     * @param isDue whether the schedule calls for this backup
+     */
     private void backUp(boolean isDue, ProgressListener listener) throws IOException {
         long began = System.nanoTime();
         copiedMillis = clock.millis();
@@ -332,7 +371,8 @@ final class BackupFollower implements AutoCloseable {
             }
         }
         if (hold.bytes() == 0) {
-            // The store was replaced by a copy, or by an unrelated store that must not be modified.
+            // The hold is gone, so the store was replaced. Check the new store before placing a
+            // hold in it: it may be a copy, or an unrelated store that must not be modified.
             Takeover.accept(places, store, repository.contents(), clock.millis(), forkMillis);
             hold.begin(schedule.heldBytes, clock.millis());
         }
@@ -357,8 +397,8 @@ final class BackupFollower implements AutoCloseable {
     }
 
     /**
-     * Prunes like {@link Sweep#prune}, and then tails the log from the latest backup. It must
-     * follow each new backup.
+     * Prunes like {@link Sweep#prune}, and then tails the log from the latest backup. Must be
+     * called after each new backup.
      */
     private void prune(ProgressListener listener) throws IOException {
         closeTail();
@@ -384,7 +424,8 @@ final class BackupFollower implements AutoCloseable {
                                             places.site().text(),
                                             damaged.lastEntry().getValue().getMessage()));
         }
-        // Pruning may have removed the parts that connected it to deleted backups.
+        // Use the latest backup as the repository now lists it, because pruning may have removed
+        // the log parts that connected it to deleted backups.
         tail =
                 LogTail.open(
                         places.fileSystem(),
@@ -395,7 +436,10 @@ final class BackupFollower implements AutoCloseable {
         audit();
     }
 
-    /** Compares the backups with the sweep's listing of the objects. */
+    /**
+     * Checks that the repository still has every object that the backups need, and warns if not.
+     * For an object store, this reuses the listing made during pruning.
+     */
     private void audit() throws IOException {
         if (repository.objects().isLocal()) {
             repository.objects().refresh(ProgressCounter.none());
@@ -475,12 +519,13 @@ final class BackupFollower implements AutoCloseable {
                 open.close();
             }
         } catch (OutOfMemoryError e) {
-            tail = open; // for the resume that follows every failure
+            // Keep the tail, so that resume, which follows every failure, can retry the close.
+            tail = open;
             throw e;
         }
     }
 
-    /** Releases the hold on the log that was copied, and the repository. */
+    /** Lets the store delete the log that was copied, and closes the repository. */
     @Override
     public void close() throws IOException {
         Cleanup cleanup = new Cleanup();

@@ -56,10 +56,12 @@ final class LogTail implements AutoCloseable {
     private final BatchReader batches;
     private StoredBackup backup;
 
-    /** The time up to which the backup has all writes; it may not have been recorded. */
+    /**
+     * The time up to which the backup has all writes. The repository may record an earlier time.
+     */
     private long completeMillis;
 
-    // The checksum of the last batch read.
+    // The checksum and the timestamp of the last batch read.
     private int lastChecksum;
     private long lastMillis;
 
@@ -82,7 +84,8 @@ final class LogTail implements AutoCloseable {
         this.lastChecksum = backup.parts().getLast().lastChecksum();
         this.lastMillis = backup.lastMillis();
         try {
-            batches.stamp(); // from now on, a refresh notices a log that is overwritten in place
+            // Fingerprint the log, so that later refreshes detect if it is overwritten in place.
+            batches.stamp();
         } catch (Throwable failure) {
             Cleanup.after(failure, batches::close);
             throw failure;
@@ -113,10 +116,10 @@ final class LogTail implements AutoCloseable {
     /**
      * Copies the records that are durable by now, and returns the extended backup.
      *
-     * @param isLast whether to sync and copy the other records too
-     * @param recordsTime whether to record the time although no {@linkplain #heartbeatMillis
-     *     heartbeat} is due
-     * @throws LogGap if the store has not retained all of them
+     * @param isLast whether to sync and copy the records that are not durable yet too
+     * @param recordsTime whether to commit the current time as restorable even if no {@linkplain
+     *     #heartbeatMillis heartbeat} is due
+     * @throws LogGap if the store has not retained all records since the end of the backup
      */
     StoredBackup copy(long nowMillis, boolean isLast, boolean recordsTime) throws IOException {
         boolean isLonger = readOn(nowMillis, isLast);
@@ -132,9 +135,10 @@ final class LogTail implements AutoCloseable {
     }
 
     /**
-     * Returns the time between two commits for an idle store. An object store charges for each
-     * request. A commit to a directory only wears the disk, so there the time grows with the idle
-     * time, and a point in time shortly after a write soon becomes restorable.
+     * Returns the interval between heartbeats, the commits that advance an idle store's latest
+     * restorable time. An object store charges per request, so it gets the maximum interval. A
+     * commit to a directory only wears the disk, so there the interval starts short and grows with
+     * the idle time. A point in time shortly after a write thus soon becomes restorable.
      */
     private long heartbeatMillis(long nowMillis) {
         return repository.objects().isLocal()
@@ -155,7 +159,9 @@ final class LogTail implements AutoCloseable {
         }
     }
 
-    /** Returns the time up to which the last {@link #copy} has all writes. */
+    /**
+     * Returns the time up to which the backup contains all writes, as of the last {@link #copy}.
+     */
     long completeMillis() {
         return completeMillis;
     }
@@ -230,7 +236,7 @@ final class LogTail implements AutoCloseable {
 
     /**
      * Checks that no restore has replaced the store. The new files would have the same names and
-     * the same prefixes, while the reader still has the old ones open.
+     * begin with the same bytes, while the reader would still have the old files open.
      */
     private void checkNotReplaced() throws IOException {
         StoredManifest manifest = LiveManifest.read(store, found -> found);

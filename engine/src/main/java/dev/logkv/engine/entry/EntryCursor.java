@@ -24,8 +24,8 @@ public interface EntryCursor {
     long sequence();
 
     /**
-     * Returns the stretch of the current operation, or null. It is valid until the cursor is moved
-     * by one of its own methods.
+     * Returns a {@link Stretch}, a fast path for stepping through the rest of the current block, or
+     * null if there is none. It is valid until the cursor is moved by one of its own methods.
      */
     default @Nullable Stretch stretch() {
         return null;

@@ -69,7 +69,7 @@ public final class MergingCursor implements EntryCursor {
     /**
      * Returns a cursor that can {@link #skip}.
      *
-     * @param sources newest first; null stands for an empty one
+     * @param sources the cursors to merge, newest first; a null element is an empty source
      */
     public static MergingCursor ofSkipping(@Nullable SkippingCursor[] sources, boolean reversed) {
         return new MergingCursor(sources, reversed);
@@ -80,6 +80,7 @@ public final class MergingCursor implements EntryCursor {
      * far as all older ones did, so a tombstone is never skipped without the versions that it
      * shadows.
      *
+     * @param upTo the highest sequence number that may be skipped
      * @param firstHidden sources from this index on skip regardless of sequence numbers
      * @return whether the cursor is positioned at an operation
      */
@@ -141,11 +142,18 @@ public final class MergingCursor implements EntryCursor {
         heapify();
     }
 
+    /**
+     * Advances a source, within its current block if possible. Returns false if it is exhausted.
+     */
     private boolean advance(Source source) {
         Stretch stretch = source.stretch;
         return (stretch != null && stretch.step()) || leaveStretch(source);
     }
 
+    /**
+     * Advances a source through its cursor, which may change blocks, and drops it if it is
+     * exhausted.
+     */
     private boolean leaveStretch(Source source) {
         if (source.cursor.next()) {
             source.enter();
@@ -243,7 +251,10 @@ public final class MergingCursor implements EntryCursor {
             this.index = index;
         }
 
-        /** Follows a move of the cursor itself. */
+        /**
+         * Caches the cursor's operation and {@link Stretch}. Must be called after each move of the
+         * cursor, except a step within the stretch.
+         */
         void enter() {
             operation = cursor.operation();
             stretch = cursor.stretch();

@@ -1,14 +1,15 @@
 package dev.logkv.engine.entry;
 
 /**
- * The operations that an {@link EntryCursor} can reach without changing its block. A merge steps
- * through them directly, and so bypasses the layers that choose tables and blocks.
+ * A fast path over the operations that an {@link EntryCursor} can reach without leaving its current
+ * block. A {@link MergingCursor} steps through them directly, and so bypasses the cursor layers
+ * that choose tables and blocks.
  */
 public interface Stretch {
 
     /**
-     * Has the effect of {@link EntryCursor#next}, and keeps the instance of the cursor's operation.
-     * At the end of the stretch, it returns false and has no effect.
+     * Advances the cursor like {@link EntryCursor#next}, reusing the same {@link Operation} object.
+     * At the end of the stretch, returns false and does not move.
      */
     boolean step();
 }

@@ -8,15 +8,19 @@ import dev.logkv.engine.log.retention.LostFeeds;
 import java.io.IOException;
 
 /**
- * The hold of an open change feed, which retains the log that the feed has not acknowledged.
- * Updates are durable on return. Engine threads only; not thread-safe.
+ * The <i>hold</i> of an open change feed: a file that stops the store from deleting the log that
+ * the feed has not acknowledged. Updates are durable on return. Engine threads only; not
+ * thread-safe.
  */
 public final class FeedHold {
 
     private final Holds holds;
     private Hold hold;
 
-    /** The last value written, which a failed write may also have left in the file. */
+    /**
+     * The hold that this object last tried to write. The file may contain it even if the write
+     * failed.
+     */
     private Hold attempted;
 
     /** Whether this object has written the file, and its last write has succeeded. */
@@ -49,9 +53,9 @@ public final class FeedHold {
     }
 
     /**
-     * Moves past operations that consumers do not see. This is not an acknowledgement, and the
-     * consumer may resume from an earlier position, so a segment is released only once the last
-     * acknowledgement is half as old as the retention time.
+     * Advances the hold past operations that consumers do not see. This is not an acknowledgement,
+     * and the consumer may resume from an earlier position, so a segment is released only once the
+     * last acknowledgement is half as old as the retention time.
      */
     public void skipTo(LogPosition position, long nowMillis) throws IOException {
         if (position.segment() == hold.from().segment()
@@ -81,16 +85,18 @@ public final class FeedHold {
     }
 
     /**
-     * Returns false if the feed was dropped, so that the hold is not recreated. Throws if the file
-     * was changed despite the lock on the name; older releases do not take that lock, and a restore
-     * deletes it.
+     * Checks that the hold file still belongs to this feed. Returns false if the feed was dropped,
+     * so that the file is not recreated. Throws if the file was changed from outside. The lock on
+     * the feed's name does not rule that out: older releases do not take the lock, and a restore
+     * deletes the lock file.
      */
     private boolean isStillOwned() throws IOException {
         Hold stored;
         try {
             stored = holds.read(hold.name());
         } catch (LogKVException.Corruption e) {
-            return true; // rewriting it repairs it
+            // The caller rewrites the corrupt file, which repairs it.
+            return true;
         }
         if (stored == null) {
             return false;

@@ -107,7 +107,10 @@ public interface Directory extends AutoCloseable {
      */
     int links(String name) throws IOException;
 
-    /** Returns the stamp of a file, or null if the file does not exist. */
+    /**
+     * Returns a stamp that distinguishes a file from a later file with the same name, or null if
+     * the file does not exist.
+     */
     @Nullable FileStamp stamp(String name) throws IOException;
 
     /** Makes every creation, rename and deletion before this call durable. */
@@ -162,8 +165,8 @@ public interface Directory extends AutoCloseable {
 
     /**
      * Takes the directory's exclusive lock and holds it until {@link #close}. This is an OS lock on
-     * the file {@value #LOCK_FILE}, which also names the holder. The name is checked too, because
-     * POSIX drops a process's lock when it closes any channel on the file.
+     * the file {@value #LOCK_FILE}, which also names the holder. The recorded holder is checked
+     * too, because POSIX drops a process's lock when it closes any channel on the file.
      *
      * <p>If a process on another machine has left the directory locked, this may wait ten seconds
      * for a sign of life from it; see {@link #takeover}.
@@ -177,15 +180,18 @@ public interface Directory extends AutoCloseable {
     void lock() throws IOException;
 
     /**
-     * The previous holder of the lock, which has not released it and may be on another machine.
+     * Describes a previous lock holder that never released the lock and may be on another machine.
      *
      * @param holder describes the process
      * @param isShared whether that machine may still have the directory mounted. The process can no
-     *     longer sync, create, rename or delete files, but it can write to those that it has mapped
+     *     longer sync, create, rename or delete files, but it can write to files that it has mapped
      */
     record Takeover(String holder, boolean isShared) {}
 
-    /** Returns from which process {@link #lock} has taken the directory, or null. */
+    /**
+     * Returns the previous holder if {@link #lock} has taken over an unreleased lock, otherwise
+     * null.
+     */
     default @Nullable Takeover takeover() {
         return null;
     }
@@ -214,7 +220,7 @@ public interface Directory extends AutoCloseable {
      *
      * <p>A shared lock needs only read permission; where the lock file is missing and cannot be
      * created, it is granted without effect. On POSIX systems other processes stop seeing the lock
-     * if its process copies the lock file, or if that is deleted.
+     * if the holding process copies the lock file, or if the file is deleted.
      *
      * @param name any text; no file is created for it
      * @return null if a conflicting lock is held
@@ -222,9 +228,10 @@ public interface Directory extends AutoCloseable {
     @Nullable NamedLock tryLock(String name, NamedLock.Mode mode) throws IOException;
 
     /**
-     * Returns whether any process holds the {@link #lock} now. Never makes a starting writer fail.
-     * Misses a writer in another container or on another machine that has neither the named lock
-     * nor the lease described in docs/format/lock.md. A lease counts for a minute after a crash.
+     * Returns whether any process holds the {@link #lock} now. The check never makes a concurrent
+     * attempt to lock fail. It cannot detect a writer in another container or on another machine
+     * that has neither the named lock nor the lease described in docs/format/lock.md. A lease
+     * counts for a minute after a crash.
      */
     boolean hasWriter() throws IOException;
 

@@ -45,17 +45,23 @@ final class DiskDirectory implements Directory {
     /** The named lock that {@link #hasWriter} probes. Shared between processes: never rename. */
     private static final String WRITER = "LOCK";
 
-    /** A writer excludes readers while it renames a file and syncs a page, seldom for longer. */
+    /**
+     * How often a reader tries to take the shared lock. The writer normally blocks readers only
+     * while it renames a file and syncs one page.
+     */
     private static final int SHARE_ATTEMPTS = 2_000;
 
-    /** {@link #hasWriter} holds the writer's named lock between two system calls. */
+    /**
+     * How often a writer tries to take the {@link #WRITER} lock. It must retry, because {@link
+     * #hasWriter} briefly holds that lock to probe it.
+     */
     private static final int WRITER_ATTEMPTS = 200;
 
     private static final long RETRY_NANOS = 5_000_000;
 
     private final Path path;
 
-    /** Null if the file system has no inodes. */
+    /** The directory's inode, used to detect a move; null if the file system has no inodes. */
     private final @Nullable Inode inode;
 
     private final Set<OpenOption> options;
@@ -63,13 +69,15 @@ final class DiskDirectory implements Directory {
 
     private volatile @Nullable DirectoryLock lock;
 
-    /** Guarded by this. */
+    /** The shared lock taken by {@link #share}, or null. Guarded by this. */
     private @Nullable NamedLock readers;
 
-    /** Guarded by this. */
+    /** The {@link #WRITER} lock taken by {@link #lock()}, or null. Guarded by this. */
     private @Nullable NamedLock writer;
 
     /**
+     * Opens a directory for reading and writing, without locking it.
+     *
      * @param path an existing directory
      */
     DiskDirectory(Path path, Mounts mounts) throws IOException {
@@ -80,7 +88,7 @@ final class DiskDirectory implements Directory {
         this.mounts = mounts;
         this.path = path;
         this.options = options;
-        // Looking inside triggers an automount, which replaces the inode at the path.
+        // Trigger any automount before reading the inode, because mounting replaces the inode.
         boolean unused = Files.exists(path.resolve("."));
         this.inode = Inode.of(path);
     }
@@ -206,8 +214,8 @@ final class DiskDirectory implements Directory {
     @Override
     public boolean link(String name, Directory target) throws IOException {
         Path file = resolveInPlace(name);
-        // A subdirectory holds files of this store that are never rewritten: no link count is
-        // needed.
+        // Without inodes there are no link counts, so only links into a subdirectory are allowed. A
+        // subdirectory holds files of this store that are never rewritten.
         if (!(target instanceof DiskDirectory other)
                 || (inode == null && !other.path.startsWith(path))) {
             return false;
@@ -295,7 +303,8 @@ final class DiskDirectory implements Directory {
             var system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
             return Math.min(system.getTotalMemorySize(), limit);
         } catch (NoClassDefFoundError e) {
-            return limit; // a heap shortage has broken the initialization of the management beans
+            // An earlier OutOfMemoryError has made the management classes fail to initialize.
+            return limit;
         }
     }
 
@@ -308,7 +317,8 @@ final class DiskDirectory implements Directory {
         try {
             writer = await(RangeLocks.rangeOf(WRITER, inode), Mode.EXCLUSIVE, WRITER_ATTEMPTS);
         } catch (IOException e) {
-            // A full disk. Readers create the file themselves, and find the writer's name in LOCK.
+            // The disk is full, so continue without the named lock. Readers create its file
+            // themselves, and detect the writer from the holder recorded in the LOCK file.
         }
     }
 
@@ -380,7 +390,10 @@ final class DiskDirectory implements Directory {
         }
     }
 
-    /** Keeps the lock if no memory is left to release it, so that the next call can. */
+    /**
+     * Releases the directory lock. If that runs out of memory, keeps the reference to the lock so
+     * that the next call can retry.
+     */
     private void release() throws IOException {
         DirectoryLock held = lock;
         lock = null;
@@ -402,7 +415,10 @@ final class DiskDirectory implements Directory {
         }
     }
 
-    /** Like {@link #checkHeld}, for use before a write; see {@link DirectoryLock#checkLately}. */
+    /**
+     * Like {@link #checkHeld}, but skips the check if one has just succeeded. For use before a
+     * write; see {@link DirectoryLock#checkLately}.
+     */
     void checkHeldLately() throws IOException {
         DirectoryLock held = lock;
         if (held != null) {

@@ -19,6 +19,8 @@ final class DiskOutput implements UninterruptibleOutput {
     private final RandomAccessFile file;
 
     /**
+     * Opens a file for writing.
+     *
      * @param path an existing file
      */
     DiskOutput(DiskDirectory directory, Path path, boolean isSynced) throws IOException {

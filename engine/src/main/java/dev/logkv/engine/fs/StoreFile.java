@@ -22,8 +22,8 @@ public interface StoreFile extends AutoCloseable {
 
     /**
      * The size of the writes with which {@link #allocate} zeros a file. Linux caches each write in
-     * one folio, and writes the whole folio back once a single byte has changed through a mapping.
-     * Smaller folios would need more page faults and system calls.
+     * one folio (a group of pages), and writes the whole folio back once a single byte has changed
+     * through a mapping. Smaller folios would need more page faults and system calls.
      */
     int FOLIO_BYTES = 64 << 10;
 

@@ -34,7 +34,7 @@ public final class Loads {
      */
     private static final long AHEAD = 1L << 32;
 
-    /** Each of the two sort buffers gets the memory budget divided by this. */
+    /** The divisor of the memory budget that gives the size of each of the two sort buffers. */
     private static final int SORTED_PART = 8;
 
     private static final long BUFFER_BYTES_MIN = 1 << 20;
@@ -54,7 +54,7 @@ public final class Loads {
      */
     private final ReentrantLock installing = new ReentrantLock();
 
-    /** Guarded by itself. */
+    /** The loads in progress. Guarded by the set's own monitor. */
     private final Set<OpenLoad> open = new HashSet<>();
 
     /**
@@ -88,8 +88,8 @@ public final class Loads {
      * @param bucket the bucket id
      * @param listener receives the progress of merging unsorted input
      * @param before called right before the entries become visible; throws to abort the load
-     * @param finisher receives the merge and the installation once the source has ended, and runs
-     *     them
+     * @param finisher called once the source has ended, with a task that merges and installs the
+     *     tables; it must run the task and return its result
      * @return the number of entries stored
      */
     public <X extends Exception> long load(
@@ -122,7 +122,8 @@ public final class Loads {
                 input.flush();
                 load.endInput();
             } finally {
-                load.settle(); // before the buffers are freed
+                // Wait for the load's background tasks before freeing the buffers that they read.
+                load.settle();
                 input.close();
             }
             return finisher.applyAsLong(
@@ -160,7 +161,8 @@ public final class Loads {
             try (LoadMerge merge = load.call(tables::beginMerge)) {
                 load.merge(merge, progress);
             }
-            load.call(() -> explained(() -> tables.endMerge(sources))); // frees space
+            // Skip the check for free disk space, because this step frees space.
+            load.call(() -> explained(() -> tables.endMerge(sources)));
         }
         return load.call(() -> guarded(() -> install(tables, before)));
     }
@@ -179,9 +181,10 @@ public final class Loads {
     }
 
     /**
-     * Installs a load, and renumbers it whenever its sequence number has been reached. No other
-     * load is installed meanwhile, so only writes can overtake it a second time. Its lead doubles
-     * each time, so that no write rate can do so forever.
+     * Installs a load. If the store's sequence number has reached the load's, gives the load a
+     * higher number and retries. No other load is installed meanwhile, so only ordinary writes can
+     * overtake the load again. The lead doubles with each retry, so the loop ends at any write
+     * rate.
      */
     private void installNext(LoadTables tables, Runnable before) throws IOException {
         for (long lead = AHEAD; !tryInstall(tables, before); lead *= 2) {

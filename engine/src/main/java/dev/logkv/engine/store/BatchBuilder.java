@@ -46,7 +46,9 @@ final class BatchBuilder implements Batch {
 
     private Set<StoreBucket> buckets = Set.of();
 
-    /** A time to live starts when its put is added. */
+    /**
+     * The clock that turns a time to live into an expiry time when the put is added to the batch.
+     */
     private final InstantSource clock;
 
     private byte[] encoded = new byte[FIRST_CAPACITY];
@@ -60,7 +62,10 @@ final class BatchBuilder implements Batch {
     private int lastId = -1;
     private boolean finished;
 
-    /** The writes to typed buckets, which depend on what is stored when the batch is written. */
+    /**
+     * The writes to typed buckets. They depend on the stored records, so they are deferred until
+     * the batch is written, and then run in a transaction.
+     */
     private List<Consumer<Transaction>> deferred = List.of();
 
     /**
@@ -172,7 +177,10 @@ final class BatchBuilder implements Batch {
         return this;
     }
 
-    /** Adds a bucket to those that must be writable when the batch is written. */
+    /**
+     * Checks that a bucket is writable, and registers it for another check when the batch is
+     * written.
+     */
     private StoreBucket enlist(Bucket bucket) {
         StoreBucket own = StoreBucket.of(bucket, store);
         own.checkWritable();
@@ -188,7 +196,9 @@ final class BatchBuilder implements Batch {
         return add(OperationKind.PUT_EXPIRING, bucket, key, value, expiryMillis);
     }
 
-    /** Adds an operation to a bucket, or for null to the default bucket. */
+    /**
+     * Adds an operation on the given bucket, or on the default bucket if {@code bucket} is null.
+     */
     private Batch add(
             byte kind, @Nullable StoreBucket bucket, byte[] key, byte[] value, long expiryMillis) {
         if (bucket == null) {
@@ -204,7 +214,8 @@ final class BatchBuilder implements Batch {
         Arguments.checkValue(value);
         synchronized (lock) {
             checkNotFinished();
-            // The log and the transaction must see the same key, even if the caller changes it.
+            // In a transaction, copy the key, so that the log record and the transaction's index of
+            // its own writes agree even if the caller modifies the array.
             append(kind, bucket, own == null ? key : key.clone(), value, expiryMillis);
         }
         return this;
@@ -309,7 +320,8 @@ final class BatchBuilder implements Batch {
     int replay(Transaction transaction, Bucket defaultBucket) {
         Map<Integer, Bucket> byId = new HashMap<>();
         buckets.forEach(bucket -> byId.put(bucket.id(), bucket));
-        try (Arena arena = Arena.ofConfined()) { // Operation must see only native memory
+        // Copy the batch off the heap, because Operation must only be used with native memory.
+        try (Arena arena = Arena.ofConfined()) {
             MemorySegment bytes = arena.allocate(length);
             MemorySegment.copy(encoded, 0, bytes, ValueLayout.JAVA_BYTE, 0, length);
             Operation each = new Operation();
@@ -348,7 +360,10 @@ final class BatchBuilder implements Batch {
         }
     }
 
-    /** See {@link Mutation#spaceKind}. The caller holds the lock. */
+    /**
+     * Returns the operation kind that decides which reserved disk space the batch may use; see
+     * {@link Mutation#spaceKind}. The caller holds the lock.
+     */
     private byte spaceKind() {
         if (hasPut && !usesReserve) {
             return OperationKind.PUT;

@@ -49,11 +49,19 @@ import org.jspecify.annotations.Nullable;
  */
 class StoreBucket implements Bucket {
 
-    /** What happens to a write, which would bypass the indexes of a typed bucket. */
+    /**
+     * How this handle treats writes. If the bucket is also a typed bucket, writes through this
+     * untyped handle bypass its secondary indexes.
+     */
     private enum Access {
-        /** It is the first since the store was opened, and is reported beforehand. */
+        /**
+         * The next write is the first since the store was opened. It is reported to {@link
+         * StoreTypes#beforeFirstWrite}, and then allowed.
+         */
         REPORTED,
+        /** Writes are allowed without being reported. */
         FREE,
+        /** Writes throw, because an open typed bucket manages this bucket. */
         REFUSED
     }
 
@@ -61,7 +69,7 @@ class StoreBucket implements Bucket {
     private final GroupCommit groupCommit;
     private final ReadPath readPath;
 
-    /** The read path of read-modify-write operations. */
+    /** The read path of read-modify-write operations, which always verifies checksums. */
     private final ReadPath verified;
 
     private final TransactionScope transacting;
@@ -80,28 +88,35 @@ class StoreBucket implements Bucket {
     /** Set as soon as a drop starts. */
     private volatile boolean dropping;
 
-    /** Null for a handle whose writes are always free. */
+    /** The store's typed bucket support, or null if this handle never reports or refuses writes. */
     private final @Nullable StoreTypes types;
 
-    /** Whether this is an {@link #unguarded} handle, which may be read in any transaction. */
+    /**
+     * Whether this is an {@link #unguarded} handle. The engine reads through it inside transaction
+     * bodies, so it is exempt from the check for reads that bypass a transaction.
+     */
     private final boolean isInternal;
 
-    /** Guards the changes of the next two fields, and the start and end of a drop. */
+    /** Guards changes to {@code access} and {@code unguarded}, and the start and end of a drop. */
     private final Object guard = new Object();
 
-    /** Never returns to {@code REPORTED}, so a check under the write lock never reports. */
+    /**
+     * How writes are currently treated. It never changes back to {@code REPORTED}, so a write is
+     * reported by its first check, and never by the second check under the store's write lock.
+     */
     private volatile Access access;
 
     private @Nullable StoreBucket unguarded;
 
     /**
-     * Null unless this is a typed bucket with integer keys, which its generated ids must exceed.
+     * Observes the written keys, so that generated ids stay greater than every key. Null unless
+     * this is a typed bucket with integer keys.
      */
     private volatile @Nullable KeyObserver observer;
 
     /**
-     * Whether a migration's trial is converting this bucket's records. Not volatile: only the
-     * migrating thread must see it.
+     * Whether the trial run of a migration is converting this bucket's records. Not volatile: only
+     * the migrating thread must see it.
      */
     boolean isMigrating;
 
@@ -170,7 +185,10 @@ class StoreBucket implements Bucket {
         }
     }
 
-    /** See {@link dev.logkv.engine.index.Host#unguarded}. */
+    /**
+     * Returns a second handle to this bucket, whose writes are neither refused nor reported. See
+     * {@link dev.logkv.engine.index.Host#unguarded}.
+     */
     StoreBucket unguarded(StoreParts parts) {
         synchronized (guard) {
             if (unguarded == null) {
@@ -182,7 +200,10 @@ class StoreBucket implements Bucket {
         }
     }
 
-    /** See {@link dev.logkv.engine.index.Host#refuseWrites}. */
+    /**
+     * Makes this handle refuse writes, or accept them again. See {@link
+     * dev.logkv.engine.index.Host#refuseWrites}.
+     */
     void refuseWrites(boolean refuses) {
         synchronized (guard) {
             access = refuses ? Access.REFUSED : Access.FREE;
@@ -316,7 +337,10 @@ class StoreBucket implements Bucket {
         append(kind, key, value, expiryMillis, durability);
     }
 
-    /** See {@link dev.logkv.engine.index.Host#writeIf}. */
+    /**
+     * Puts a value, or deletes the key if {@code next} is null. The precondition runs under the
+     * write lock, and throws to prevent the write. See {@link dev.logkv.engine.index.Host#writeIf}.
+     */
     void writeIf(
             Runnable precondition,
             byte[] key,
@@ -331,7 +355,8 @@ class StoreBucket implements Bucket {
         transacting.check();
         checkWritable();
         announce(kind, key, value);
-        byte[] stable = durability == Durability.BUFFERED ? key : key.clone(); // as in append
+        // Copy the key of a synced write, so that the log and the conflict checks see the same key.
+        byte[] stable = durability == Durability.BUFFERED ? key : key.clone();
         groupCommit.write(
                 new Mutation.Single(kind, id, stable, value, expiryMillis, kind, precondition::run),
                 durability);
@@ -349,10 +374,13 @@ class StoreBucket implements Bucket {
         if (durability == Durability.BUFFERED) {
             writePath.write(kind, id, key, value, expiryMillis);
         } else {
-            // The log and the conflict checks of the group must see the same key.
+            // Copy the key, so that the log and the group commit's conflict checks see the same key
+            // even if the caller modifies the array.
             groupCommit.commit(new Mutation.Single(kind, id, key.clone(), value, expiryMillis));
         }
-        if (access == Access.REFUSED) { // unlike a batch, this was not checked under the write lock
+        // Rebuild the indexes if they were declared during this write. Unlike a batch, a single
+        // write does not check its access again under the write lock.
+        if (access == Access.REFUSED) {
             requireNonNull(types).buckets().bypassed(name);
         }
     }
@@ -363,7 +391,10 @@ class StoreBucket implements Bucket {
         return load(source, progress, LongSupplier::getAsLong);
     }
 
-    /** See {@link dev.logkv.engine.index.Host#load}. */
+    /**
+     * Runs a bulk load, and lets {@code finisher} run the steps that follow the end of the source.
+     * See {@link dev.logkv.engine.index.Host#load}.
+     */
     <X extends Exception> long load(
             Load.Source<X> source, ProgressListener progress, ToLongFunction<LongSupplier> finisher)
             throws X {
@@ -470,7 +501,10 @@ class StoreBucket implements Bucket {
         return addIf(() -> {}, key, delta, expiry, durability);
     }
 
-    /** See {@link dev.logkv.engine.index.Host#addIf}. */
+    /**
+     * Adds to a counter, unless the precondition throws under the write lock. See {@link
+     * dev.logkv.engine.index.Host#addIf}.
+     */
     long addIf(
             Runnable precondition, byte[] key, long delta, Expiry expiry, Durability durability) {
         long[] sum = {0};

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The implementation of {@link ChangeFeed}. It reads several batches ahead from the log whenever
- * its buffer is empty. Thread-safe.
+ * its buffer is empty. The feed's <i>hold</i> is a file that records its acknowledged position, and
+ * stops the store from deleting the log after that position. Thread-safe.
  */
 final class StoreFeed implements ChangeFeed {
 
@@ -44,14 +45,14 @@ final class StoreFeed implements ChangeFeed {
     private static final long POLL_MILLIS_MAX = 20;
 
     /**
-     * If this process is the writer, a feed also waits for its next fsync between two polls, for a
-     * time that doubles up to this. A bulk load becomes visible some time after its fsync, so each
-     * fsync restarts the short waits.
+     * The maximum time to wait for the store's next fsync between two polls, if this process is the
+     * writer. The wait doubles up to this limit. Each fsync resets it to the minimum, because a
+     * bulk load becomes visible only some time after its fsync.
      */
     private static final long SYNC_WAIT_MILLIS_MAX = 2_000;
 
     /** The cap on the timeout of one call: a year. */
-    private static final Duration PATIENCE_MAX = Duration.ofDays(365);
+    private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
 
     /** The cap on the retention time: a hundred years. */
     private static final Duration KEPT_MAX = Duration.ofDays(36_500);
@@ -67,7 +68,10 @@ final class StoreFeed implements ChangeFeed {
     private final @Nullable Snapshot snapshot;
     private final UUID storeId;
 
-    /** Null for an unnamed feed in a directory that this process cannot write to. */
+    /**
+     * Retains the log for this feed. Null for an unnamed feed in a directory that this process
+     * cannot write to.
+     */
     private final @Nullable FeedHold hold;
 
     private final FileAction unlock;
@@ -176,7 +180,7 @@ final class StoreFeed implements ChangeFeed {
             FeedReader.Found found = ahead.peek();
             ChangeBatch batch = null;
             if (found != null) {
-                // Before the feed moves, since memory may run out.
+                // Allocate before advancing, so that running out of memory skips no batch.
                 batch = select(found.batch());
                 note(found);
                 ahead.remove();
@@ -193,6 +197,9 @@ final class StoreFeed implements ChangeFeed {
         }
     }
 
+    /**
+     * Records a batch's end position for a later acknowledgement, and the buckets that it created.
+     */
     private void note(FeedReader.Found found) {
         if (hold != null && hold.isNamed()) {
             passed.add(found.end().log());
@@ -251,7 +258,7 @@ final class StoreFeed implements ChangeFeed {
 
     @Override
     public @Nullable ChangeBatch next(Duration timeout) throws InterruptedException {
-        long end = System.nanoTime() + min(timeout, PATIENCE_MAX).toNanos();
+        long end = System.nanoTime() + min(timeout, TIMEOUT_MAX).toNanos();
         long pause = POLL_MILLIS_MIN;
         long syncWait = POLL_MILLIS_MIN;
         while (true) {
@@ -338,8 +345,8 @@ final class StoreFeed implements ChangeFeed {
     }
 
     /**
-     * Runs file I/O on an engine thread. A lost feed releases its name, so that the consumer can
-     * start over before closing it.
+     * Runs file I/O on an engine thread. On {@link FeedLost}, releases the lock on the feed's name,
+     * so that the consumer can reopen the name before it closes this feed.
      */
     private void run(String name, FileAction action) {
         try {
@@ -355,6 +362,7 @@ final class StoreFeed implements ChangeFeed {
         return one.compareTo(other) < 0 ? one : other;
     }
 
+    /** Returns the hold of this feed, and throws if the feed is closed or has no name. */
     private FeedHold known() {
         checkOpen();
         if (hold == null || !hold.isNamed()) {

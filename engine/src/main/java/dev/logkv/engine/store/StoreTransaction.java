@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  * conflict.
  *
  * <p>Expiry is evaluated at the transaction's start time. A transaction without writes is
- * serialized there, and always commits. One with writes is serialized at its commit, so it fails
- * with a conflict as soon as a value that it has read expires.
+ * serialized at its start, and always commits. A transaction with writes is serialized at its
+ * commit, so it fails with a conflict as soon as a value that it has read expires.
  *
  * <p>Thread-safe. After {@link #end}, only the thread that ended it changes its reads and writes,
  * so the commit uses them without the lock.
@@ -72,9 +72,13 @@ final class StoreTransaction implements Transaction {
     /** Tracks a transaction that the caller must close; null for other transactions. */
     private final Leaks.@Nullable Handle handle;
 
-    /** The invitation under which this attempt runs, or null. */
+    /**
+     * Lets this retry read a pending group of synced writes and join that group's fsync; null for
+     * an ordinary attempt.
+     */
     private final @Nullable Invitation invitation;
 
+    /** The invitation for the next attempt, received when the commit conflicted, or null. */
     private @Nullable Invitation next;
 
     private volatile boolean ended;
@@ -85,7 +89,7 @@ final class StoreTransaction implements Transaction {
      */
     private boolean hasSharedCursor;
 
-    /** See {@link #ignoringExpiry}. */
+    /** True during {@link #ignoringExpiry}, when reads do not record the expiry of their values. */
     private boolean ignoresExpiry;
 
     /** The conflict that aborted this transaction, or null. */
@@ -95,7 +99,8 @@ final class StoreTransaction implements Transaction {
      * Begins a transaction.
      *
      * @param isCallers whether the caller commits and closes it, and so may leak it
-     * @param invitation lets it build on a pending group of synced writes, or null
+     * @param invitation lets the transaction read and join a pending group of synced writes, or
+     *     null
      */
     StoreTransaction(StoreParts parts, boolean isCallers, @Nullable Invitation invitation) {
         this.parts = parts;
@@ -156,8 +161,8 @@ final class StoreTransaction implements Transaction {
     }
 
     /**
-     * Copies a value. Own writes are on the heap and bypass {@link Bytes#copy}, so that this hot
-     * call site sees only native memory.
+     * Copies a value to an array. The transaction's own writes are on the heap and bypass {@link
+     * Bytes#copy}, so that the JIT compiler can specialize that hot method for native memory.
      */
     private static byte[] bytesOf(MemorySegment value) {
         return value.isNative()
@@ -231,8 +236,10 @@ final class StoreTransaction implements Transaction {
     }
 
     /**
-     * Runs an operation whose effect is the same if a value that it reads expires before the
-     * commit. The caller holds {@link #lock}, unless no other thread has this transaction.
+     * Runs an operation without recording the expiry of the values that it reads, so that their
+     * expiry causes no conflict. The operation must have the same effect whether or not they expire
+     * before the commit. The caller holds {@link #lock}, unless no other thread has this
+     * transaction.
      */
     <R extends @Nullable Object> R ignoringExpiry(Supplier<R> operation) {
         boolean before = ignoresExpiry;
@@ -312,7 +319,8 @@ final class StoreTransaction implements Transaction {
     }
 
     /**
-     * Returns whether an own write is a live value, and if so records its expiry in the read set.
+     * Returns whether a write of this transaction is a put that has not expired, and if so records
+     * its expiry in the read set.
      */
     boolean sees(OwnWrites.Write write) {
         checkNotExpired();
@@ -443,10 +451,13 @@ final class StoreTransaction implements Transaction {
     /**
      * Commits atomically. Only the thread whose {@link #end} returned true may call it.
      *
-     * @param isRetried see {@link Commit#setAttempt}
+     * @param isRetried whether the attempt was quick and is retried at once after a conflict; see
+     *     {@link Commit#setAttempt}
      */
     void commitNow(Durability durability, boolean isRetried) {
-        if (CacheOnly.isActive()) { // it has ended, so a miss could not be retried
+        // Let the commit wait for the disk even in cache-only mode. The transaction has ended, so
+        // the caller could not repeat the commit after a cache miss.
+        if (CacheOnly.isActive()) {
             CacheOnly.suspend(() -> commitNow(durability, isRetried));
             return;
         }

@@ -28,10 +28,19 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Connects the typed buckets to their store. Thread-safe. */
+/**
+ * Gives the typed buckets access to their store's internals. Thread-safe.
+ *
+ * <p>It also manages the <i>index token</i>, a random number in a {@link TokenFile} that marks the
+ * secondary indexes which have seen every write. Deleting the token marks all indexes as stale.
+ */
 final class StoreTypes implements Host {
 
-    /** A token, and the sequence number that was visible before it was read. */
+    /**
+     * A cached index token. In a read-only store, {@code sequence} is the sequence number that was
+     * visible before the token was read; in a writable store it is 0. A sequence of -1 forces a
+     * reread.
+     */
     private record Token(long value, long sequence) {}
 
     private final StoreParts parts;
@@ -50,13 +59,18 @@ final class StoreTypes implements Host {
         return buckets;
     }
 
-    /** Called before the first write through a bucket's ordinary handle. */
+    /**
+     * Marks the affected indexes as stale before the first untyped write to a bucket, because that
+     * write bypasses them.
+     */
     void beforeFirstWrite(Bucket bucket) {
         if (isForReading() || db.findBucket(Rows.TYPES) == null) {
             return;
         }
         if (TypedBuckets.isInternal(bucket.name())) {
-            deleteToken(); // the write may store a row that has it
+            // Invalidate all indexes: a raw write to the metadata may store a row that contains the
+            // current token, and so make a stale index look valid.
+            deleteToken();
         } else {
             CacheOnly.suspend(
                     () -> {
@@ -73,7 +87,8 @@ final class StoreTypes implements Host {
     private synchronized void deleteToken() {
         if (token() != NO_TOKEN) {
             parts.health().checkWritable();
-            token = new Token(NO_TOKEN, -1); // read again if the deletion fails
+            // Clear the cached token first, so that the file is read again if the deletion fails.
+            token = new Token(NO_TOKEN, -1);
             call(
                     () -> {
                         TokenFile.delete(parts.directory());
@@ -102,7 +117,10 @@ final class StoreTypes implements Host {
         return parts.health().isForReading();
     }
 
-    /** {@inheritDoc} A read-only store reads it again after each refresh that has found a write. */
+    /**
+     * {@inheritDoc} A read-only store rereads the token file after each refresh that has found a
+     * write.
+     */
     @Override
     public long token() {
         long visible = isForReading() ? parts.state().visibleSequence() : 0;
@@ -119,7 +137,7 @@ final class StoreTypes implements Host {
     public synchronized long ensureToken() {
         if (token() == NO_TOKEN) {
             parts.health().checkWritable();
-            // The sequence number keeps tokens apart even if the random source is a fixed one.
+            // Add the sequence number, so that tokens differ even with a fixed random seed.
             long random = parts.environment().random().nextLong() + parts.state().visibleSequence();
             long value = random == NO_TOKEN ? 1 : random;
             token = new Token(call(() -> TokenFile.write(parts.directory(), value)), 0);
@@ -147,6 +165,10 @@ final class StoreTypes implements Host {
         return own(bucket).unguarded(parts);
     }
 
+    /**
+     * Writes without waiting for a transaction that has priority, because that transaction may need
+     * a lock that the calling thread holds.
+     */
     private void writeAtOnce(Mutation mutation, Durability durability) {
         parts.isolation()
                 .starvationGuard()

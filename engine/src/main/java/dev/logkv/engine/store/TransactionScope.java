@@ -21,16 +21,19 @@ final class TransactionScope extends ThreadLocal<TransactionScope.@Nullable Call
         /** The function of {@code compute}, which has no transaction to read through. */
         FUNCTION,
         /**
-         * A migration or an index function in a pass over a bucket, which has no transaction
-         * either.
+         * A migration or index function that runs over all records of a bucket, and has no
+         * transaction to read through.
          */
         PASS
     }
 
-    /** A power of two, large enough that running threads rarely share a stripe. */
+    /**
+     * The number of counters in {@link #RUNNING}: a power of two, large enough that running threads
+     * rarely share a counter.
+     */
     private static final int STRIPES = 256;
 
-    /** One cache line. */
+    /** The distance between two counters, in ints: one cache line, to avoid false sharing. */
     private static final int STRIPE_INTS = 16;
 
     /**
@@ -46,9 +49,10 @@ final class TransactionScope extends ThreadLocal<TransactionScope.@Nullable Call
 
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-    /** Marks the calling thread until {@link #exit}. */
+    /** Marks the calling thread as running a callback, until {@link #exit}. */
     void enter(CallbackKind callback) {
-        if (!isUsed) { // every get reads this cache line
+        // Write the flag only once, because a write invalidates a cache line that every get reads.
+        if (!isUsed) {
             isUsed = true;
         }
         RUNNING.incrementAndGet(stripe());

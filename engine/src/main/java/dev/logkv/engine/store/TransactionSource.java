@@ -29,7 +29,8 @@ record TransactionSource(
 
     @Override
     public boolean allowsReadAhead() {
-        return false; // it would miss the transaction's later writes, and cause needless conflicts
+        // Reading ahead would miss the transaction's later writes, and cause needless conflicts.
+        return false;
     }
 
     @Override

@@ -15,34 +15,46 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs transaction bodies, and retries them on conflict. The first attempts run back to back,
- * because the conflicting writer has already finished; later ones use exponential backoff. After
- * {@value #ATTEMPTS} failed attempts, or fewer slow ones, {@link StarvationGuard} gives the
- * transaction priority, once it loses to another write. Priority does not help against expiry, and
- * would stall writers.
+ * because the conflicting writer has already finished; later ones use exponential backoff.
+ *
+ * <p>A transaction is <i>starved</i> after {@value #ATTEMPTS} failed attempts, or sooner if the
+ * attempts are slow. If its last conflict was with another write, {@link StarvationGuard} then
+ * gives it a <i>turn</i>: a limited period of priority, in which writes to the data that it reads
+ * must wait. A conflict caused by an expired value earns no turn, because priority cannot prevent
+ * expiry and would only stall writers.
  */
 final class Transactions {
 
     private static final int ATTEMPTS = 8;
 
-    /** The time after its first conflict from which a transaction is starved in any case. */
+    /**
+     * How long after its first conflict a transaction counts as starved, however few its attempts.
+     */
     private static final long STARVED_MILLIS = 1_000;
 
     /**
-     * The number of turns before a transaction fails. A body that waits for a conflicting writer
-     * outlasts every turn, and makes the next one longer.
+     * The number of priority turns before a transaction fails. The limit is needed because a body
+     * that waits for a conflicting writer makes every turn time out, and each turn would be longer
+     * than the last.
      */
     private static final int TURNS = 3;
 
     /** The number of attempts made without a pause. */
     private static final int AT_ONCE = 3;
 
-    /** The longest body that gets an {@link Invitation}, since other writers wait for it. */
+    /**
+     * The maximum running time of a body whose retry gets an {@link Invitation} to join the pending
+     * group commit. It is short because the group's other writers wait for the retry.
+     */
     private static final long QUICK_MILLIS = 1;
 
     /** The first backoff pause; it doubles with each attempt. */
     private static final long PAUSE_NANOS = 20_000;
 
-    /** How long a transaction that loses to expiry is retried after {@link #ATTEMPTS}. */
+    /**
+     * How long retries continue after {@link #ATTEMPTS} attempts, if the conflicts are caused by
+     * values that expire before the commit.
+     */
     private static final long EXPIRY_RETRY_MILLIS = 100;
 
     /** A {@link Transaction.Body} that may use the internal methods of its transaction. */
@@ -61,7 +73,10 @@ final class Transactions {
         return run(CallbackKind.BODY, body::run, durability);
     }
 
-    /** Runs {@link Bucket#compute} as a transaction on one key, which must not change. */
+    /**
+     * Runs {@link Bucket#compute} as a transaction on one key. The caller must not modify the key
+     * array.
+     */
     byte @Nullable [] compute(
             Bucket bucket,
             byte[] key,
@@ -120,7 +135,10 @@ final class Transactions {
         }
     }
 
-    /** Holds back the result of an attempt until the writes that it has read are durable. */
+    /**
+     * Waits until the pending writes that an invited attempt has read are durable, so that its
+     * result cannot expose them earlier. Throws if they could not be synced.
+     */
     private void awaitVisible(Invitation invitation) {
         invitation.decline();
         if (parts.state().visibleSequence() < invitation.sequence()) {
@@ -136,9 +154,9 @@ final class Transactions {
     }
 
     /**
-     * Retries in up to {@value #TURNS} turns. The first turn protects what the previous attempt
-     * read. The later turns also protect each whole bucket in which the attempts read different
-     * keys, because the next attempt's keys are then unknown.
+     * Retries with priority, in up to {@value #TURNS} turns. The first turn protects what the
+     * previous attempt read. The later turns also protect each whole bucket in which the attempts
+     * read different keys, because the next attempt's keys are then unknown.
      *
      * @param lost the last attempt without priority
      */
@@ -195,7 +213,8 @@ final class Transactions {
         T result;
         Scheduler scheduler = parts.environment().scheduler();
         boolean mayBeInvited = isRetried && durability == Durability.SYNC;
-        boolean isTimed = mayBeInvited || conflicts.count() > 0; // the usual case reads no clock
+        // Time the body only if the duration is needed, so that the common case reads no clock.
+        boolean isTimed = mayBeInvited || conflicts.count() > 0;
         long began = isTimed ? scheduler.millis() : 0;
         try {
             parts.isolation().scope().enter(callback);
@@ -212,7 +231,8 @@ final class Transactions {
         }
         long millis = isTimed ? scheduler.millis() - began : 0;
         conflicts.addDuration(millis);
-        if (transaction.end()) { // the body may have closed it to abort
+        // Commit, unless the body has aborted the transaction by closing it.
+        if (transaction.end()) {
             transaction.commitNow(durability, mayBeInvited && millis <= QUICK_MILLIS);
         }
         return result;

@@ -13,15 +13,19 @@ import org.jspecify.annotations.Nullable;
  * Iterates over the entries of one data block at a time, forwards or backwards. {@link TableCursor}
  * chooses the blocks. Not thread-safe.
  *
- * <p>Entries are read through a <i>window</i>, which is normally the whole block. In the first
- * blocks of a verifying scan it is a verified copy of a few entries, and slides along. A search
- * then reads the unverified mapping, and verifies only the two entries that decide its result.
+ * <p>Entries are read through a <i>window</i>, which is normally the whole block. A scan that
+ * verifies checksums may end after a few entries, so in its first blocks the window is a verified
+ * copy of just a few entries, and slides along with the cursor. A search in such a block reads the
+ * unverified mapping, and then verifies only the two entries on either side of the position found.
  */
 final class BlockCursor {
 
     private static final int SEARCH_PARTS = 8;
 
-    /** The entries in the first sliding window. Each has twice as many, up to the maximum. */
+    /**
+     * The number of entries in the first sliding window. It doubles with each slide, up to {@link
+     * #WINDOW_ENTRIES_MAX}.
+     */
     private static final int WINDOW_ENTRIES_MIN = 8;
 
     private static final int WINDOW_ENTRIES_MAX = 32;
@@ -33,12 +37,12 @@ final class BlockCursor {
     private int block;
     private int entries;
 
-    /** The memory that has the block, at {@link #start}. */
+    /** The memory that contains the current block, at offset {@link #start}. */
     private MemorySegment bytes = MemorySegment.NULL;
 
     private long start;
 
-    /** The memory that has the block's array of entry offsets, at {@link #offsetsStart}. */
+    /** The memory that contains the block's array of entry offsets, at {@link #offsetsStart}. */
     private MemorySegment offsets = MemorySegment.NULL;
 
     private long offsetsStart;
@@ -46,13 +50,22 @@ final class BlockCursor {
     /** The offset in the block at which its entries end. */
     private int entriesEnd;
 
-    /** Null unless the window slides. */
+    /**
+     * The checksums of the block's small pieces, which verify a sliding window. Null if the window
+     * is the whole block.
+     */
     private @Nullable PieceSums pieces;
 
-    /** Has the entries from {@link #windowLow}, inclusive, to {@link #windowHigh}, exclusive. */
+    /**
+     * The memory that contains the entries from {@link #windowLow}, inclusive, to {@link
+     * #windowHigh}, exclusive.
+     */
     private MemorySegment window = MemorySegment.NULL;
 
-    /** The offset that the block's start has, or would have, in {@link #window}. */
+    /**
+     * The offset of the block's start relative to {@link #window}. It is negative if a sliding
+     * window begins inside the block.
+     */
     private long windowStart;
 
     private int windowLow;
@@ -73,7 +86,9 @@ final class BlockCursor {
     /** The offset of the current entry in the window, or -1 before the first in this block. */
     private long entry;
 
-    /** Depends on every prefetched byte, so that the compiler cannot eliminate those reads. */
+    /**
+     * The sum of all prefetched bytes, stored so that the compiler cannot eliminate those reads.
+     */
     @SuppressWarnings("UnusedVariable") // only written, by design
     private int touched;
 
@@ -86,17 +101,20 @@ final class BlockCursor {
         enter(block, contents.blocks().read(block));
     }
 
-    /** Like {@link #enter(int)}; see {@link Blocks#readForScan}. */
+    /** Moves to a block that a scan may stay in for a long time; see {@link Blocks#readForScan}. */
     void enterForScan(int block) {
         enter(block, contents.blocks().readForScan(block));
     }
 
-    /** Like {@link #enter(int)}; see {@link Blocks#readForGet}. */
+    /** Moves to a block, reading it through the block cache; see {@link Blocks#readForGet}. */
     void enterForGet(int block) {
         enter(block, contents.blocks().readForGet(block));
     }
 
-    /** Like {@link #enterForScan}, for a scan that may end soon: it reads no more than a get. */
+    /**
+     * Moves to a block for a scan that may end soon. Uses a sliding window or the block cache if
+     * possible, so that the scan reads no more than a point lookup would.
+     */
     void enterCached(int block) {
         PieceSums sums = contents.mappedBlocks().pieces(block);
         if (sums != null) {
@@ -114,7 +132,10 @@ final class BlockCursor {
         }
     }
 
-    /** Moves to the {@linkplain LargeEntries stub} of a block. */
+    /**
+     * Moves to the {@linkplain LargeEntries stub} of a block that holds one large entry. The stub
+     * contains a reference in place of the value, which is expensive to read.
+     */
     void enterStub(int block) {
         MemorySegment stub = contents.largeEntries().stub(block);
         enter(stub, 0, (int) stub.byteSize() - EntryLayout.OFFSET_BYTES, 1);
@@ -180,7 +201,11 @@ final class BlockCursor {
         return nextInWindow();
     }
 
-    /** Like {@link #next} after an entry, but also returns false at the end of the window. */
+    /**
+     * Moves to the next entry without sliding the window, and returns false at the end of the
+     * window or of the remaining entries. The window must already be positioned, as by {@link
+     * #next()}.
+     */
     boolean nextInWindow() {
         if (low >= Math.min(high, windowHigh)) {
             return false;
@@ -199,7 +224,11 @@ final class BlockCursor {
         return previousInWindow();
     }
 
-    /** Like {@link #previous} after an entry, but also returns false at the start of the window. */
+    /**
+     * Moves to the previous entry without sliding the window, and returns false at the start of the
+     * window or of the remaining entries. The window must already be positioned, as by {@link
+     * #previous}.
+     */
     boolean previousInWindow() {
         if (high <= Math.max(low, windowLow)) {
             return false;
@@ -208,7 +237,10 @@ final class BlockCursor {
         return true;
     }
 
-    /** Moves to the entry with an index, whatever is left to visit. The window must have it. */
+    /**
+     * Moves to the entry with the given index, ignoring the range left to visit. The entry must be
+     * in the window.
+     */
     void moveToEntry(int number) {
         moveTo(offset(number));
     }
@@ -250,6 +282,7 @@ final class BlockCursor {
         return number >= windowLow && number < windowHigh;
     }
 
+    /** Replaces the window with a verified copy of a range of entries; {@code to} is exclusive. */
     private void slide(int from, int to) {
         PieceSums sums = Objects.requireNonNull(pieces);
         long first = start + offset(from);
@@ -265,7 +298,10 @@ final class BlockCursor {
                 .asReadOnly();
     }
 
-    /** Returns the offset in the block of an entry, or of the end of the last. */
+    /**
+     * Returns an entry's offset in the block. If {@code number} is the entry count, returns the end
+     * of the last entry.
+     */
     int offset(int number) {
         long at = offsetsStart + (long) number * EntryLayout.OFFSET_BYTES;
         return number == entries ? entriesEnd : Segments.u16(offsets, at) & 0xffff;
@@ -286,11 +322,14 @@ final class BlockCursor {
             long from = start + offset(Math.max(found - 1, 0));
             long to = start + offset(Math.min(found + 1, entries));
             if (!contents.mappedBlocks().confirms(block, from, to)) {
-                contents.blocks().checkStored(block); // the sums have been released
+                // The piece checksums have been released, so verify the whole block.
+                contents.blocks().checkStored(block);
             }
             return found;
         } catch (IndexOutOfBoundsException outside) {
-            contents.blocks().checkStored(block); // a corrupt length has led the search there
+            // A corrupt length can lead the search out of bounds. Verify the block, so that this is
+            // reported as corruption.
+            contents.blocks().checkStored(block);
             throw outside;
         }
     }

@@ -17,12 +17,15 @@ import org.jspecify.annotations.Nullable;
 public final class TableCursor implements EntryCursor, Stretch {
 
     /**
-     * A scan reads this many blocks after a seek like a get does. It then counts as long: it reads
-     * ahead, and does not displace the block cache.
+     * The number of blocks after a seek that a scan reads as a point lookup would. For later
+     * blocks, the scan counts as long: it reads ahead, and evicts nothing from the block cache.
      */
     private static final int CACHED_BLOCKS = 3;
 
-    /** A copied block ends the block before it early, which is only worth it for this many. */
+    /**
+     * The minimum number of consecutive blocks that a compaction copies without recompressing them.
+     * Copying cuts the previous output block short, which does not pay off for fewer blocks.
+     */
     private static final int COPIED_BLOCKS_MIN = 4;
 
     private final TableContents contents;
@@ -34,14 +37,15 @@ public final class TableCursor implements EntryCursor, Stretch {
     /** The block loader if this cursor is for a compaction, otherwise null. */
     private final @Nullable ColdPages cold;
 
-    /**
-     * The bounds that still apply; {@link #firstBlock} to {@link #lastBlock} are the blocks left to
-     * visit.
-     */
+    /** The inclusive lower key bound, or null if none applies to the remaining blocks. */
     private @Nullable BucketKey from;
 
+    /** The exclusive upper key bound, or null if none applies to the remaining blocks. */
     private @Nullable BucketKey to;
+
+    /** The first of the blocks left to visit, which extend to {@link #lastBlock}, inclusive. */
     private int firstBlock;
+
     private int lastBlock;
 
     /**
@@ -53,7 +57,10 @@ public final class TableCursor implements EntryCursor, Stretch {
     private int blocksSinceSeek;
 
     /**
-     * @param defersValues whether to return {@link DeferredValue}s
+     * Creates a cursor over a key range. A null bound leaves that end of the range open.
+     *
+     * @param defersValues whether to return {@link DeferredValue}s in place of large values that
+     *     are expensive to read
      * @param cold the block loader for a compaction, otherwise null
      */
     TableCursor(
@@ -136,16 +143,19 @@ public final class TableCursor implements EntryCursor, Stretch {
         }
     }
 
-    /** Returns the inclusive upper bound of the current block's keys, given that of the table. */
+    /**
+     * Returns the inclusive upper bound of the current block's keys, given the table's upper bound.
+     */
     public BucketKey lastPlaceOfBlock(BucketKey lastOfTable) {
         return index.lastPlace(block(), lastOfTable);
     }
 
     /**
-     * Returns the current block if the cursor is at its first entry, it is compressed, and it and
-     * the next few blocks end before an operation. Otherwise returns null.
+     * Returns the current block in its stored form if a compaction can copy it unchanged, otherwise
+     * null. The block must be compressed, the cursor must be at its first entry, and this block and
+     * the next few must end before {@code next}.
      *
-     * @param next null for the end of the key space
+     * @param next the next operation of the compaction's other inputs, or null if there is none
      */
     public @Nullable StoredBlock blockBefore(@Nullable Operation next) {
         return contents.blocks().isPacked(firstBlock) && entries.offset() == 0 && endsBefore(next)

@@ -16,25 +16,36 @@ import java.util.SplittableRandom;
  */
 public final class TableSampler {
 
-    /** Values that take less than the table's size divided by this are not worth a search. */
+    /**
+     * The values that a table points to are sampled only if they exceed 1/64 of the table's size.
+     */
     private static final int NEGLIGIBLE_PART = 64;
 
-    /** The values in some blocks may misjudge the known total by that total divided by this. */
+    /**
+     * A sample of values is representative only if its estimate of their total size is within 1/4
+     * of the known total.
+     */
     private static final int ERROR_PART = 4;
 
-    /** One value may stand for at most the total divided by this, unless all blocks are read. */
+    /**
+     * A sample of values is representative only if no single value, scaled by its weight, exceeds
+     * 1/8 of the total. This limit does not apply once all blocks are read.
+     */
     private static final int LARGEST_PART = 8;
 
-    /** The factor by which each further search for values reads more blocks. */
+    /** The factor by which the number of blocks read grows after an unrepresentative sample. */
     private static final int GROWTH = 4;
 
-    /** What an entry takes outside itself: its offset, and its slot in the locator. */
+    /**
+     * The bytes of overhead per entry: its offset in the block, and its slot in the table's hash
+     * index.
+     */
     private static final int OVERHEAD_BYTES = 10;
 
     /**
      * A sample of a table.
      *
-     * @param blocksRead what it cost
+     * @param blocksRead the number of blocks read to draw the sample
      */
     public record Sample(List<SampledEntry> entries, int blocksRead) {
 
@@ -52,15 +63,16 @@ public final class TableSampler {
         table.contents().verifyIndex();
         this.footer = table.footer();
         this.index = table.contents().index();
-        // Separate contents, so that readers still verify each block at their first access.
+        // Read through a separate TableContents, so that sampling does not count as a block's first
+        // access, at which other readers verify the block.
         this.contents = table.contents().separate();
         this.cursor = new BlockCursor(contents);
         this.random = new SplittableRandom(table.hashSeed() ^ table.number());
     }
 
     /**
-     * Samples a table. The weights add up to the size of its file without the range tombstones, and
-     * the size of its values.
+     * Samples a table. The weights add up to the size of its file without the range tombstones,
+     * plus the size of the values that it points to.
      *
      * @param count the number of entries to draw from the file, and again from the values
      * @throws LogKVException.Corruption if a block is corrupt
@@ -129,7 +141,10 @@ public final class TableSampler {
         }
     }
 
-    /** Returns the index of the block's entry that a position falls into, without decoding any. */
+    /**
+     * Returns the index of the entry that covers a byte position in the current block, counting the
+     * overhead of each entry. Decodes no entries.
+     */
     private int entryAt(double position, int entries) {
         int low = 0;
         int high = entries - 1;
@@ -148,7 +163,10 @@ public final class TableSampler {
         return cursor.offset(number) + number * OVERHEAD_BYTES;
     }
 
-    /** Searches more and more blocks, until their values account for the known total. */
+    /**
+     * Samples the values that the table points to in the value log. Retries with more blocks until
+     * the sample is representative or all blocks have been read.
+     */
     private List<SampledEntry> ofValues(int count) {
         TableProperties properties = footer.properties();
         long total = properties.references().stream().mapToLong(ValueReference::bytes).sum();

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * Keeps virtual threads running while a caller waits for application code on another thread.
  * Thread-safe.
  *
- * <p>Before Java 24, a virtual thread keeps its carrier while it waits inside a monitor, or for
- * one. If the caller holds a monitor, such threads can occupy all carriers, and the virtual thread
- * that the caller waits for would never run again.
+ * <p>Before Java 24, a virtual thread keeps its carrier while it waits inside a monitor, or waits
+ * to enter a monitor. If the caller holds a monitor, such threads can occupy all carriers, and the
+ * virtual thread that the caller waits for would never run again.
  *
  * <p>While a {@link Watch} is open, a platform thread therefore checks the JDK's scheduler. If
  * virtual threads are queued and all carriers are blocked, it starts a <i>spare carrier</i>: a
@@ -31,10 +31,16 @@ public final class SpareCarriers {
     private static final long CHECK_NANOS = 1_000_000;
     private static final long CHECK_NANOS_MAX = 10_000_000;
 
-    /** The added interval per spare carrier, which slows their growth during a long wait. */
+    /**
+     * The time added to the check interval for each spare carrier, so that their number grows more
+     * slowly during a long wait.
+     */
     private static final long BACKOFF_NANOS = 30_000;
 
-    /** The delay before each search for the scheduler. Short waits in that time share a watcher. */
+    /**
+     * The watcher thread's delay before each attempt to find the JDK's scheduler. Short watches
+     * that are opened during the delay reuse the thread.
+     */
     private static final long SEARCH_NANOS = 10_000_000;
 
     private static final long NOT_STALLED = -1;
@@ -47,7 +53,10 @@ public final class SpareCarriers {
     private final List<Thread> spares = new ArrayList<>();
     private @Nullable ForkJoinPool scheduler;
 
-    /** The scheduler's count of tasks run, if the last check found a stall. */
+    /**
+     * The scheduler's count of tasks run, as of the last check if that check found a stall;
+     * otherwise {@link #NOT_STALLED}.
+     */
     private long stalledAt = NOT_STALLED;
 
     private SpareCarriers() {}
@@ -82,8 +91,9 @@ public final class SpareCarriers {
     }
 
     /**
-     * Runs application code that the caller has put inside a monitor. The code may wait for a
-     * virtual thread.
+     * Runs application code while the caller holds a monitor. If the monitor pins the calling
+     * thread to its carrier, opens a {@link Watch}, because the code may wait for another virtual
+     * thread.
      */
     public static <R extends @Nullable Object> R callPinned(Supplier<R> code) {
         if (!MONITORS_PIN || !Thread.currentThread().isVirtual()) {

@@ -25,7 +25,8 @@ final class KeyLocks {
                             return used;
                         });
         if (!lock.tryLock()) {
-            // The holder runs application code, in which it may have given up its carrier.
+            // Allow spare carrier threads during the wait. The lock holder may be a virtual thread
+            // that has unmounted in application code, and needs a free carrier to resume.
             try (var ignored = SpareCarriers.watch()) {
                 lock.lock();
             }

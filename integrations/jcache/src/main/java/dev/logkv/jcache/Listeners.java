@@ -34,7 +34,9 @@ final class Listeners<K, V> {
             @Nullable CacheEntryEventFilter<? super K, ? super V> filter) {}
 
     /**
-     * @param worker must run its tasks sequentially
+     * Creates an empty set of listeners.
+     *
+     * @param worker calls the asynchronous listeners; must run its tasks sequentially
      */
     Listeners(Executor worker) {
         this.worker = worker;
@@ -51,7 +53,7 @@ final class Listeners<K, V> {
     }
 
     void deregister(CacheEntryListenerConfiguration<K, V> configuration) {
-        // The list's removeIf would close the listener inside a monitor.
+        // Avoid removeIf, which would run the listener's close method inside the list's monitor.
         for (Registration<K, V> registration : List.copyOf(registrations)) {
             if (registration.configuration.equals(configuration)
                     && registrations.remove(registration)) {
@@ -69,7 +71,7 @@ final class Listeners<K, V> {
         return registrations.isEmpty();
     }
 
-    /** Whether any listener is registered for this event type. */
+    /** Returns whether any listener is registered for this event type. */
     boolean hear(EventType type) {
         for (Registration<K, V> registration : registrations) {
             if (isFor(registration.listener, type)) {

@@ -110,7 +110,8 @@ final class Loading<K, V> {
         Runnable task =
                 Background.guarded(
                         load, failure -> report(failure, isLoaded.get() ? null : listener));
-        // The caller may wait for the listener inside a monitor.
+        // Allow spare carrier threads until the load ends. The caller may wait for the listener
+        // inside a monitor, and so pin the carrier that the loading thread needs.
         SpareCarriers.Watch watch = SpareCarriers.watch();
         try {
             Thread.ofVirtual()
@@ -127,7 +128,10 @@ final class Loading<K, V> {
         }
     }
 
-    /** The caller may be waiting for the listener. */
+    /**
+     * Passes a failure to the listener, or logs it if there is no listener. Errors are passed on
+     * too, because the application may be waiting for the listener to be called.
+     */
     private static void report(Throwable failure, @Nullable CompletionListener listener) {
         if (listener == null) {
             LOG.log(System.Logger.Level.WARNING, "cannot load into a cache", failure);

@@ -30,7 +30,7 @@ final class LogKVCacheManager implements CacheManager {
     private final SharedStore store;
     private final InstantSource clock;
 
-    /** By name. Guarded by this. */
+    /** The open caches, by name. Guarded by this. */
     private final Map<String, LogKVCache<?, ?>> caches = new TreeMap<>();
 
     /** The names of all caches that this manager has created. Guarded by this. */
@@ -79,7 +79,8 @@ final class LogKVCacheManager implements CacheManager {
     @Override
     public <K, V, C extends Configuration<K, V>> Cache<K, V> createCache(
             String cacheName, C configuration) {
-        // The application's factories run inside the monitor, and may wait for a virtual thread.
+        // Allow spare carrier threads: the application's factories run inside this manager's
+        // monitor, which may pin the carrier, and they may wait for another virtual thread.
         try (var ignored = SpareCarriers.watch()) {
             return create(cacheName, configuration);
         }
@@ -157,8 +158,8 @@ final class LogKVCacheManager implements CacheManager {
     }
 
     /**
-     * Hooked into {@code getCache}, which Hibernate calls for every cache, even one that it does
-     * not create.
+     * Warns once if Hibernate uses a persistent cache that has no configured version. The check is
+     * in {@code getCache}, which Hibernate calls for every cache, even one that it does not create.
      */
     private void warnIfHibernateIsUnversioned(String cacheName) {
         if (!store.isInMemory()
@@ -176,8 +177,8 @@ final class LogKVCacheManager implements CacheManager {
     }
 
     /**
-     * Deletes a cache's entries, including those of an earlier run if the cache was not created
-     * again.
+     * Closes a cache and deletes its entries. This also deletes a cache that an earlier run stored
+     * and that this manager has not created.
      */
     @Override
     public void destroyCache(String cacheName) {

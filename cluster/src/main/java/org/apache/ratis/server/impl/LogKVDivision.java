@@ -37,11 +37,13 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of a Raft group, with patches to Ratis 3.3. Only a class in Ratis's package can override
- * these methods. Internal to LogKV.
+ * A member of a Raft group, which Ratis calls a <i>division</i>, with patches to Ratis 3.3. Only a
+ * class in Ratis's package can override these methods. Internal to LogKV.
  *
- * <p>Each patch names the defect that it works around, and the change in Ratis that would make it
- * unnecessary. {@link #add} exists only to install this class, and can go with the last patch.
+ * <p>Each patch states the defect or limitation of Ratis that it works around, the behavior that a
+ * Ratis release must have for the patch to be removed, and the test that covers it. To check a new
+ * release, remove the patch and run that test. {@link #add} exists only to install this class, and
+ * can be removed with the last patch.
  */
 @NullMarked
 public final class LogKVDivision extends RaftServerImpl {
@@ -56,7 +58,10 @@ public final class LogKVDivision extends RaftServerImpl {
 
     private static final long CLOSE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** Acquired before the group's monitor, which an append must not hold during a step-down. */
+    /**
+     * Serializes appends. It is separate from the group's monitor, which an append must not hold
+     * while it makes a leader step down, and is acquired before that monitor.
+     */
     private final Object appending = new Object();
 
     private volatile DivisionProperties timeouts = super.properties();
@@ -71,8 +76,13 @@ public final class LogKVDivision extends RaftServerImpl {
     }
 
     /**
-     * Starts a group from its files, as {@link RaftServer#groupManagement} does: on the server's
-     * thread for that, which is never interrupted, and for which the server waits when it closes.
+     * Starts a group from its files like {@link RaftServer#groupManagement}, but as an instance of
+     * this class. As in Ratis, the start runs on the server's group management thread, which is
+     * never interrupted, and which the server waits for when it closes.
+     *
+     * <p>A group that fails to start is closed, which releases its files. A replacement for this
+     * method must do the same; see {@code
+     * GroupCloseTest.start_fails_releasesTheFilesForTheNextStart}.
      */
     public static void add(RaftServer server, RaftGroupId id, StateMachine machine)
             throws IOException {
@@ -105,7 +115,7 @@ public final class LogKVDivision extends RaftServerImpl {
         }
     }
 
-    /** Returns a private field of an object of Ratis. */
+    /** Reads a private field of a Ratis object by reflection. */
     @SuppressWarnings({
         "unchecked",
         "TypeParameterUnusedInFormals"
@@ -126,22 +136,43 @@ public final class LogKVDivision extends RaftServerImpl {
     }
 
     /**
-     * Sets the range of the election timeout. Ratis keeps it in final fields, but always reads them
-     * through {@link #properties}. This patch can go when Ratis can change the range at run time.
+     * Sets the range of the election timeout while the group runs.
+     *
+     * <p>Limitation: Ratis copies the range into final fields when a group starts, so the timeout
+     * cannot adapt to a slow disk. It always reads them through {@link #properties}, which this
+     * class overrides.
+     *
+     * <p>Remove when Ratis can change the range of a running group. Test: {@code WatchdogTest},
+     * which changes a running group's timeout.
      */
     public void setTimeouts(TimeDuration min, TimeDuration max) {
         timeouts = new Timeouts(min, max, timeouts.rpcSleepTime(), timeouts.rpcSlownessTimeout());
     }
 
-    /** Returns the sender of the log to a follower, if this member leads. */
+    /**
+     * Returns the appender that sends the log to a follower, if this member is the leader.
+     *
+     * <p>Limitation: the leader's appenders are accessible only inside Ratis's package, but {@code
+     * RaftGroup.hurry} needs them to send entries and the commit index without delay.
+     *
+     * <p>Remove when Ratis's public API exposes the appenders. {@code
+     * ReplicationTest.catchUp_rightAfterAWrite_appliesItOnEachFollower} exercises this method, but
+     * does not measure the delay.
+     */
     public Optional<LogAppender> appender(RaftPeerId follower) {
         return getRole().getLeaderState().flatMap(leader -> leader.getLogAppender(follower));
     }
 
     /**
-     * Passes one request's entries to the log at a time, without waiting for the fsync. A leader's
-     * abandoned stream can still deliver requests beside its new one, and Ratis's log throws if two
-     * threads append. The lock can go when Ratis serializes the appends of different streams.
+     * Passes the entries of one request at a time to the log, without waiting for the fsync. Also
+     * applies the patches {@link #restoreConfigurations} and {@link #renewElectionTimer}.
+     *
+     * <p>Defect: a stream that the leader has abandoned can still deliver requests concurrently
+     * with the leader's new stream, and Ratis's log throws if two threads append at once.
+     *
+     * <p>Remove the lock when Ratis serializes appends from different streams. Test: {@code
+     * FollowerAppendTest.append_fromASecondStream_waitsForTheFirst}, which expects the second
+     * append to block on a monitor.
      */
     @Override
     public CompletableFuture<AppendEntriesReplyProto> appendEntriesAsync(
@@ -168,9 +199,14 @@ public final class LogKVDivision extends RaftServerImpl {
     }
 
     /**
-     * Applies the configuration entries in a range of the log again. After a late duplicate of an
-     * append, Ratis forgets the later configurations although the log keeps them. This patch can go
-     * when Ratis drops configurations only together with their entries.
+     * Reapplies the configuration entries in a range of the log, including both ends.
+     *
+     * <p>Defect: when a duplicate of an earlier append arrives late, Ratis forgets the
+     * configurations that follow it, although their entries stay in the log. The follower then uses
+     * an outdated set of voters.
+     *
+     * <p>Remove when Ratis drops a configuration only if it truncates that configuration's entry.
+     * Test: {@code FollowerAppendTest.append_lateDuplicate_keepsALaterConfiguration}.
      */
     private synchronized void restoreConfigurations(long first, long last) throws IOException {
         for (long index = first; index <= last; index++) {
@@ -182,9 +218,14 @@ public final class LogKVDivision extends RaftServerImpl {
     }
 
     /**
-     * Replaces the election timer if it counts an append as running. Ratis never ends that count
-     * for an append that has thrown, so the follower would never stand for election. This patch can
-     * go when Ratis ends the count on every path.
+     * Replaces the follower's election timer if the timer still counts an append as in progress.
+     *
+     * <p>Defect: the timer does not fire while appends are in progress, and Ratis does not
+     * decrement their count when an append throws. The follower would never start an election
+     * again.
+     *
+     * <p>Remove when Ratis decrements the count on every path. Test: {@code
+     * FollowerAppendTest.append_throws_theFollowerStillStandsForElection}.
      */
     private synchronized void renewElectionTimer() {
         if (isRunning()
@@ -194,18 +235,25 @@ public final class LogKVDivision extends RaftServerImpl {
                         .isPresent()) {
             var _ = getRole().shutdownFollowerState();
             getRole().startFollowerState(this, "a failed append");
-            if (!isRunning()) { // close does not take the monitor
+            // Stop the new timer after a concurrent close, which does not take the monitor.
+            if (!isRunning()) {
                 var _ = getRole().shutdownFollowerState();
             }
         }
     }
 
     /**
-     * Closes the member. Every close passes through here, also those that Ratis begins itself.
+     * Closes this member, asynchronously on a new thread if the caller holds the group's monitor or
+     * the log's write lock. Ratis also calls this method when it closes a group itself.
      *
-     * <p>Ratis begins some while it holds the group's monitor or the log's write lock, as when this
-     * member is removed. The close then waits for threads that may need the same lock, so it is
-     * moved to a new thread. That can go when Ratis releases its locks before it closes a group.
+     * <p>Defect: Ratis sometimes closes a group while it holds one of those locks, for example when
+     * this member is removed. The close then waits for threads that may need the same lock, and
+     * deadlocks.
+     *
+     * <p>Remove the thread switch when Ratis releases its locks before it closes a group. Test:
+     * {@code GroupCloseTest.close_underTheMonitorForWhichARequestWaits_ends}. That test takes the
+     * monitor itself to imitate Ratis, so it cannot detect such a fix: check Ratis's callers of
+     * this method.
      */
     @Override
     public void close() {
@@ -225,10 +273,14 @@ public final class LogKVDivision extends RaftServerImpl {
     }
 
     /**
-     * Tells the log's cache eviction thread to end, and keeps Ratis from waiting for it. {@code
-     * SegmentedRaftLog.close} joins that thread while it holds the log's write lock, which is a
-     * deadlock if the thread is waiting for the lock. This patch can go when Ratis joins the thread
-     * outside the lock.
+     * Interrupts the log's cache eviction thread, and clears Ratis's reference to it so that Ratis
+     * does not join it.
+     *
+     * <p>Defect: {@code SegmentedRaftLog.close} joins that thread while it holds the log's write
+     * lock, and deadlocks if the thread is waiting for the lock.
+     *
+     * <p>Remove when Ratis joins the thread outside the lock. Test: {@code
+     * GroupCloseTest.close_whileCacheEvictionWaitsForTheLog_ends}.
      */
     private static void stopCacheEviction(RaftLogBase log) {
         AtomicReference<@Nullable Thread> thread = read(read(log, "cacheEviction"), "daemon");
@@ -236,10 +288,14 @@ public final class LogKVDivision extends RaftServerImpl {
     }
 
     /**
-     * Wakes the thread that writes the log, once the close has told it to stop. Ratis waits for
-     * that thread's next poll, which takes up to a second. A busy thread is left alone, because an
-     * interrupt would close its file. This patch can go when {@code SegmentedRaftLogWorker.close}
-     * wakes the thread.
+     * Waits until the close has told the log's writer thread to stop, and then interrupts that
+     * thread if it is idle. A busy thread is left alone, because an interrupt would close its file.
+     *
+     * <p>Defect: Ratis does not wake the thread, so each close waits up to a second for the
+     * thread's queue poll to time out.
+     *
+     * <p>Remove when {@code SegmentedRaftLogWorker.close} wakes the thread. The patch only saves
+     * time and has no test of its own: compare how long an idle group takes to close.
      */
     private void wakeStoppedWriter(RaftLogBase log) {
         Object writer = read(log, "fileLogWorker");
@@ -262,9 +318,14 @@ public final class LogKVDivision extends RaftServerImpl {
     }
 
     /**
-     * Lets a follower reply to an append on the thread that has completed it, which saves a thread
-     * switch. A leader uses this executor only for a request that blocks. This optimization can go
-     * when Ratis replies without an executor.
+     * Returns a direct executor unless this member leads, so that a follower replies to an append
+     * on the thread that completed it. A leader keeps Ratis's executor, which it uses only for a
+     * request that blocks.
+     *
+     * <p>Limitation: Ratis hands each reply to this executor, which costs a thread switch.
+     *
+     * <p>Remove when Ratis replies without an executor. The patch only saves time and has no test
+     * of its own: compare the latency of replicated writes.
      */
     @Override
     ExecutorService getServerExecutor() {
@@ -272,8 +333,15 @@ public final class LogKVDivision extends RaftServerImpl {
     }
 
     /**
-     * Wakes the leader's commit thread after the leader's own fsync, but only if an entry can
-     * commit. This optimization can go when Ratis makes the same check.
+     * Wakes the leader's commit thread after the leader's own fsync, but only if an entry may be
+     * ready to commit: the leader is the only voter, or a follower has acknowledged an uncommitted
+     * entry.
+     *
+     * <p>Limitation: Ratis wakes the thread after every fsync, which wastes a thread switch if no
+     * follower has acknowledged the entry yet.
+     *
+     * <p>Remove when Ratis makes the same check. The patch only saves time and has no test of its
+     * own: compare the latency of replicated writes.
      */
     @Override
     void submitUpdateCommitEvent() {
