@@ -154,6 +154,7 @@ public final class Log {
 
     /** Rescans the active segment to find its end, after an error has aborted {@link #append}. */
     public void rescanEnd() throws IOException {
+        assert stagedBytes == 0 : "the scan would miss the staged records";
         nextSequence = active.settle();
         END_POSITION.setRelease(this, active.endPosition());
     }
@@ -239,6 +240,7 @@ public final class Log {
 
     /** Returns the current end of the log. Requires that nothing is staged. */
     public End end() {
+        assert stagedBytes == 0 : "records are still staged";
         return new End(
                 active,
                 active.usedBytes(),
@@ -259,6 +261,9 @@ public final class Log {
         if (end.segment() != active) {
             throw new IllegalStateException("cannot roll back across a segment boundary");
         }
+        assert end.nextSequence() <= nextSequence : "the rollback target is beyond the end";
+        assert durablePosition <= active.header().basePosition() + end.usedBytes()
+                : "rolling back durable records";
         active.rollBack(end.usedBytes(), end.checksum());
         endStage();
         nextSequence = end.nextSequence();
@@ -337,6 +342,7 @@ public final class Log {
      * @return whether the mark was appended
      */
     public boolean appendMark(long nowMillis) throws IOException {
+        assert stagedBytes == 0 : "the mark would overtake the staged records";
         encoder.startBatch(NO_OPERATIONS, 0);
         boolean wanted =
                 lacksWitness() && active.hasRoom(encoder.recordBytes(), nextSequence, nowMillis);
@@ -390,6 +396,9 @@ public final class Log {
                     "segment %s cannot follow %s"
                             .formatted(blank.number(), sealed.header().number()));
         }
+        assert next.firstSequence() >= nextSequence : "sequence numbers must not decrease";
+        assert next.basePosition() == sealed.endPosition() : "log positions must be contiguous";
+        assert durablePosition <= sealed.endPosition() : "more is durable than was written";
         SegmentHeader header =
                 next.header(
                         sealed.header().storeId(),

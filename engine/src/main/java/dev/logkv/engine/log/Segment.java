@@ -480,6 +480,7 @@ public final class Segment {
     void writeSynced(long offset, MemorySegment buffer, long bytes) throws IOException {
         long all = bytes + endMarkBytes(offset + bytes);
         byte[] records = buffer.asSlice(0, all).toArray(ValueLayout.JAVA_BYTE);
+        assert bytesInFirstPage(offset, all) == all : "a synchronous write must stay in one page";
         Objects.requireNonNull(synced).write(offset, records, 0, records.length);
     }
 

@@ -59,6 +59,7 @@ final class BucketOrder {
     /** Starts a span at an entry number, or ends the open span before it. Writer only. */
     void addBound(int number) {
         int count = boundCount.getPlain();
+        assert count == 0 || bounds[count - 1] <= number : "spans must be in log order";
         if (count == bounds.length) {
             bounds = Arrays.copyOf(bounds, 2 * count);
             bytes.addAndGet((long) count * Integer.BYTES);
@@ -117,6 +118,7 @@ final class BucketOrder {
         }
         KeyNode root = kept.root();
         long treeBytes = kept.bytes();
+        assert size == numbers.length : "the spans of published entries have changed";
         if (size > 0) {
             entries.verifyKeysOnce(numbers);
             TreeUpdate update = new TreeUpdate(entries, numbers);

@@ -487,6 +487,7 @@ public final class Memtable implements AutoCloseable {
         MemorySegment old = slots;
         MemorySegment grown = memory.allocate(2 * old.byteSize());
         long oldCount = old.byteSize() / MemtableLayout.SLOT_BYTES;
+        assert keys < oldCount : "a probe needs an empty slot to end";
         long grownCount = 2 * oldCount;
         for (long i = 0; i < oldCount; i++) {
             long slot = MemtableLayout.get(old, i);

@@ -94,6 +94,7 @@ public final class ReadState {
         synchronized (this) {
             replaced = view;
             View next = change.apply(replaced);
+            assert next != replaced : "the current view would lose its pin";
             onUpdate.accept(next);
             pinned.add(replaced);
             view = next;
@@ -116,6 +117,7 @@ public final class ReadState {
             return;
         }
         if (view.unpin()) {
+            assert view != this.view : "the current view has lost its last pin";
             synchronized (this) {
                 pinned.remove(view);
             }

@@ -105,6 +105,7 @@ public final class Snapshots {
         synchronized (this) {
             Held before = held.older;
             Held after = held.newer;
+            assert (before == null ? oldest : before.newer) == held : "released twice";
             if (after == null) {
                 newest = before;
             } else {

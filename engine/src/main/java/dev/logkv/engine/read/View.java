@@ -55,6 +55,8 @@ public final class View {
             TableRun[] runs,
             ValueSegments values,
             SkipHints hints) {
+        assert memtables.length == segments.length : "each memtable indexes one segment";
+        assert runs.length == version.runs().size() : "the runs must be those of the version";
         this.hints = hints;
         this.memtables = memtables;
         this.segments = segments;
@@ -66,6 +68,9 @@ public final class View {
 
     /** Returns a copy of this view with a new active segment and memtable. */
     public View withActive(Segment segment, Memtable memtable) {
+        assert segment.header().number() == segments[0].header().number() + 1
+                : "segment numbers must be consecutive";
+        assert memtable.firstSequence() > active().lastSequence() : "memtables must not overlap";
         int count = memtables.length;
         Memtable[] moreMemtables = new Memtable[count + 1];
         Segment[] moreSegments = new Segment[count + 1];
@@ -92,6 +97,7 @@ public final class View {
      * log is about to roll.
      */
     public View withTables(Version version, TableRun[] runs, ValueSegments values) {
+        assert version.log().number() >= this.version.log().number() : "versions are out of order";
         int kept = memtables.length;
         while (kept > 1 && segments[kept - 1].header().number() < version.log().number()) {
             kept--;
@@ -253,6 +259,7 @@ public final class View {
             }
             present = pins.get();
         }
+        assert present == 0 : "unpinned more often than pinned";
         return false;
     }
 

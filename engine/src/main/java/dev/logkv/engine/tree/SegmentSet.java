@@ -141,6 +141,7 @@ final class SegmentSet {
     }
 
     void forget(ValueSegment segment) {
+        assert open.get(segment.id()) == segment : "the segment is not in this set";
         open.remove(segment.id());
     }
 

@@ -345,6 +345,7 @@ public final class TableSet implements OpenFiles {
     }
 
     private OpenTable keep(OpenTable table) {
+        assert !open.containsKey(table.table().number()) : "the table is already open";
         try {
             open.put(table.table().number(), table);
             return table;
@@ -369,6 +370,7 @@ public final class TableSet implements OpenFiles {
      * those edits can no longer take effect. A failed deletion is retried after the next edit.
      */
     private void deleteUndecided() throws IOException {
+        assert !manifest.isUndecided() : "a crash could bring back an edit that lists the files";
         while (!undecided.isEmpty()) {
             delete(List.of(undecided.getLast()));
             undecided.removeLast();
@@ -438,6 +440,7 @@ public final class TableSet implements OpenFiles {
      * longer lists.
      */
     private void update(ReadState state, Reclaimer reclaimer, UnaryOperator<View> change) {
+        assert Thread.holdsLock(this) : "requires the monitor";
         Version version = version();
         // Retire first, so that an error leaks nothing. The reclaimer waits while readers can still
         // see a file.

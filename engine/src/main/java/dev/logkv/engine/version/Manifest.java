@@ -301,6 +301,7 @@ public final class Manifest implements AutoCloseable {
     }
 
     private void append(ManifestFile present, byte[] record) throws IOException {
+        assert !isUndecided : "a file is never written again after a failure";
         file = null;
         try {
             present.append(record);
@@ -317,6 +318,7 @@ public final class Manifest implements AutoCloseable {
      * check for space, there is no current file.
      */
     private void begin(Version first) throws IOException {
+        assert Thread.holdsLock(this) : "requires the monitor";
         ManifestFile before = file;
         if (before != null
                 && directory.freeBytes() < ManifestFile.length(ManifestRecord.of(first), 0)) {

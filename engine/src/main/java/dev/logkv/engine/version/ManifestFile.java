@@ -128,6 +128,7 @@ final class ManifestFile implements AutoCloseable {
 
     /** Appends a record and syncs it. */
     void append(byte[] record) throws IOException {
+        assert hasRoom(record.length) : "the file must not outgrow the length in its header";
         ManifestRecord.seal(record, header, end);
         file.write(end, MemorySegment.ofArray(record));
         file.fsync();

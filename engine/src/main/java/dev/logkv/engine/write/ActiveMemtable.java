@@ -76,6 +76,7 @@ public final class ActiveMemtable {
 
     /** Switches to the memtable of a new segment, which the view already has. */
     void set(Memtable next) {
+        assert state.view().active() == next : "the view must get the memtable first";
         memtable = next;
     }
 
@@ -153,6 +154,7 @@ public final class ActiveMemtable {
      * @param steps completes the change, wherever it was interrupted
      */
     void beginChange(Runnable steps) {
+        assert !isInDoubt : "the previous change is unfinished";
         completion = steps;
         isInDoubt = true;
     }

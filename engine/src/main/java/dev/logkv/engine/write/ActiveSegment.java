@@ -215,6 +215,7 @@ public final class ActiveSegment {
      * process's resident memory; a read quickly faults them in again.
      */
     void enterIdle() {
+        assert lock.isHeldByCurrentThread() : "requires the write lock";
         isSyncIdle = true;
         checkAt = 0;
         if (log.active().capacity() <= SMALL_BYTES_MAX) {
@@ -400,6 +401,7 @@ public final class ActiveSegment {
     }
 
     private void installAndRoll(Installation load, Roll roll) throws IOException {
+        assert lock.isHeldByCurrentThread() : "requires the write lock";
         memtable.beginChange(
                 () -> {
                     if (load.settle(roll.anchor)) {
@@ -446,6 +448,9 @@ public final class ActiveSegment {
      * @param purpose why the log rolls; for a write, the new segment must fit the started record
      */
     private void roll(Purpose purpose, long now) {
+        assert lock.isHeldByCurrentThread() : "requires the write lock";
+        assert memtable.indexedSequence() == log.nextSequence() - 1 : "sealing unindexed writes";
+        assert state.visibleSequence() == log.nextSequence() - 1 : "sealing unpublished writes";
         long began = System.nanoTime();
         supply.measure(log.active(), memtable.get(), now);
         SegmentSupply.Ready next =

@@ -111,6 +111,8 @@ public final class DurableWrites {
     }
 
     private long appendAlone(Mutation mutation) {
+        assert lock.isHeldByCurrentThread() : "requires the write lock";
+        assert staged.isEmpty() : "a group has outlived the write lock";
         if (!log.mayTakeSynced()) {
             return NOT_POSSIBLE;
         }
@@ -136,6 +138,7 @@ public final class DurableWrites {
             throw t;
         }
         long last = log.nextSequence() - 1;
+        assert last > state.visibleSequence() : "sequence numbers must increase";
         state.publish(last);
         memtable.endChange();
         appender.addSyncedWrites(1);
@@ -232,6 +235,7 @@ public final class DurableWrites {
     }
 
     private void stage(PendingWrite write) {
+        assert lock.isHeldByCurrentThread() : "requires the write lock";
         Mutation mutation = write.mutation();
         mutation.start(log);
         long now = clock.millis();

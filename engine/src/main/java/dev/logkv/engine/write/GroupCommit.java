@@ -287,6 +287,7 @@ public final class GroupCommit implements Task {
     }
 
     private synchronized Requests take() {
+        assert taken.writes.isEmpty() : "the previous group would be committed again";
         Requests full = queued;
         queued = taken;
         taken = full;

@@ -163,6 +163,7 @@ public final class Reclaimer implements Task {
     }
 
     private long releaseUnreachable() throws IOException {
+        assert releasing.isHeldByCurrentThread() : "requires the release lock";
         if (ending.isEmpty()) {
             ending = waiting().stream().filter(candidate -> !isReachable(candidate)).toList();
             ticket = reads.ticket();

@@ -451,12 +451,14 @@ public final class SegmentSupply implements Task {
                 sealing = made == null ? Sealing.WITHOUT_SPACE : Sealing.POSSIBLE;
             }
             aheadWanted = false; // only now, so that a failed run is repeated
+            assert ready == null : "at most one segment is prepared ahead";
             ready = made;
         }
     }
 
     /** Returns the current sizing inputs. The caller holds this object's monitor. */
     private SegmentMaker.Usual usual() {
+        assert Thread.holdsLock(this) : "requires the monitor";
         return new SegmentMaker.Usual(
                 activeBytes, bytesPerSecond, bytesPerEntry, heapBytesPerEntry, filled);
     }

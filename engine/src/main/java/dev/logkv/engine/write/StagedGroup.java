@@ -73,6 +73,7 @@ final class StagedGroup {
 
     /** Answers all writes, once they are durable and visible, and empties this group. */
     void acknowledge() {
+        assert readable == writes.size() : "acknowledging writes that are not indexed";
         for (int i = 0; i < writes.size(); i++) {
             writes.get(i).acknowledge();
         }

@@ -193,6 +193,7 @@ public final class Throttle {
     public void endLoadStall() {
         synchronized (this) {
             loadStalls--;
+            assert loadStalls >= 0 : "a load stall has ended twice";
         }
         update();
     }
