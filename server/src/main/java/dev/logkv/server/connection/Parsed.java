@@ -2,7 +2,6 @@ package dev.logkv.server.connection;
 
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
-import dev.logkv.server.keyspace.ResolvedKeys;
 import dev.logkv.server.keyspace.Slots;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.RequestParser;
@@ -22,7 +21,7 @@ public final class Parsed {
     private byte @Nullable [] slotName;
     private int slot;
 
-    private @Nullable ResolvedKeys keys;
+    private @Nullable AwaitedData awaited;
 
     /** Identifies the prefetch that has rehearsed it, if one has. */
     private long prefetch;
@@ -79,13 +78,13 @@ public final class Parsed {
         return name == slotName ? slot : Slots.of(name);
     }
 
-    /** Returns what the latest lookups have resolved for it, or null. */
-    public @Nullable ResolvedKeys keys() {
-        return keys;
+    /** Returns the data that the latest batched lookup has found missing from memory, or null. */
+    public @Nullable AwaitedData awaited() {
+        return awaited;
     }
 
-    public void setKeys(ResolvedKeys resolved) {
-        keys = resolved;
+    public void setAwaited(@Nullable AwaitedData data) {
+        awaited = data;
     }
 
     /** Returns whether a prefetch, which has a positive number, is the first to see it. */

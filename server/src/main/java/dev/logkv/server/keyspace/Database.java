@@ -133,8 +133,8 @@ public final class Database {
     }
 
     /** {@linkplain BucketView#plan Plans} the read of a key's entry. */
-    Cell plan(byte[] name, int slot) {
-        return bucket(Layout.KEYS).plan(newCell(name, slot));
+    public Cell plan(byte[] name, int slot) {
+        return bucket(Layout.KEYS).plan(cellOf(name, slot));
     }
 
     /** Calls {@link KeyRanks#prepare} if the key of a planned read is a large sorted set. */
@@ -474,11 +474,10 @@ public final class Database {
     }
 
     private Cell cellOf(byte[] name) {
-        Cell resolved = keyspace.resolved(name, ~keyspace.partition(index));
-        return resolved != null ? resolved : newCell(name, Slots.of(name));
+        return cellOf(name, Slots.of(name));
     }
 
-    private Cell newCell(byte[] name, int slot) {
+    private Cell cellOf(byte[] name, int slot) {
         long position = cursorOf(slot) | keyspace.hash(name) >>> Slots.BITS;
         return new Cell(entryKey(position, Names.stored(name)));
     }

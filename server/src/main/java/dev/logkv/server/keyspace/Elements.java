@@ -28,21 +28,8 @@ public final class Elements {
         this.id = id;
     }
 
-    public long id() {
-        return id;
-    }
-
-    /** Returns the cell by which the bucket knows a key. */
-    public Cell cell(byte[] key) {
-        return new Cell(absolute(key));
-    }
-
     public byte @Nullable [] get(byte[] key) {
-        return get(cell(key));
-    }
-
-    public byte @Nullable [] get(Cell key) {
-        return bucket.getStart(key, Long.MAX_VALUE);
+        return bucket.get(absolute(key));
     }
 
     public boolean contains(byte[] key) {
@@ -50,13 +37,13 @@ public final class Elements {
     }
 
     /** Returns the length of a key's value without copying it, or -1 if the key is absent. */
-    public long valueLength(Cell key) {
-        return bucket.valueLength(key);
+    public long valueLength(byte[] key) {
+        return bucket.valueLength(new Cell(absolute(key)));
     }
 
     /** See {@link BucketView#plan}. */
-    Cell plan(byte[] key) {
-        return bucket.plan(cell(key));
+    public Cell plan(byte[] key) {
+        return bucket.plan(new Cell(absolute(key)));
     }
 
     /** See {@link BucketView#getShared}. */
@@ -65,16 +52,11 @@ public final class Elements {
     }
 
     public void put(byte[] key, byte[] value) {
-        set(cell(key), value);
+        bucket.put(absolute(key), value);
     }
 
     public void delete(byte[] key) {
-        set(cell(key), null);
-    }
-
-    /** See {@link BucketView#set}. */
-    public void set(Cell key, byte @Nullable [] value) {
-        bucket.set(key, value);
+        bucket.delete(absolute(key));
     }
 
     /** Deletes the lowest or the highest keys, which are given from that end on. */

@@ -8,7 +8,6 @@ import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.storage.BucketView;
 import dev.logkv.server.storage.Bytes;
-import dev.logkv.server.storage.Cell;
 import dev.logkv.server.storage.Overlay;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -70,7 +69,6 @@ public final class Keyspace {
     private boolean marksUses;
     private long hits;
     private long misses;
-    private @Nullable ResolvedKeys resolved;
 
     /**
      * Creates the keyspace of a store that has the layout marker, or is about to get it.
@@ -254,18 +252,6 @@ public final class Keyspace {
             hash = Layout.hash(overlay);
         }
         return hash.hash(name) >>> (Long.SIZE - CURSOR_BITS);
-    }
-
-    /** Sets the keys of the request that runs next. Those of another keyspace are ignored. */
-    public void use(@Nullable ResolvedKeys keys) {
-        resolved = keys != null && keys.belongsTo(this) ? keys : null;
-    }
-
-    /**
-     * Returns the cell of a name that the request has {@linkplain ResolvedKeys resolved}, or null.
-     */
-    public @Nullable Cell resolved(byte[] name, long scope) {
-        return resolved == null ? null : resolved.find(name, scope);
     }
 
     /** Exchanges the contents of two databases. */

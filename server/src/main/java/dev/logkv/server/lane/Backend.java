@@ -75,8 +75,8 @@ public interface Backend {
         overlay.isolateRound();
     }
 
-    /** Returns the rank trees for a round, given the lane's own. */
-    default RankView ranks(RankIndex own) {
+    /** Begins the round of the lane's rank index, and returns the rank trees that commands use. */
+    default RankView beginRankRound(RankIndex own) {
         own.beginRound(!isFollower() && !isRefreshed());
         return own;
     }

@@ -21,7 +21,6 @@ import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.connection.Retry;
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.keyspace.Keyspace;
-import dev.logkv.server.keyspace.ResolvedKeys;
 import dev.logkv.server.keyspace.Slots;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.CommandCounter;
@@ -192,14 +191,12 @@ final class Dispatcher {
                         keyspace,
                         reply,
                         readyKey);
-        ResolvedKeys keys = request.parsed().keys();
-        keyspace.use(keys);
         long startNanos = timer.nanos();
         CacheMiss miss = null;
         String error = null;
         boolean isPostponed = false;
         try {
-            miss = mayPark && keys != null ? work.lookups().missOf(keys) : null;
+            miss = mayPark ? work.lookups().missOf(request.parsed()) : null;
             if (miss == null) {
                 miss = savepoints.invoke(execution, call, replyBytesMax);
             }

@@ -66,7 +66,7 @@ public record EarlierState(Lane writer, @Nullable LogKV store) implements Backen
     }
 
     @Override
-    public RankView ranks(RankIndex own) {
+    public RankView beginRankRound(RankIndex own) {
         return writer.workspace()
                 .ranks()
                 .beforeRound(

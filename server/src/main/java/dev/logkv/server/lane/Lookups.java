@@ -4,13 +4,12 @@ import dev.logkv.CacheMiss;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Members;
+import dev.logkv.server.connection.AwaitedData;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.ClientState.Queued;
 import dev.logkv.server.connection.Parsed;
 import dev.logkv.server.keyspace.Elements;
 import dev.logkv.server.keyspace.Keyspace;
-import dev.logkv.server.keyspace.ResolvedKeys;
-import dev.logkv.server.keyspace.ResolvedKeys.Link;
 import dev.logkv.server.rank.Division;
 import dev.logkv.server.spi.Shortage;
 import dev.logkv.server.storage.Cell;
@@ -23,16 +22,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Looks up the keys of a round's next requests together, before they run: first the keys' entries,
- * and then the {@link Members} that the requests name. The waits for memory thus overlap, and each
- * request takes its results to its handler, as {@link ResolvedKeys}. A request whose data is on
- * disk parks without running. The first request of a turn also parks if a later one's data is on
- * disk, because a client that parks in the middle of a turn makes all others wait.
+ * and then the {@link Members} that the requests name. The waits for memory thus overlap, and the
+ * handlers find the results in the overlay. A request whose data is on disk parks without running.
+ * The first request of a turn also parks if a later one's data is on disk, because a client that
+ * parks in the middle of a turn makes all others wait.
  *
  * <p>A handler uses a result only in the database or collection for which it was planned, and below
  * the pending writes. A wrong guess thus costs time but changes no reply.
  */
 final class Lookups {
-    /** Stands for the miss of a request that has not run. Its loads are with its keys. */
+    /** Stands for the miss of a request that has not run. Its {@link AwaitedData} has the loads. */
     static final class Foreseen extends CacheMiss {
         @Serial private static final long serialVersionUID = 1;
 
@@ -46,17 +45,18 @@ final class Lookups {
     /**
      * A read, and the command that needs it.
      *
-     * @param first the keys of the first request of its turn
+     * @param first the first request of its turn
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Need(
             Client client,
-            ResolvedKeys first,
-            ResolvedKeys keys,
+            Parsed first,
+            Parsed request,
             Command command,
             byte[][] arguments,
             int database,
-            Link link) {}
+            Cell cell,
+            boolean isMember) {}
 
     private final Keyspace keyspace;
     private final Backend backend;
@@ -67,14 +67,11 @@ final class Lookups {
 
     private final List<Need> needs = new ArrayList<>();
 
-    /** What the round has given to requests, some of which may not run in it. */
-    private final List<ResolvedKeys> resolved = new ArrayList<>();
+    /** The data that requests await. It is cleared after the round, which may not run them all. */
+    private final List<AwaitedData> awaited = new ArrayList<>();
 
-    /** The request of the last of them, during a batch. */
-    private @Nullable Parsed planned;
-
-    /** The index among them of the first request of the turn that is being planned. */
-    private int turnStart;
+    /** The first request of the turn that is being planned, or null before it is visited. */
+    private @Nullable Parsed firstOfTurn;
 
     /** How many of the next turns the last batch covers. */
     private int turnsCovered;
@@ -94,14 +91,18 @@ final class Lookups {
     }
 
     /** Returns the miss that the lookups have foreseen for a request, or null. */
-    @Nullable CacheMiss missOf(ResolvedKeys keys) {
-        return keys.isOnDisk(keyspace) ? new Foreseen() : keys.division(keyspace);
+    @Nullable CacheMiss missOf(Parsed request) {
+        AwaitedData data = request.awaited();
+        if (data == null) {
+            return null;
+        }
+        return data.isOnDisk(keyspace) ? new Foreseen() : data.division(keyspace);
     }
 
     void endRound() {
         turnsCovered = 0;
-        resolved.forEach(ResolvedKeys::clear);
-        resolved.clear();
+        awaited.forEach(AwaitedData::clear);
+        awaited.clear();
     }
 
     /**
@@ -118,7 +119,7 @@ final class Lookups {
                 Shortage.rethrow(e); // after any other, a command meets it again and reports it
             } finally {
                 needs.clear();
-                planned = null;
+                firstOfTurn = null;
             }
         }
         turnsCovered = Math.max(0, turnsCovered - 1);
@@ -145,7 +146,7 @@ final class Lookups {
             }
             turnsCovered++;
             if (client.state() instanceof Queued) {
-                turnStart = resolved.size();
+                firstOfTurn = null;
                 client.input().planTurn();
                 Pipeline.walk(client, commands, planner);
             }
@@ -159,7 +160,7 @@ final class Lookups {
         planMembers();
         keyspace.overlay().readPlanned();
         for (Need need : needs) {
-            if (need.link().cell().isOnDisk()) {
+            if (need.cell().isOnDisk()) {
                 addLoad(need);
             }
         }
@@ -167,25 +168,19 @@ final class Lookups {
 
     private boolean plan(
             Client client, Parsed request, Command command, byte[][] arguments, int database) {
-        if (!request.equals(planned)) {
-            planned = request;
-            resolved.add(new ResolvedKeys(keyspace));
-            request.setKeys(resolved.getLast());
-        }
-        ResolvedKeys keys = resolved.getLast();
+        Parsed first = firstOfTurn == null ? request : firstOfTurn;
+        firstOfTurn = first;
+        request.setAwaited(null); // this batch replaces the findings of any earlier batch
         for (byte[] name : Step.keysOf(command, arguments)) {
-            Link link =
-                    needs.size() < readsMax ? keys.add(database, name, request.slotOf(name)) : null;
-            if (link != null) {
+            if (needs.size() >= readsMax) {
+                break;
+            }
+            int slot = request.slotOf(name);
+            if (keyspace.slots().contains(slot)) {
+                Cell cell = keyspace.database(database).plan(name, slot);
                 needs.add(
                         new Need(
-                                client,
-                                resolved.get(turnStart),
-                                keys,
-                                command,
-                                arguments,
-                                database,
-                                link));
+                                client, first, request, command, arguments, database, cell, false));
             }
         }
         return needs.size() < readsMax;
@@ -198,30 +193,28 @@ final class Lookups {
         for (int i = 0, entries = needs.size(); i < entries; i++) {
             Need need = needs.get(i);
             Members members = need.command().members();
-            Link link = need.link();
-            if (members == null || link.cell().isOnDisk()) {
+            if (members == null || need.cell().isOnDisk()) {
                 continue;
             }
-            if (link.cell() != entry) {
-                entry = link.cell();
+            if (need.cell() != entry) {
+                entry = need.cell();
                 elements = keyspace.database(need.database()).elementsAt(entry);
             }
             for (byte[] member : members.positions().keysOf(need.arguments())) {
                 if (elements == null || needs.size() >= readsMax) {
                     break;
                 }
-                link =
-                        link.thenMember(
-                                member, elements, members.elementKey().apply(keyspace, member));
+                Cell cell = elements.plan(members.elementKey().apply(keyspace, member));
                 needs.add(
                         new Need(
                                 need.client(),
                                 need.first(),
-                                need.keys(),
+                                need.request(),
                                 need.command(),
                                 need.arguments(),
                                 need.database(),
-                                link));
+                                cell,
+                                true));
             }
         }
     }
@@ -231,16 +224,16 @@ final class Lookups {
     private void prepareRanks() {
         Cell prepared = null;
         for (Need need : needs) {
-            Cell entry = need.link().cell();
+            Cell entry = need.cell();
             if (need.command().needsRanks(need.arguments())
-                    && need.keys() != need.first()
+                    && need.request() != need.first()
                     && entry != prepared
                     && !entry.isOnDisk()) {
                 try {
                     keyspace.database(need.database()).prepareRanks(entry);
                     prepared = entry;
                 } catch (Division.Pending pending) {
-                    need.first().await(pending);
+                    awaitedBy(need.first()).await(pending);
                 } catch (CacheMiss _) {
                     prepared = entry; // only a key list is missing
                 }
@@ -252,12 +245,22 @@ final class Lookups {
     private void addLoad(Need need) {
         Step step = Step.ahead(need.command(), need.arguments(), need.client(), need.database());
         if (step != null) {
-            boolean rehearses =
-                    !need.link().isMember() && step.readsFurther() && step.keys().size() == 1;
-            need.keys().addLoad(rehearses ? rehearsals.ahead(step) : need.link().cell().loader());
+            boolean rehearses = !need.isMember() && step.readsFurther() && step.keys().size() == 1;
+            awaitedBy(need.request())
+                    .addLoad(rehearses ? rehearsals.ahead(step) : need.cell().loader());
             if (Parking.mayParkForOthers(need.client().input().pendingRun())) {
-                need.first().markPrecedesLoads();
+                awaitedBy(need.first()).markPrecedesLoads();
             }
         }
+    }
+
+    private AwaitedData awaitedBy(Parsed request) {
+        AwaitedData data = request.awaited();
+        if (data == null) {
+            data = new AwaitedData(keyspace);
+            awaited.add(data);
+            request.setAwaited(data);
+        }
+        return data;
     }
 }

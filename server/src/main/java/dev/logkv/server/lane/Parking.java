@@ -5,6 +5,7 @@ import dev.logkv.CacheOnly;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
+import dev.logkv.server.connection.AwaitedData;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.ClientState.Reason;
 import dev.logkv.server.connection.ClientState.Waiting;
@@ -12,7 +13,6 @@ import dev.logkv.server.connection.Parsed;
 import dev.logkv.server.connection.Pending;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.connection.Retry;
-import dev.logkv.server.keyspace.ResolvedKeys;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.Counter;
 import dev.logkv.server.rank.Division;
@@ -164,8 +164,8 @@ final class Parking {
     }
 
     private static List<Runnable> takeLoads(Parsed request) {
-        ResolvedKeys keys = request.keys();
-        return keys == null ? List.of() : keys.takeLoads();
+        AwaitedData awaited = request.awaited();
+        return awaited == null ? List.of() : awaited.takeLoads();
     }
 
     /** After one miss that the lookups could not foresee, the next commands probably have more. */

@@ -92,7 +92,7 @@ final class Round {
             keyspace.setSlots(slots);
             work.blocked().rerouteAll();
         }
-        keyspace.setRanks(backend.ranks(work.ranks()));
+        keyspace.setRanks(backend.beginRankRound(work.ranks()));
         undoLog.beginRound();
     }
 

@@ -77,8 +77,8 @@
  *
  * <p><b>Lookups.</b> Before a client's turn, {@code Lookups} reads the keys and members that the
  * next requests of several clients name, all together, so that their cache misses overlap. The
- * overlay keeps the results below its pending writes, and only until the round ends. Each request
- * takes its keys' cells to its handler.
+ * overlay keeps the results below its pending writes, and only until the round ends. Handlers find
+ * the results there like any other key.
  *
  * <p><b>Disk reads: park, load, retry.</b> The method is H-Store's anti-caching (DeBrabant et al.,
  * VLDB 2013). A round runs in {@link dev.logkv.CacheOnly}, so a read that would wait for the disk

@@ -8,7 +8,6 @@ import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.keyspace.Names;
 import dev.logkv.server.storage.Bytes;
-import dev.logkv.server.storage.Cell;
 import dev.logkv.server.storage.Scan;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -43,10 +42,22 @@ public final class MemberElements {
     /** About one attempt in three succeeds, so reaching this means that the size is wrong. */
     private static final int RANDOM_ATTEMPTS_MAX = 1000;
 
+    /** The last name used and its element key, so that a read and then a write hash it once. */
+    static final class LastKey {
+        private byte @Nullable [] name;
+        private byte[] key = Bytes.EMPTY;
+    }
+
     private final Keyspace keyspace;
     private final Elements elements;
+    private final LastKey last;
 
     public MemberElements(Item item) {
+        this(item, new LastKey());
+    }
+
+    MemberElements(Item item, LastKey last) {
+        this.last = last;
         this.keyspace = item.keyspace();
         this.elements = item.elements();
     }
@@ -62,15 +73,15 @@ public final class MemberElements {
     }
 
     public byte @Nullable [] get(byte[] name) {
-        return elements.get(cellOf(name));
+        return elements.get(keyOf(name));
     }
 
     public long valueLength(byte[] name) {
-        return elements.valueLength(cellOf(name));
+        return elements.valueLength(keyOf(name));
     }
 
     public void put(byte[] name, byte[] value) {
-        elements.set(cellOf(name), value);
+        elements.put(keyOf(name), value);
     }
 
     /** Returns the name of a new member, and stores the member if the name is shortened. */
@@ -83,7 +94,7 @@ public final class MemberElements {
     }
 
     public void delete(byte[] name) {
-        elements.set(cellOf(name), null);
+        elements.delete(keyOf(name));
         if (Names.isLong(name.length)) {
             elements.delete(fullNameKey(name));
         }
@@ -160,9 +171,13 @@ public final class MemberElements {
         return elements.scan(Range.of(key(from, Bytes.EMPTY), key(to, Bytes.EMPTY)));
     }
 
-    private Cell cellOf(byte[] name) {
-        Cell resolved = keyspace.resolved(name, elements.id());
-        return resolved != null ? resolved : elements.cell(key(keyspace.hash(name), name));
+    @SuppressWarnings("ReferenceEquality") // an equal name in another array is only hashed again
+    private byte[] keyOf(byte[] name) {
+        if (name != last.name) {
+            last.key = key(keyspace.hash(name), name);
+            last.name = name;
+        }
+        return last.key;
     }
 
     private static byte[] key(long hash, byte[] name) {

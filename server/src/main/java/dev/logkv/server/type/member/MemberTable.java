@@ -53,6 +53,7 @@ public abstract class MemberTable {
 
     protected final Item item;
     private final Type type;
+    private final MemberElements.LastKey lastKey = new MemberElements.LastKey();
 
     protected MemberTable(Item item, Type type) {
         this.item = item;
@@ -220,7 +221,7 @@ public abstract class MemberTable {
     }
 
     protected final MemberElements members() {
-        return new MemberElements(item);
+        return new MemberElements(item, lastKey);
     }
 
     protected long visit(long cursor, long count, Predicate<Entry> visitor) {
