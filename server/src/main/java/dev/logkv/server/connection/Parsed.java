@@ -8,8 +8,9 @@ import dev.logkv.server.resp.RequestParser;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request's arguments, with all that has been resolved from them. It travels from the parser to
- * the handler, so that routing, lookups and admission do not repeat each other's work.
+ * A parsed request: its arguments, and cached results such as its command and hash slot. The same
+ * object passes through routing, the batched key lookups and admission, so that these stages do not
+ * repeat each other's work.
  */
 public final class Parsed {
     private final byte[][] arguments;
@@ -17,13 +18,15 @@ public final class Parsed {
     private final long sentBytes;
     private @Nullable Command command;
 
-    // The first key whose slot was needed.
+    // The first key passed to slotOf, and its cached hash slot.
     private byte @Nullable [] slotName;
     private int slot;
 
     private @Nullable AwaitedData awaited;
 
-    /** Identifies the prefetch that has rehearsed it, if one has. */
+    /**
+     * The number of the first prefetch that has covered this request, or 0; see {@link #isNewTo}.
+     */
     private long prefetch;
 
     /** Creates a request that is not part of a client's input. */
@@ -31,7 +34,11 @@ public final class Parsed {
         this(arguments, 0);
     }
 
-    /** Takes the arguments, and the size of the request as the client has sent it. */
+    /**
+     * Creates a request that a client has sent.
+     *
+     * @param sentBytes the size of the request on the wire
+     */
     Parsed(byte[][] arguments, long sentBytes) {
         this.sentBytes = sentBytes;
         this.arguments = arguments;
@@ -50,7 +57,7 @@ public final class Parsed {
         return sentBytes;
     }
 
-    /** Returns its command, or fails if there is none. */
+    /** Returns the request's command, or throws {@link CommandException} if the name is unknown. */
     public Command command(CommandTable commands) {
         if (command == null) {
             command = commands.find(arguments);
@@ -58,7 +65,7 @@ public final class Parsed {
         return command;
     }
 
-    /** Returns its command, or null if admission will refuse its name or its arity. */
+    /** Returns the request's command, or null if its name or argument count is invalid. */
     public @Nullable Command validCommand(CommandTable commands) {
         try {
             CommandTable.checkArity(command(commands), arguments);
@@ -68,7 +75,7 @@ public final class Parsed {
         }
     }
 
-    /** Returns the slot of one of its keys. */
+    /** Returns the hash slot of one of the request's keys. */
     @SuppressWarnings("ReferenceEquality") // an equal name gets the same slot
     public int slotOf(byte[] name) {
         if (slotName == null) {
@@ -87,7 +94,12 @@ public final class Parsed {
         awaited = data;
     }
 
-    /** Returns whether a prefetch, which has a positive number, is the first to see it. */
+    /**
+     * Assigns this request to a prefetch, and returns false if an earlier prefetch has already
+     * covered it. A prefetch loads the data of a client's queued requests after a cache miss.
+     *
+     * @param number the positive number that identifies the prefetch
+     */
     public boolean isNewTo(long number) {
         prefetch = prefetch == 0 ? number : prefetch;
         return prefetch == number;

@@ -21,12 +21,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * One numbered database. Its keys are stored in the order of their <i>position</i>, the hash slot
  * followed by a keyed hash, which is also the cursor of {@code SCAN}. Not thread-safe.
+ *
+ * <p>Each Redis key has one <i>entry</i> in the store. Its <i>entry key</i> consists of the
+ * database's partition number (see {@link Keyspace}), the position and the key's name. The
+ * <i>expiry index</i> lists the keys that have a deadline (an expiry time), ordered by that
+ * deadline.
  */
 public final class Database {
 
     /**
-     * The number of keys, of those with a deadline, and of hashes with field deadlines. All include
-     * expired keys until deletion.
+     * The numbers of all keys, of keys with a deadline, and of hashes with field deadlines. Expired
+     * keys count until they are deleted.
      */
     public record Counts(long keys, long expiring, long withFieldDeadlines) {
         static final Counts ZERO = new Counts(0, 0, 0);
@@ -63,21 +68,27 @@ public final class Database {
         }
     }
 
-    /** The buckets in which a database has its {@link #partitionRange}. */
+    /** The buckets that store a database's data, each under the {@link #partitionRange}. */
     public static final List<String> BUCKETS =
             List.of(Layout.KEYS, Layout.ELEMENTS, Layout.SCORES, Layout.EXPIRY);
 
-    /** The partition and the position, which precede the name in an entry's key. */
+    /** The size of the partition and the position, which precede the name in an entry key. */
     private static final int KEY_PREFIX_BYTES = Long.BYTES;
 
     private static final int HASH_BITS = Keyspace.CURSOR_BITS - Slots.BITS;
     private static final long POSITIONS = 1L << Keyspace.CURSOR_BITS;
     private static final byte[] COUNTS_PREFIX = Text.bytes("counts");
 
-    /** Marks the position in an expiry entry for a hash's fields. On disk: never change. */
+    /**
+     * A flag in the position's first byte, set in expiry entries that are for a hash's fields
+     * rather than the whole key. Part of the disk format: never change.
+     */
     private static final byte FIELDS_MARK = (byte) 0x80;
 
-    /** {@link #randomKey} chooses among this many neighbors, which evens out the gaps. */
+    /**
+     * {@link #randomKey} chooses among this many consecutive keys, which reduces the bias toward
+     * keys that follow a large gap between positions.
+     */
     private static final int RANDOM_NEIGHBORS = 16;
 
     private final Keyspace keyspace;
@@ -88,7 +99,7 @@ public final class Database {
         this.index = index;
     }
 
-    /** Returns whether a number is a position. */
+    /** Returns whether a number is a valid {@code SCAN} cursor, that is, a position. */
     public static boolean isCursor(long cursor) {
         return cursor >= 0 && cursor < POSITIONS;
     }
@@ -109,7 +120,10 @@ public final class Database {
         return item;
     }
 
-    /** Looks up a key like {@link #item(byte[])}, as a {@linkplain Item header}. */
+    /**
+     * Looks up a key like {@link #item(byte[])}, but reads only its metadata, the {@linkplain Item
+     * header}.
+     */
     public Item header(byte[] name) {
         Cell entry = cellOf(name);
         byte[] start = bucket(Layout.KEYS).getStart(entry, Item.headerBytes(name));
@@ -121,7 +135,7 @@ public final class Database {
         return item(name).require(type);
     }
 
-    /** Looks up a key for reading, without side effects. One that has expired is absent. */
+    /** Looks up a key for reading, without side effects. An expired key reads as absent. */
     public Item peek(byte[] name) {
         Item item = read(name);
         return item.hasExpired() ? item.draft() : item;
@@ -132,12 +146,16 @@ public final class Database {
         bucket(Layout.KEYS).contains(cellOf(name).key());
     }
 
-    /** {@linkplain BucketView#plan Plans} the read of a key's entry. */
+    /** Adds a key's entry to the next batched lookup; see {@link BucketView#plan}. */
     public Cell plan(byte[] name, int slot) {
         return bucket(Layout.KEYS).plan(cellOf(name, slot));
     }
 
-    /** Calls {@link KeyRanks#prepare} if the key of a planned read is a large sorted set. */
+    /**
+     * Prepares a key for rank queries if it is a large sorted set; see {@link KeyRanks#prepare}.
+     *
+     * @param entry a result of {@link #plan}
+     */
     public void prepareRanks(Cell entry) {
         Item header = headerAt(entry);
         if (header.type() == Type.ZSET && !header.isInline()) {
@@ -146,7 +164,11 @@ public final class Database {
         }
     }
 
-    /** Returns the elements of the key of a planned read, or null if it has none. */
+    /**
+     * Returns a key's elements, or null if the key is absent or its value is inline.
+     *
+     * @param entry a result of {@link #plan}
+     */
     public @Nullable Elements elementsAt(Cell entry) {
         Item header = headerAt(entry);
         return header.isInline() ? null : header.elements();
@@ -166,7 +188,8 @@ public final class Database {
     }
 
     /**
-     * Like {@link #scan}, for names. If no key has a deadline, it reads only long names' values.
+     * Visits key names like {@link #scan}. If no key has a deadline, it reads only the values of
+     * keys with long names, because only the value has the full name.
      */
     public long scanNames(
             long cursor, long count, Predicate<byte[]> wanted, Consumer<byte[]> visitor) {
@@ -216,7 +239,7 @@ public final class Database {
         bucket(Layout.STATE).put(countsKey(), counts.encode());
     }
 
-    /** Returns the keys of its entries in each of the {@link #BUCKETS}. */
+    /** Returns the key range of this database in each of the {@link #BUCKETS}. */
     public Range partitionRange() {
         return Range.prefix(inPartition(Bytes.EMPTY));
     }
@@ -258,8 +281,8 @@ public final class Database {
      * Removes an entry that {@link #visitDue} has found, and deletes its key if that has expired.
      * After a repair of the store, the key may be missing or have another deadline.
      *
-     * @param fieldSweep deletes expired fields of a hash that has live ones too. The entry stays if
-     *     it leaves fields with that deadline
+     * @param fieldSweep deletes the expired fields of a hash that also has live fields. The index
+     *     entry is kept if fields with its deadline remain
      * @return the length of the key's name
      */
     public int expire(byte[] due, Consumer<Item> fieldSweep) {
@@ -294,12 +317,15 @@ public final class Database {
         count(entryKey, moreKeys, moveExpiryEntry(entryKey, oldDeadline, newDeadline), 0);
     }
 
-    /** Does the same for the earliest deadline of a hash's fields. */
+    /** Updates the counts and the expiry index for a change of a hash's earliest field deadline. */
     void reindexFields(byte[] entryKey, long oldDeadline, long newDeadline) {
         count(entryKey, 0, 0, moveExpiryEntry(markedForFields(entryKey), oldDeadline, newDeadline));
     }
 
-    /** Deletes the elements and the expiry entries of a key, without counts or events. */
+    /**
+     * Deletes the elements and the expiry entries of a key, without updating the counts or
+     * reporting events.
+     */
     void dropDependents(byte[] entryKey, Item header) {
         moveExpiryEntry(entryKey, header.deadline(), Item.NO_DEADLINE);
         moveExpiryEntry(
@@ -307,13 +333,16 @@ public final class Database {
         header.reset(Type.NONE);
     }
 
-    /** Returns the keys of the entries from one slot up to another, which is exclusive. */
+    /** Returns the range of entry keys from {@code fromSlot} up to {@code toSlot}, exclusive. */
     Range entriesBetween(int fromSlot, int toSlot) {
         return Range.of(
                 entryKey(cursorOf(fromSlot), Bytes.EMPTY), entryKey(cursorOf(toSlot), Bytes.EMPTY));
     }
 
-    /** Returns what an entry of the expiry index adds to the counts of some slots. */
+    /**
+     * Returns an expiry entry's contribution to the counts, or zero if its key is outside the
+     * slots.
+     */
     static Counts countsOfExpiryEntry(byte[] key, SlotRange slots) {
         if (!slots.contains(slotOf(ByteBuffer.wrap(key).getLong(Long.BYTES) & (POSITIONS - 1)))) {
             return Counts.ZERO;
@@ -321,7 +350,7 @@ public final class Database {
         return (key[1 + Long.BYTES] & FIELDS_MARK) == 0 ? new Counts(0, 1, 0) : new Counts(0, 0, 1);
     }
 
-    /** Reads the header of the entry at a scan as it is. */
+    /** Reads the header of a scan's current entry, even if the key has expired. */
     Item headerAt(Scan entry) {
         byte[] name = storedName(entry.key());
         byte[] start =
@@ -337,7 +366,7 @@ public final class Database {
      * @param byDeadline whether to visit only keys with a deadline, the earliest first
      * @param after an index key from which to continue, exclusive
      * @param visitor gets the index key and the key of the entry
-     * @return whether it has reached the end
+     * @return true if no keys are left, false if the visitor has stopped the scan
      */
     boolean visitKeys(boolean byDeadline, byte[] after, BiPredicate<byte[], byte[]> visitor) {
         Range rest = partitionRange().after(inPartition(after));
@@ -357,7 +386,7 @@ public final class Database {
         return true;
     }
 
-    /** Reads the header of an entry as it is, even if it has expired. */
+    /** Reads the header of an entry, even if it has expired. */
     Item headerAt(byte[] entryKey) {
         return headerAt(new Cell(entryKey));
     }
@@ -372,7 +401,10 @@ public final class Database {
         return keyspace.overlay().bucket(name);
     }
 
-    /** Returns the change in the number of entries. */
+    /**
+     * Moves a key's expiry entry to a new deadline, and returns the change in the number of expiry
+     * entries: -1, 0 or 1.
+     */
     private int moveExpiryEntry(byte[] entryKey, long oldDeadline, long newDeadline) {
         int more = 0;
         if (oldDeadline != newDeadline && oldDeadline != Item.NO_DEADLINE) {
@@ -438,7 +470,7 @@ public final class Database {
         return 0;
     }
 
-    /** Visits the key at which a scan is, if it is wanted and live. */
+    /** Visits a scan's current key, if it matches the filter and has not expired. */
     private void visit(Scan entry, Predicate<byte[]> wanted, Consumer<Item> visitor) {
         byte[] name = storedName(entry.key());
         boolean isShortened = Names.isLong(name.length);

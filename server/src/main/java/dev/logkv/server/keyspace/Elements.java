@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
  * Arrays are shared as in {@link BucketView}. Not thread-safe.
  */
 public final class Elements {
-    /** About what the store adds to the key and value of an entry. */
+    /** The store's approximate disk overhead per entry, beyond the key and the value. */
     static final int ENTRY_OVERHEAD_BYTES = 16;
 
+    /** The most elements that {@link #diskBytes} reads before it extrapolates. */
     private static final int MEASURED_MAX = 1 << 16;
 
     private final BucketView bucket;
@@ -41,12 +42,12 @@ public final class Elements {
         return bucket.valueLength(new Cell(absolute(key)));
     }
 
-    /** See {@link BucketView#plan}. */
+    /** Adds a key to the next batched lookup; see {@link BucketView#plan}. */
     public Cell plan(byte[] key) {
         return bucket.plan(new Cell(absolute(key)));
     }
 
-    /** See {@link BucketView#getShared}. */
+    /** Returns a value, and caches it for later commands; see {@link BucketView#getShared}. */
     public byte @Nullable [] getShared(byte[] key) {
         return bucket.getShared(absolute(key));
     }
@@ -59,7 +60,11 @@ public final class Elements {
         bucket.delete(absolute(key));
     }
 
-    /** Deletes the lowest or the highest keys, which are given from that end on. */
+    /**
+     * Deletes the lowest or the highest keys.
+     *
+     * @param keys the keys to delete, outermost first
+     */
     public void deleteFirst(boolean highest, List<byte[]> keys) {
         var absoluteKeys = new ArrayList<byte[]>(keys.size());
         keys.forEach(key -> absoluteKeys.add(absolute(key)));
@@ -67,7 +72,10 @@ public final class Elements {
         bucket.deleteFirst(highest ? all.reversed() : all, absoluteKeys);
     }
 
-    /** Counts keys that leave its low end, and returns how many have done so in a row. */
+    /**
+     * Records pops of the lowest keys, and returns the number of consecutive pops so far; see
+     * {@link BucketView#countPops}.
+     */
     public long countPops(long count) {
         return bucket.countPops(all(), count);
     }
@@ -99,8 +107,10 @@ public final class Elements {
     }
 
     /**
-     * Estimates the disk space, up to about a limit. If the elements are too many to read, it
-     * extrapolates to their probable count.
+     * Estimates the disk space of the elements.
+     *
+     * @param bytesMax the size at which to stop measuring
+     * @param probableCount the element count to extrapolate to, if there are too many to read
      */
     long diskBytes(long bytesMax, long probableCount) {
         long bytes = 0;

@@ -14,12 +14,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A key and its metadata entry, as a mutable handle for one command. The key need not exist.
- * Changes to the handle reach the overlay with {@link #save}; those to its {@link Elements} at
- * once. A command that may name a key twice must not use a handle after it has saved another one
- * for the same key. Not thread-safe.
+ * Changes to the handle reach the overlay (the uncommitted writes) with {@link #save}; changes to
+ * its {@link Elements} reach it at once. A command that may name a key twice must not use a handle
+ * after it has saved another handle for the same key. Not thread-safe.
  *
  * <p>The entry has a type, a deadline, a size and a <i>body</i>, which only the type interprets. A
- * small value is inline in the body. A large one has elements, and the body may describe them.
+ * small value is inline in the body. A large value is stored as separate entries, its
+ * <i>elements</i>, and the body may describe them.
  *
  * <p>A <i>header</i> is a handle whose body has not been read. Its value can be replaced or
  * deleted, but neither read nor saved.
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class Item {
     public static final long NO_DEADLINE = Write.NO_DEADLINE;
 
-    // The first byte of an entry. On disk: never renumber.
+    // The bits of an entry's first byte. Part of the disk format: never renumber.
     private static final int TYPE_MASK = 0x0f;
     private static final int HAS_DEADLINE = 0x10;
     private static final int HAS_ID = 0x20;
@@ -52,10 +53,11 @@ public final class Item {
     /** Null unless this is a hash in which a field has a deadline. */
     private FieldDeadlines.@Nullable Summary fields;
 
-    /** Null in a header. */
+    /** The type-specific part of the entry, or null if only the header was read. */
     private byte @Nullable [] body = Bytes.EMPTY;
 
-    // What the overlay has.
+    // The key's state when it was last read or saved. Saving compares against this state to update
+    // the key counts and the expiry index.
     private boolean stored;
     private long storedDeadline = NO_DEADLINE;
     private long storedFieldDeadline = NO_DEADLINE;
@@ -72,7 +74,7 @@ public final class Item {
         return HEADER_BYTES_MAX + (Names.isLong(name.length) ? (long) name.length : 0);
     }
 
-    /** Takes the state from an entry, unless that is null. Returns this handle. */
+    /** Decodes an entry into this handle, and returns the handle. A null entry changes nothing. */
     Item read(byte @Nullable [] entry) {
         if (entry != null) {
             body = Arrays.copyOfRange(entry, decodeHeader(entry), entry.length);
@@ -80,11 +82,12 @@ public final class Item {
         return this;
     }
 
-    /** Like {@link #read}, but makes this handle a header, for which an entry's start suffices. */
+    /** Decodes only the header from the first bytes of an entry, and returns this handle. */
     Item readHeader(byte @Nullable [] entryStart) {
         if (entryStart != null) {
             decodeHeader(entryStart);
-            body = fields == null ? null : Bytes.EMPTY; // such a hash is never inline
+            // A hash with field deadlines is never inline, so its body is known to be empty.
+            body = fields == null ? null : Bytes.EMPTY;
         }
         return this;
     }
@@ -164,12 +167,12 @@ public final class Item {
         this.body = body;
     }
 
-    /** Returns whether the value has no elements. */
+    /** Returns whether the whole value is stored in the body, without separate elements. */
     public boolean isInline() {
         return id == NO_ID;
     }
 
-    /** Returns the elements. If the value was inline, it gets an empty set of them. */
+    /** Returns the elements. An inline value first gets a new id, with no elements under it. */
     public Elements elements() {
         return elementsIn(Layout.ELEMENTS);
     }
@@ -183,7 +186,7 @@ public final class Item {
         return elementsIn(Layout.SCORES);
     }
 
-    /** Returns the ranks in the score index of a large sorted set, as it is now. */
+    /** Returns the rank queries of a large sorted set, which are valid until the set changes. */
     public KeyRanks ranks() {
         long setId = id;
         return new KeyRanks(
@@ -194,7 +197,9 @@ public final class Item {
                 (overlay, range) -> new Elements(overlay.bucket(Layout.SCORES), setId).scan(range));
     }
 
-    /** Counts a key that has entered the score index (1), or has left it (-1). */
+    /**
+     * Tells the set's rank tree that a key was added to (1) or removed from (-1) the score index.
+     */
     public void countScore(byte[] key, int change) {
         keyspace().ranks().count(id, key, change);
     }
@@ -220,8 +225,8 @@ public final class Item {
     }
 
     /**
-     * Saves the key and reports an event of its type's class. An empty collection other than a
-     * stream is deleted instead, which is reported too.
+     * Saves the key and reports a keyspace notification in the event class of its type. An empty
+     * collection other than a stream is deleted instead, which is reported too.
      */
     public void save(String event) {
         char eventClass = type.eventClass();
@@ -261,7 +266,7 @@ public final class Item {
         database.bucket(Layout.KEYS).set(cell, encode());
     }
 
-    /** Has the clients that wait for this key check their conditions, as saving it does. */
+    /** Makes the clients that are blocked on this key check it again, without changing the key. */
     public void signal() {
         keyspace().report(new KeyEvent.Signaled(key()), name);
     }
@@ -332,13 +337,13 @@ public final class Item {
         keyspace().report(new KeyEvent.Notification(eventClass, event, key()), name);
     }
 
-    /** Reports that fields of this hash were deleted for their deadlines. */
+    /** Reports that fields of this hash have expired and were deleted. */
     public void notifyFieldsExpired(long count) {
         keyspace().events().add(new KeyEvent.FieldsExpired(count));
         notify(Type.HASH.eventClass(), "hexpired");
     }
 
-    /** Counts as a use of the key for LRU eviction, even if the client's commands do not. */
+    /** Marks the key as recently used for LRU eviction, even if the client has turned that off. */
     public void touch() {
         if (exists()) {
             keyspace().touch(cell.key());
@@ -380,7 +385,10 @@ public final class Item {
         return isPastDeadline() || hasOnlyExpiredFields();
     }
 
-    /** The deletion is part of the effects, so a clock that goes back cannot revive the key. */
+    /**
+     * Deletes the key if it has expired, or only hides it while writes are forbidden. The deletion
+     * is committed like any write, so a clock that goes back cannot revive the key.
+     */
     void deleteIfExpired() {
         if (hasExpired() && keyspace().keepsExpired()) {
             forget();
@@ -443,6 +451,10 @@ public final class Item {
         body = Bytes.EMPTY;
     }
 
+    /**
+     * Updates the counts, the expiry index and the LRU state after a save or deletion, and reports
+     * the change.
+     */
     private void modified(boolean nowStored) {
         database.reindex(cell.key(), Boolean.compare(nowStored, stored), storedDeadline, deadline);
         if (storedFieldDeadline != earliestFieldDeadline()) {
@@ -497,7 +509,7 @@ public final class Item {
         return entry.put(body()).array();
     }
 
-    /** Returns the offset of the body. */
+    /** Decodes an entry's header into this handle, and returns the offset of the body. */
     private int decodeHeader(byte[] bytes) {
         ByteBuffer entry = ByteBuffer.wrap(bytes);
         int flags = entry.get();

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that a command can see: the databases on an overlay, the time and a random source. It
- * collects the events that commands cause. Not thread-safe.
+ * collects the events that commands cause. Commands run in <i>rounds</i>, whose writes stay in the
+ * {@link Overlay} until they are committed as one batch. Not thread-safe.
  *
  * <p>A database's keys are stored under a <i>partition</i> number, so that {@code SWAPDB} only has
  * to exchange two numbers.
@@ -28,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 public final class Keyspace {
     public static final int DATABASES = 16;
 
-    /** The width of a cursor, which clients may keep in a double. On disk: never change. */
+    /**
+     * The width of a scan cursor, chosen so that clients can store it exactly in a double. Part of
+     * the disk format: never change.
+     */
     public static final int CURSOR_BITS = 53;
 
     private static final byte[] PARTITIONS_KEY = Text.bytes("partitions");
@@ -46,15 +50,18 @@ public final class Keyspace {
     private long earliestDeadline = Long.MAX_VALUE;
     private SlotRange slots = SlotRange.ALL;
 
-    /** The slots of the {@link Census} in progress, or null. */
+    /** The slots whose keys a {@link Census} is counting, or null if no census is in progress. */
     private @Nullable SlotRange counted;
 
-    /** Null until a command with this seed makes its first random choice. */
+    /** The random source. It is null after {@link #seedRandom}, and is created on first use. */
     private @Nullable RandomGenerator random;
 
     private long seed;
 
-    /** The partition of each database, or null. It is not trusted while a swap is pending. */
+    /**
+     * The cached partition of each database, or null. The cache is bypassed while a {@code SWAPDB}
+     * is uncommitted, because the swap may be rolled back.
+     */
     private byte @Nullable [] partitions;
 
     private boolean swapPending;
@@ -73,7 +80,8 @@ public final class Keyspace {
     /**
      * Creates the keyspace of a store that has the layout marker, or is about to get it.
      *
-     * @param random applies until {@link #seedRandom}; may be null if that comes first
+     * @param random the initial random source; may be null if {@link #seedRandom} is called before
+     *     its first use
      * @param shards the number of the cluster's shards, or 0 for a standalone server
      */
     public Keyspace(Overlay overlay, @Nullable RandomGenerator random, int shards) {
@@ -92,7 +100,7 @@ public final class Keyspace {
         swapPending = false;
     }
 
-    /** Discards what it keeps between rounds, because the store may have another writer. */
+    /** Discards the cached partition numbers, because another writer may have changed the store. */
     public void forgetStored() {
         partitions = null;
     }
@@ -127,7 +135,10 @@ public final class Keyspace {
         earliestDeadline = Long.MAX_VALUE;
     }
 
-    /** Returns the slots of its keys. After a split, the store also has {@link ForeignData}. */
+    /**
+     * Returns the hash slots that this keyspace owns. After a shard split, the store also has keys
+     * of other slots; see {@link ForeignData}.
+     */
     public SlotRange slots() {
         return slots;
     }
@@ -150,8 +161,8 @@ public final class Keyspace {
     }
 
     /**
-     * Returns a factory of keyspaces like this one is now, on other overlays of the same store. Any
-     * thread may call the factory.
+     * Returns a factory that creates keyspaces on other overlays of the same store, with this
+     * keyspace's current time and settings. Any thread may call the factory.
      */
     public Function<Overlay, Keyspace> fork() {
         SipHash knownHash = hash;
@@ -196,7 +207,9 @@ public final class Keyspace {
     }
 
     /**
-     * Limits the databases and the layout to what a cluster allows; null for a standalone server.
+     * Restricts the usable databases and the data layout to what all nodes of a cluster support.
+     *
+     * @param topology null on a standalone server, which has no restrictions
      */
     public void follow(@Nullable Topology topology) {
         allowsAllDatabases = topology == null || databasesOf(topology) > 1;
@@ -205,13 +218,15 @@ public final class Keyspace {
 
     /**
      * Returns how many databases the clients of a cluster may use. A node that supports only format
-     * 1 would neither expire nor flush any but the first.
+     * 1 would neither expire nor flush any database but 0.
      */
     public static int databasesOf(Topology topology) {
         return topology.shards().size() == 1 && topology.format() >= 2 ? DATABASES : 1;
     }
 
-    /** Returns whether every node that has or may get this data reads layout 2. */
+    /**
+     * Returns whether every node that may get this data can read version 2 of the {@link Layout}.
+     */
     public boolean mayRaiseLayout() {
         return mayRaiseLayout;
     }
@@ -225,9 +240,10 @@ public final class Keyspace {
     }
 
     /**
-     * Must precede a write that layout 1 lacks. Earlier releases then refuse the store.
+     * Marks the store as using version 2 of the {@link Layout}, so that releases that know only
+     * version 1 refuse to open it. Call this before writing data that version 1 cannot represent.
      *
-     * @throws CommandException while the cluster has a node of such a release
+     * @throws CommandException while the cluster has a node that knows only version 1
      */
     public void raiseLayout() {
         if (!mayRaiseLayout) {
@@ -271,12 +287,15 @@ public final class Keyspace {
         return events;
     }
 
-    /** Sets which events of keys are worth keeping. The test may run on a shard thread. */
+    /** Sets the filter that selects the key events to collect. It may run off the event loop. */
     public void keepEventsIf(Predicate<KeyEvent> test) {
         isObserved = test;
     }
 
-    /** Events wait until a transaction or script has ended, which can cause any number. */
+    /**
+     * Collects an event if it passes the filter. Inside a transaction or script, the event counts
+     * against the memory budget, because any number of events can accumulate until the end.
+     */
     void report(KeyEvent event, byte[] name) {
         if (isObserved.test(event)) {
             if (overlay.isNested()) {
@@ -293,22 +312,27 @@ public final class Keyspace {
         return keyBalance;
     }
 
-    /** Sets whether lookups count as hits and misses, which those of read-only commands do. */
+    /**
+     * Sets whether lookups count in the hit and miss statistics, as they do for read-only commands.
+     */
     public void countLookups(boolean counts) {
         countsLookups = counts;
     }
 
-    /** Sets whether lookups only hide expired keys. While they do, no command may write. */
+    /**
+     * Sets whether lookups hide expired keys instead of deleting them. No command may write while
+     * this is set.
+     */
     public void setKeepsExpired(boolean keeps) {
         keepsExpired = keeps;
     }
 
-    /** Records the uses of keys from now on. */
+    /** Starts recording key accesses in a table, for LRU eviction. */
     public void trackRecency(Recency table) {
         recency = table;
     }
 
-    /** Sets whether reading a key's value or changing it counts as a use. */
+    /** Sets whether reading a key's value or changing it counts as a use for LRU eviction. */
     public void markUses(boolean marks) {
         marksUses = marks;
     }
@@ -362,7 +386,7 @@ public final class Keyspace {
         }
     }
 
-    /** Returns whether nothing may be written now. */
+    /** Returns whether expired keys must stay in place, because writes are forbidden now. */
     public boolean keepsExpired() {
         return keepsExpired;
     }
@@ -375,7 +399,7 @@ public final class Keyspace {
         return misses;
     }
 
-    /** Returns to earlier counts, because the lookups since then will be repeated. */
+    /** Resets the hit and miss counts to earlier values, so that a retry is not counted twice. */
     public void resetLookups(long earlierHits, long earlierMisses) {
         hits = earlierHits;
         misses = earlierMisses;

@@ -19,8 +19,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a {@link Lane} reads and commits: a local store, or a replica of a shard. All that differs
- * between the kinds of lanes is decided here. The defaults are those of a lane without data.
+ * Where a {@link Lane} reads and commits: a local store, or a replica of a shard. A lane runs
+ * commands in <i>rounds</i>, each committed as one batch. This interface covers all differences
+ * between the kinds of lanes, and its default methods describe a lane without data.
  */
 public interface Backend {
 
@@ -46,7 +47,10 @@ public interface Backend {
         return false;
     }
 
-    /** Returns what limits the size of a round. Rounds commit through {@link #commit}. */
+    /**
+     * Returns the committer, whose size limit bounds a round. Rounds do not commit through it
+     * directly, but through {@link #commit}.
+     */
     default Committer committer() {
         return NoData.COMMITTER;
     }
@@ -54,7 +58,8 @@ public interface Backend {
     /**
      * Starts a round, and returns its time in epoch milliseconds.
      *
-     * @param distrust runs if the data may have changed other than by this lane's rounds
+     * @param distrust invalidates the lane's watches and caches. It is called if anything but this
+     *     lane's rounds may have changed the data
      */
     default long beginRound(long clockMillis, Runnable distrust) {
         return clockMillis;
@@ -65,12 +70,15 @@ public interface Backend {
         return millis;
     }
 
-    /** Returns whether the current round must not write, and others change the store meanwhile. */
+    /**
+     * Returns whether the current round is read-only, because another writer changes the store
+     * while it runs.
+     */
     default boolean isFollower() {
         return false;
     }
 
-    /** Makes a follower's round read one state of the store. */
+    /** Makes a follower's round read one snapshot of the store. */
     default void isolate(Overlay overlay) {
         overlay.isolateRound();
     }
@@ -81,7 +89,7 @@ public interface Backend {
         return own;
     }
 
-    /** Returns null on a standalone server. */
+    /** Returns the cluster's topology, or null on a standalone server. */
     default @Nullable Topology topology() {
         return null;
     }
@@ -92,7 +100,7 @@ public interface Backend {
         return topology == null ? 0 : topology.shards().size();
     }
 
-    /** Returns the index of its shard; 0 for a standalone store. */
+    /** Returns the index of the lane's shard; 0 for a standalone store. */
     default int shard() {
         return 0;
     }
@@ -102,7 +110,10 @@ public interface Backend {
         return SlotRange.ALL;
     }
 
-    /** Returns null unless the store is that of a shard that can split. */
+    /**
+     * Returns the operations for splitting the shard, or null unless this is a shard that can
+     * split.
+     */
     default @Nullable Splitting splitting() {
         return null;
     }
@@ -111,7 +122,7 @@ public interface Backend {
      * Returns whether a shard thread can run a request. If the shard has split since the request
      * was routed, the dispatcher has it routed again instead.
      *
-     * @param slots those of the current round
+     * @param slots the hash slots that the shard owns in the current round
      */
     default boolean runsOnThread(Run request, ClientSession session, SlotRange slots) {
         return request.isShardLocal(session) && request.shard().equals(slots);
@@ -122,7 +133,10 @@ public interface Backend {
         return limits.shareBytes();
     }
 
-    /** Returns the data that {@link EarlierState} serves during an offload, or null for none. */
+    /**
+     * Returns a frozen copy of the overlay, from which {@link EarlierState} serves reads while a
+     * shard thread runs the lane's requests. Returns null if reads must wait instead.
+     */
     default @Nullable Overlay freeze(Overlay overlay) {
         return null;
     }
@@ -130,7 +144,8 @@ public interface Backend {
     /**
      * Commits a round. The result completes on any thread when its replies may be sent.
      *
-     * @param usedData whether a reply needs the proof that the round's data was current
+     * @param usedData whether a reply depends on the data, so that a leader must confirm its
+     *     leadership even if the round has no writes
      */
     default CompletableFuture<@Nullable Void> commit(Effects effects, boolean usedData) {
         return committer().commit(effects);
@@ -146,7 +161,10 @@ public interface Backend {
         endRound.run();
     }
 
-    /** Returns the errors that replace the dependent replies of a failed round. */
+    /**
+     * Returns a function that gives the error to send instead of each reply that depends on a
+     * failed commit.
+     */
     default Function<Outbox.Dependence, String> errorsOf(Throwable failure, Failures failures) {
         String error = failures.ofCommit(failure);
         return _ -> error;

@@ -17,26 +17,41 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a read with a large reply out of its round. The read keeps the round's view of the data: a
- * snapshot, a copy of the pending writes, the time and its random choices. Its {@link LargeReply}
- * runs it again after the commit. Smaller reads are deferred too once a client in the middle of a
- * turn has much unread output, so that the turn can finish.
+ * Defers reads with large replies until their round (a batch of commands) has committed, so that
+ * they neither delay other clients nor buffer the whole reply.
+ *
+ * <p>A read first runs normally, and is aborted when its reply exceeds a limit. A {@link
+ * LargeReply} later runs it again. To give the same result, the read keeps a snapshot, a copy of
+ * the pending writes, the time and its random seed.
+ *
+ * <p>Smaller reads are deferred too if a client has much unread output in the middle of its
+ * {@linkplain Turns turn}, so that the turn can finish.
  */
 final class DeferredReads {
-    /** A larger reply is deferred. So much of its work is done twice, and delays other clients. */
+    /**
+     * The upper bound of the reply size at which a read is deferred. The work up to that size is
+     * done twice, and delays other clients.
+     */
     private static final long BUFFERED_BYTES_MAX = 4 << 20;
 
-    /** A deferred reply takes about this much memory itself. */
+    /**
+     * The lower bound of the reply size at which a read is normally deferred. A deferred reply
+     * needs about this much memory anyway.
+     */
     private static final long BUFFERED_BYTES_MIN = 256 << 10;
 
-    /** The limit for a further read of a transaction whose reply is large already. */
+    /** The reply size at which a read is deferred once its transaction's reply is already large. */
     private static final long SMALL_BYTES_MAX = 256;
 
-    // The estimated heap sizes, without the arguments and the pending writes.
+    // The estimated heap sizes of a Read and a View, without arguments and pending writes.
     private static final long READ_BYTES = 128;
     private static final long VIEW_BYTES = 4 << 10;
 
-    /** The data of one request's reads between two of its writes. */
+    /**
+     * A frozen keyspace, which a request's deferred reads share until the request writes again.
+     *
+     * @param writes the overlay's write count when the keyspace was frozen
+     */
     record View(Keyspace keyspace, long writes) {}
 
     private final Keyspace keyspace;
@@ -50,7 +65,8 @@ final class DeferredReads {
         long limit = overlay.budget().commandBytesMax();
         bufferedBytesMax =
                 Math.clamp(limit / 4, Math.min(limit, BUFFERED_BYTES_MIN), BUFFERED_BYTES_MAX);
-        // A result that was sorted in memory would take more there than as a reply.
+        // Prefer buffering if the command uses much working memory, for example to sort. A deferred
+        // read would retain that memory, which is larger than the reply.
         replies.preferBufferingIf(() -> overlay.budget().reservedBytes() > bufferedBytesMax / 4);
     }
 
@@ -91,7 +107,8 @@ final class DeferredReads {
 
     private void defer(Execution execution, Call call, long seed) {
         Overlay overlay = keyspace.overlay();
-        var _ = overlay.noteExpiry(true); // the read may yet find something expired
+        // Assume that the deferred read will see an expired key; it runs too late to report that.
+        var _ = overlay.noteExpiry(true);
         View view = execution.view();
         boolean isNew = view == null || view.writes() != overlay.writes();
         long bytes =

@@ -39,8 +39,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the admitted requests of one lane. For each, it decides what the reply depends on and
- * whether the client waits, and then handles the command's events.
+ * Runs the requests of one {@link Lane}, after they have been checked and routed. For each request,
+ * it calls the handler, queues the reply or makes the client wait, and handles the key events. It
+ * also records whether the reply must become an error if the commit of the {@link Round} fails.
  */
 final class Dispatcher {
     private final Workspace work;
@@ -74,7 +75,10 @@ final class Dispatcher {
         roundUsedData = false;
     }
 
-    /** Returns whether the round has used a leader's data, which only a commit can confirm. */
+    /**
+     * Returns whether the round has used a Raft leader's data. The commit must then confirm that
+     * this node was still the leader.
+     */
     boolean roundUsedData() {
         return roundUsedData;
     }
@@ -86,7 +90,7 @@ final class Dispatcher {
 
     void dispatch(Client client, Request request) {
         switch (request) {
-            // The shard has split since the request was routed.
+            // The shard has split since the request was routed, so route it again.
             case Run run when run.slot() != Slots.NONE && !run.shard().equals(keyspace.slots()) ->
                     client.input().hold(new Pending(run, null));
             case Run run when run.place() == Retry.Place.THREAD && work.mayOffload(client, run) ->
@@ -103,7 +107,7 @@ final class Dispatcher {
         outbox.reply(client, ReplyBuffer::nilArray, dependenceOnLeader(request, false));
     }
 
-    /** Runs a blocked command again, whose key is ready. */
+    /** Runs a blocked command again, because a key that it waits for is ready. */
     void resume(Client client, Run request, Key readyKey) {
         try {
             acl.authorize(client, request.command(), request.arguments(), Acl.Origin.REQUEST);
@@ -116,10 +120,11 @@ final class Dispatcher {
     }
 
     /**
-     * Runs work of the server's own like a command. A failure undoes it and is logged.
+     * Runs an internal task, such as expiry, in a savepoint like a command. If the task fails, it
+     * is rolled back and the failure is logged.
      *
-     * @return whether it has succeeded
-     * @throws CacheMiss after undoing it
+     * @return whether the task has succeeded
+     * @throws CacheMiss if the task needs data from disk; it has then been rolled back
      */
     boolean runInternal(Runnable work) {
         if (!savepoints.runInternal(work)) {
@@ -131,11 +136,13 @@ final class Dispatcher {
     }
 
     private void run(Client client, Run request, @Nullable Key readyKey) {
-        updateExpiry(); // an earlier command of the round may have begun or ended a pause
+        // An earlier command of the round may have begun or ended a CLIENT PAUSE.
+        updateExpiry();
         Branch branch = client.branch();
         long branchBytes = branch == null ? Long.MAX_VALUE : branch.nextReplyBytesMax();
         OutputQueue queue = work.clients().outputQueue();
-        // A command that resumes must run before any other, which could take its element.
+        // A blocked command that resumes must not wait again, or another command could take the
+        // element that woke it.
         long roomBytes = readyKey == null ? queue.replyBytesMax(client, request) : Long.MAX_VALUE;
         Attempt attempt =
                 attempt(client, null, request, readyKey, Math.min(branchBytes, roomBytes));
@@ -150,7 +157,10 @@ final class Dispatcher {
         }
     }
 
-    /** Leaves a request to the next round's offload. */
+    /**
+     * Ends the round, and keeps the request for a shard thread in the next round; see {@link
+     * Offload}.
+     */
     private void awaitThread(Client client, Run request) {
         client.input().hold(new Pending(request, work.lane()));
         keyspace.overlay().markRoundFull();
@@ -159,8 +169,9 @@ final class Dispatcher {
     /**
      * Runs a request's handler.
      *
-     * @param copy on a shard thread, what stands in for the client's session; otherwise null
-     * @param replyBytesMax a larger reply postpones the request
+     * @param copy a copy of the client's session when running on a shard thread; otherwise null
+     * @param readyKey the key that has woken a blocked command, or null
+     * @param replyBytesMax the reply size above which the request is undone and postponed
      */
     Attempt attempt(
             Client client,
@@ -168,7 +179,8 @@ final class Dispatcher {
             Run request,
             @Nullable Key readyKey,
             long replyBytesMax) {
-        // A command that resumes keeps the time at which its key was found ready.
+        // Advance the time, except for a blocked command that resumes: it keeps the time at which
+        // its key was found ready.
         long millis = work.roundClock().millis(timer.nanos());
         if (millis > keyspace.now() && readyKey == null) {
             keyspace.setNow(work.backend().advanceRound(millis));
@@ -179,7 +191,8 @@ final class Dispatcher {
         long misses = keyspace.misses();
         Retry retry = request.retry();
         long seed = retry == null ? seeds.nextLong() : retry.seed();
-        // A command that resumes must run before any other, which could take its element.
+        // A blocked command that resumes must not wait again, or another command could take the
+        // element that woke it.
         boolean mayPark = readyKey == null && Parking.mayPark(request);
         var execution = new Execution(work, savepoints, client, copy, request, seed, mayPark);
         int from = reply.begin(execution.session().isResp3());
@@ -254,7 +267,8 @@ final class Dispatcher {
                                         || (roundHasWrites && !execution.deferred().isEmpty()))
                         ? Dependence.PENDING_WRITES
                         : onLeader;
-        // A reply is right even if an expired key is not deleted, but that key's event is not.
+        // If the round has only deleted expired keys, the reply stays valid after a failed commit.
+        // The expiry events do not, so they get the full dependence below.
         outbox.setDependence(roundHasWrites ? dependence : onLeader);
         CompletableFuture<Consumer<ReplyBuffer>> later = execution.laterReply();
         Gather gather = request.gather();
@@ -279,7 +293,11 @@ final class Dispatcher {
         events.handle(client);
     }
 
-    /** In a cluster, every reply from a leader's data needs a commit, even an error or a null. */
+    /**
+     * Returns a reply's dependence on the leader's commit, or null if the request has no slot or
+     * runs on a follower. Even an error or a nil reply is valid only if the commit confirms the
+     * leadership.
+     */
     private @Nullable Dependence dependenceOnLeader(Run request, boolean wrote) {
         if (request.slot() == Slots.NONE || work.backend().isFollower()) {
             return null;
@@ -291,7 +309,8 @@ final class Dispatcher {
     private void block(Client client, Run request, Wait wait) {
         work.blocked().block(client, request.with(wait.request()).withoutRetry(), wait);
         if (wait.request() != request.arguments()) {
-            // Its arguments were resolved from data that may never be committed.
+            // The handler has rewritten the arguments from uncommitted data, so end the wait with
+            // an error if the commit fails.
             ClientState begun = client.state();
             outbox.afterCommit(
                     error -> {
@@ -302,7 +321,10 @@ final class Dispatcher {
         }
     }
 
-    /** No lane owns the client meanwhile, so the reply leaves through whichever has it then. */
+    /**
+     * Makes a client wait for an asynchronous result. No lane owns a waiting client, so the reply
+     * is sent by the lane that has the client when the result arrives.
+     */
     private void awaitResult(
             Client client, Run request, CompletableFuture<Consumer<ReplyBuffer>> later) {
         long bytes = RequestParser.heapBytes(request.arguments());

@@ -10,9 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The requests of a lane that are parked until a rank tree is built. Each round takes one step of
- * one {@link Division} before it serves clients, so a build delays them little however long it is,
- * and however many requests wait. Confined to the event loop.
+ * Builds the rank trees of large sorted sets in steps, and wakes the requests that wait for them.
+ * Each {@link Round} runs one step of one {@link Division} before it serves clients, so the delay
+ * for other clients depends on neither the set's size nor the number of waiters. Confined to the
+ * event loop.
  */
 final class Divisions {
     private record Waiter(Division division, Runnable onEnd, Runnable onFailure) {}
@@ -28,7 +29,8 @@ final class Divisions {
     private boolean isPaused;
 
     /**
-     * Whether a loader has read them. If the step misses the cache again, it waits for the disk.
+     * Whether a loader thread has read the next step's keys. If the step still misses the cache, it
+     * reads from disk on the event loop.
      */
     private boolean hasLoaded;
 
@@ -46,7 +48,7 @@ final class Divisions {
     }
 
     /**
-     * Adds a request, and returns what cancels its wait.
+     * Adds a waiting request, and returns an action that cancels the wait.
      *
      * @param onFailure runs before {@code onEnd} if a step has failed
      */
@@ -60,7 +62,10 @@ final class Divisions {
         return !waiters.isEmpty() && !isPaused;
     }
 
-    /** Takes a step for the waiters in turn, and wakes those that are done. */
+    /**
+     * Wakes the finished waiters at the head of the queue, and runs one step for the next waiter,
+     * in round-robin order.
+     */
     void step() {
         while (!waiters.isEmpty() && waiters.element().division().isDone()) {
             waiters.remove().onEnd().run();
@@ -80,7 +85,9 @@ final class Divisions {
             load(miss, next.division().readAhead());
             return;
         } catch (RuntimeException | Error e) {
-            Shortage.rethrow(e); // after any other, the request meets it again and reports it
+            // Rethrow only a lack of memory. The retried request hits any other failure again, and
+            // reports it.
+            Shortage.rethrow(e);
             next.onFailure().run();
             waiters.remove().onEnd().run();
             return;

@@ -17,16 +17,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The backend of the lane that serves reads while a standalone server's command commits in parts.
- * It is a follower of the data as it was before that command, so these reads take effect before it.
+ * The backend of a standalone server's second lane, which serves reads while the main lane runs a
+ * command too large for one commit. It reads a snapshot from before the large command, so its reads
+ * are ordered before that command.
  *
- * @param writer the lane that runs the command
+ * @param writer the lane that runs the large command
  */
 public record EarlierState(Lane writer, @Nullable LogKV store) implements Backend {
 
     /**
-     * Parks a read until the large command has ended, because only the writer's lane builds rank
-     * trees.
+     * Thrown by a read that needs a missing rank tree. The read waits until the large command has
+     * ended, because only the writer's lane builds rank trees.
      */
     static final class NeedsWriter extends CacheMiss {
         @Serial private static final long serialVersionUID = 1;
@@ -40,7 +41,10 @@ public record EarlierState(Lane writer, @Nullable LogKV store) implements Backen
         return false;
     }
 
-    /** At a later time, a key could expire for a read that the command then keeps. */
+    /**
+     * Returns the writer's time. With a later time, a read could see a key as expired that the
+     * large command still treats as live.
+     */
     @Override
     public long beginRound(long clockMillis, Runnable distrust) {
         return writer.workspace().keyspace().now();
@@ -56,7 +60,10 @@ public record EarlierState(Lane writer, @Nullable LogKV store) implements Backen
         return true;
     }
 
-    /** Once the command has ended, the round only passes its requests back to the writer. */
+    /**
+     * Makes the round read the snapshot from before the large command. Once that command has ended,
+     * no snapshot is needed: the round only passes its requests back to the writer.
+     */
     @Override
     public void isolate(Overlay overlay) {
         Overlay earlier = writer.earlierState();
@@ -77,7 +84,9 @@ public record EarlierState(Lane writer, @Nullable LogKV store) implements Backen
                         });
     }
 
-    /** Runs an action once the large command has ended, and returns what cancels that. */
+    /**
+     * Runs an action once the large command has ended, and returns a task that cancels the action.
+     */
     Runnable afterCommand(Runnable action) {
         var isCancelled = new AtomicBoolean();
         writer.whenOnLoop(

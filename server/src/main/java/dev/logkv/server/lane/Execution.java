@@ -31,12 +31,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request while it runs in a lane, with the commands that it nests. It is all that a handler on
- * connections or the server can reach of that lane. Handlers on data see it only as a {@link
- * Caller}.
+ * The state of one attempt to run a request, including the nested commands of a transaction or
+ * script. Connection and server commands reach their {@link Lane} only through this class. Data
+ * commands see it only as a {@link Caller}.
+ *
+ * <p>An attempt may be undone and repeated. A request <i>parks</i> to wait for data from disk, and
+ * is <i>postponed</i> to move between the event loop and a shard thread (see {@link Offload}), or
+ * to wait for room for its reply.
  */
 public final class Execution implements ClientCaller {
-    /** A request with more commands would take too long to repeat for each read. */
+    /**
+     * A request no longer parks after this many commands, because repeating them for each cache
+     * miss would take too long.
+     */
     private static final int PARKING_COMMANDS_MAX = 1 << 14;
 
     private final Workspace work;
@@ -50,7 +57,10 @@ public final class Execution implements ClientCaller {
     /** Where the innermost running command comes from. */
     private Acl.Origin origin = Acl.Origin.REQUEST;
 
-    /** Reverses the changes to the server's own state, last first; null while there are none. */
+    /**
+     * The actions registered with {@link #onUndo}, which run in reverse order; null if there are
+     * none.
+     */
     private @Nullable List<Runnable> undoLog;
 
     private @Nullable CompletableFuture<Consumer<ReplyBuffer>> laterReply;
@@ -59,15 +69,17 @@ public final class Execution implements ClientCaller {
     private boolean mayPark;
     private int commandCount;
 
-    /** Whether it is known that it cannot start again on a shard thread. */
+    /** True once it is known that the request cannot be restarted on a shard thread. */
     private boolean mustStay;
 
-    /** Where it runs next, if it was postponed for the size of its writes. */
+    /** Where the next attempt must run if this attempt has written too much; otherwise null. */
     private @Nullable Place nextPlace;
 
     private SpaceCheck.@Nullable Script script;
 
-    /** Null unless a read has been deferred. */
+    /**
+     * The reads that run after the commit (see {@link DeferredReads}), or null if there are none.
+     */
     private @Nullable List<LargeReply.Part> deferred;
 
     private DeferredReads.@Nullable View view;
@@ -76,8 +88,10 @@ public final class Execution implements ClientCaller {
     private @Nullable Step missed;
 
     /**
-     * The seed is that of all random choices of the request. For the copy, see {@link
-     * Dispatcher#attempt}.
+     * Creates the state of one attempt.
+     *
+     * @param copy a copy of the client's session when running on a shard thread; otherwise null
+     * @param seed the seed for all random choices of the request
      */
     Execution(
             Workspace work,
@@ -95,7 +109,8 @@ public final class Execution implements ClientCaller {
         this.request = request;
         session = copy == null ? client.session() : copy;
         isOffloaded = copy != null;
-        // EXEC takes its transaction out of the session, so a spill would ask too late.
+        // Decide this now for EXEC: mayOffload inspects the session's transaction, which EXEC has
+        // removed by the time beginSpill is called.
         mustStay = runsTransaction() && !mayOffload();
     }
 
@@ -114,7 +129,8 @@ public final class Execution implements ClientCaller {
     }
 
     /**
-     * Returns whether it runs on a shard thread, which must not use the node or change the client.
+     * Returns whether the request runs on a shard thread, where it must not use the server's shared
+     * state or change the client.
      */
     public boolean isOffloaded() {
         return isOffloaded;
@@ -147,7 +163,11 @@ public final class Execution implements ClientCaller {
         return origin != Acl.Origin.REQUEST;
     }
 
-    /** A pop inside a transaction cannot be undone alone. */
+    /**
+     * Returns whether a blocking pop should store a receipt, with which {@link Deliveries} can undo
+     * it after a failover. A pop inside a transaction or script gets none, because it cannot be
+     * undone alone.
+     */
     @Override
     public boolean wantsReceipt() {
         return work.deliveries() != null && !isNested();
@@ -158,7 +178,10 @@ public final class Execution implements ClientCaller {
         receiptKey = Objects.requireNonNull(work.deliveries()).store(receipt);
     }
 
-    /** Passes the receipt on, if there is one. The command's reply must have been queued. */
+    /**
+     * Passes the pop's receipt, if any, to {@link Deliveries}, which awaits the client's
+     * confirmation. The command's reply must have been queued.
+     */
     void trackReceipt() {
         if (receiptKey != null) {
             Objects.requireNonNull(work.deliveries()).track(receiptKey, client);
@@ -183,7 +206,7 @@ public final class Execution implements ClientCaller {
      * becomes its reply. A blocking command does not wait.
      *
      * @throws CommandException if the error must undo the outer command too
-     * @throws dev.logkv.CacheMiss if the request is to park; the caller must let it pass
+     * @throws dev.logkv.CacheMiss if the request is to park; the caller must let it propagate
      */
     public void runNested(
             Command command, byte[][] arguments, ReplyBuffer reply, Acl.Origin inner) {
@@ -233,7 +256,10 @@ public final class Execution implements ClientCaller {
         script = new SpaceCheck.Script(work.keyspace(), allowsOom);
     }
 
-    /** Changes statistics or a log, unless the request parks and runs the command again. */
+    /**
+     * Applies an update to statistics or a log. The update is discarded if the request parks, so
+     * that the retry is not counted twice.
+     */
     public void record(Runnable change) {
         savepoints.record(change);
     }
@@ -278,7 +304,12 @@ public final class Execution implements ClientCaller {
         return mayPark && commandCount < PARKING_COMMANDS_MAX;
     }
 
-    /** Prepares it for several commits, which must not hold up the event loop's other shards. */
+    /**
+     * Prepares the request to <i>spill</i>, that is, to write its data in several commits. Throws
+     * {@link Postponed} if the request should first move: from the event loop to a shard thread, so
+     * that the commits do not block the loop, or from a shard thread to the loop, where one commit
+     * may suffice.
+     */
     void beginSpill() {
         if (isOffloaded
                 ? request.place() != Place.THREAD
@@ -289,7 +320,7 @@ public final class Execution implements ClientCaller {
         mayPark = false;
     }
 
-    /** Returns the request for the attempt after a postponed one, with the same random choices. */
+    /** Returns the request to retry after this attempt was postponed, with the same random seed. */
     Run postponed() {
         Run next = request.retry() == null ? request.with(new Retry(seed)) : request;
         if (nextPlace != null || isOffloaded) {
@@ -303,17 +334,17 @@ public final class Execution implements ClientCaller {
         return nextPlace == Place.THREAD;
     }
 
-    /** Returns null unless a script has called the running command. */
+    /** Returns the disk space check of the calling script, or null outside a script. */
     SpaceCheck.@Nullable Script script() {
         return isInScript() ? script : null;
     }
 
-    /** Returns the reads that its reply leaves out. */
+    /** Returns the deferred reads, whose results are inserted into the reply after the commit. */
     List<LargeReply.Part> deferred() {
         return deferred == null ? List.of() : deferred;
     }
 
-    /** Returns the data of the last of them, or null. */
+    /** Returns the frozen keyspace of the latest deferred read, or null. */
     DeferredReads.@Nullable View view() {
         return view;
     }
@@ -330,13 +361,18 @@ public final class Execution implements ClientCaller {
                 });
     }
 
-    /** Makes the rest of the request read inline, because it cannot be undone and repeated. */
+    /**
+     * Marks the request as not repeatable. From now on it blocks on disk reads instead of parking.
+     */
     public void forbidParking() {
         mustStay = true;
         mayPark = false;
     }
 
-    /** Notes a command that has missed, before those that enclose it are undone too. */
+    /**
+     * Records the command that has missed the cache. Only the first call counts, which comes from
+     * the innermost command.
+     */
     void noteMiss(Call call, long commandSeed) {
         if (missed == null) {
             missed = stepOf(call, commandSeed);

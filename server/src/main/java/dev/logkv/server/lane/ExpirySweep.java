@@ -17,26 +17,39 @@ import java.util.function.Consumer;
  * Deletes expired keys that no command touches, and the expired fields of hashes. It skips what it
  * cannot read or delete, and tries that again every minute.
  *
- * <p>It passes over the keys that miss the cache, has their deletions rehearsed, and continues when
- * those have ended.
+ * <p>A run does not normally wait for the disk. It skips the keys that miss the cache, and loader
+ * threads <i>rehearse</i> their deletions: a dry run that brings the data into the cache. The sweep
+ * continues when the loaders have finished.
  *
- * <p>Each run also finds the next deadline, and the keyspace notes those that commands store. Until
- * the earliest of them has passed, the expiry index is read only once a second.
+ * <p>Each run also finds the next deadline, and the keyspace records the deadlines that commands
+ * set. Until the earliest deadline has passed, the expiry index is read only once a second.
  */
 final class ExpirySweep implements Chore {
 
     private static final long RETRY_MILLIS = 60_000;
 
-    /** A run looks this far ahead, which is beyond the next run, even on an idle server. */
+    /**
+     * How far ahead a run searches for the next deadline. This exceeds the interval between runs,
+     * even on an idle server.
+     */
     private static final long LOOKAHEAD_MILLIS = 2 * Ticker.IDLE_MILLIS;
 
-    /** Twice the keys that the commands of one round can give a deadline, so that it catches up. */
+    /**
+     * The most keys per run. It is twice the number of commands in a round, so that expiry keeps up
+     * with clients that set a deadline with every command.
+     */
     private static final int KEYS_MAX = 2048;
 
-    /** A run ends after this many misses, which leaves most loaders to the clients. */
+    /**
+     * A run ends after this many cache misses, which leaves half of the loader threads to the
+     * clients.
+     */
     private static final int MISSES_MAX = Loaders.THREADS_MAX / 2;
 
-    /** After this many runs in a row that only missed, the next one waits for the disk itself. */
+    /**
+     * After this many consecutive runs that missed the cache and deleted nothing, the next run
+     * blocks on its disk reads.
+     */
     private static final int FUTILE_RUNS_MAX = 4;
 
     private final Workspace work;
@@ -50,9 +63,11 @@ final class ExpirySweep implements Chore {
     private int nextDatabase;
     private int visited;
     private long nameBytes;
+
+    /** Whether the latest run has stopped at one of its limits, so that expired keys may remain. */
     private boolean interrupted;
 
-    /** The reads for what the current run has missed. */
+    /** The loader tasks for the current run's cache misses. */
     private final List<Runnable> reads = new ArrayList<>();
 
     private boolean isReading;
@@ -74,7 +89,10 @@ final class ExpirySweep implements Chore {
         return hasMore;
     }
 
-    /** The store may have deadlines that this lane has not seen. */
+    /**
+     * Makes the next sweep read the expiry index, which may have deadlines that this lane has not
+     * seen.
+     */
     @Override
     public void distrust() {
         keyspace.noteDeadline(0);
@@ -141,7 +159,11 @@ final class ExpirySweep implements Chore {
         }
     }
 
-    /** The names count too: the events retain them, and a long one is not part of the writes. */
+    /**
+     * Handles one entry of the expiry index, and returns whether the run should continue. Key names
+     * count toward the round's size limit, because the events retain them, while the writes contain
+     * long names only in shortened form.
+     */
     private boolean expire(Dispatcher dispatcher, Database database, byte[] due) {
         long deadline = ByteBuffer.wrap(due).getLong();
         if (deadline >= keyspace.now()) {
@@ -150,7 +172,8 @@ final class ExpirySweep implements Chore {
         }
         int index = database.index();
         try {
-            // Skipping the entry would also skip those before it that have missed.
+            // Skip a failed entry in later runs, unless earlier entries have missed the cache: they
+            // would be skipped too.
             if (!dispatcher.runInternal(() -> nameBytes += database.expire(due, this::sweepFields))
                     && reads.isEmpty()) {
                 skipped[index] = due;
@@ -165,7 +188,7 @@ final class ExpirySweep implements Chore {
         return !interrupted;
     }
 
-    /** Leaves expired fields only if the round is full. Loaders call this too. */
+    /** Deletes a hash's expired fields until the round is full. Loader threads also call this. */
     private void sweepFields(Item hash) {
         new HashValue(hash)
                 .deleteExpired(() -> hash.keyspace().overlay().bytes() < work.roundBytesMax());

@@ -19,13 +19,14 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rounds of one store. A round runs the requests that have arrived, commits their writes as one
- * batch, and only then sends their replies. This class decides when each stage of a {@link Round}
- * runs; the package comment has the argument.
+ * Runs the commands on one store serially, in <i>rounds</i>. A round runs the requests that have
+ * arrived, commits their writes as one batch, and only then sends their replies. This class decides
+ * when each stage of a {@link Round} runs; the package comment explains the design. During an
+ * {@link Offload}, a shard thread runs the round's handlers instead of the event loop.
  */
 public final class Lane implements Scheduler {
 
-    /** What {@link LaneFactory} builds for a lane. */
+    /** The components of a lane, which {@link LaneFactory} builds. */
     record Parts(Workspace work, Turns turns, Chores chores, Offload offload, Round round) {}
 
     private final boolean isHome;
@@ -45,12 +46,12 @@ public final class Lane implements Scheduler {
     private boolean committing;
 
     /**
-     * Whether a shard thread or an interrupted command has the keyspace, the dispatcher and the
-     * reply buffer.
+     * Whether the keyspace, the dispatcher and the reply buffer are in use by a shard thread, or by
+     * a command that has called {@link #interrupt}. Other tasks must then leave them alone.
      */
     private boolean isOffloaded;
 
-    /** Whether it runs and commits nothing any more. */
+    /** Whether the lane has stopped running and committing for good; see {@link #abandon}. */
     private boolean isAbandoned;
 
     Lane(boolean isHome, Consumer<Lane> onIdle, Function<Lane, Parts> assembly) {
@@ -111,7 +112,7 @@ public final class Lane implements Scheduler {
         return round.hasUnfinishedCommand();
     }
 
-    /** Returns the slots of the next round. */
+    /** Returns the hash slots that the lane will own in its next round. */
     public SlotRange slots() {
         return work.backend().slots();
     }
@@ -125,8 +126,8 @@ public final class Lane implements Scheduler {
     }
 
     /**
-     * Delivers a message from another lane or node, in order with the confirmations of
-     * subscriptions. This must be the home lane.
+     * Delivers a pub/sub message from another lane or node, in order with the confirmations of
+     * subscriptions. Call this only on the home lane, which is the server's first lane.
      *
      * @param dequeued runs when the message is no longer queued
      */
@@ -143,8 +144,9 @@ public final class Lane implements Scheduler {
     }
 
     /**
-     * Schedules a round, which finds out what has changed. After a split, watches cannot wait for
-     * it: the new shard's lane may change their keys and run their transactions first.
+     * Schedules a round, which picks up the new topology. After a shard split, all watches are
+     * invalidated at once: before that round, the new shard's lane could change a watched key and
+     * run the watcher's transaction.
      */
     public void topologyChanged() {
         if (!work.watches().isEmpty() && !work.backend().slots().equals(work.keyspace().slots())) {
@@ -165,7 +167,10 @@ public final class Lane implements Scheduler {
         startRounds();
     }
 
-    /** Schedules the periodic sweep. Unlike other rounds, it lets the server become idle. */
+    /**
+     * Schedules the periodic sweep, a round of {@link Chores} such as expiry. Unlike other rounds,
+     * it lets the server become idle.
+     */
     public void tick() {
         if (busy) {
             work.ticker().keepBusy();
@@ -192,7 +197,8 @@ public final class Lane implements Scheduler {
             turns.routeAgain();
             CacheOnly.suspend(tasks);
         } catch (OutOfMemoryError e) {
-            // One of the tasks may be half done, so the round must not continue before the repair.
+            // One of the tasks may be half done, so abandon the round. The event loop then recovers
+            // from the lack of memory.
             isAbandoned = true;
             turns.stop();
             throw e;
@@ -209,7 +215,8 @@ public final class Lane implements Scheduler {
     }
 
     /**
-     * Returns the data before the running offload, if {@link EarlierState} may serve it; else null.
+     * Returns the snapshot from before the running offload, from which {@link EarlierState} serves
+     * reads, or null if there is none.
      */
     public @Nullable Overlay earlierState() {
         return offload.earlierState();
@@ -220,19 +227,23 @@ public final class Lane implements Scheduler {
         turns.stop();
     }
 
-    /** Has the queued clients of a stopped lane choose another one. */
+    /** Routes the queued clients of a stopped lane to another lane. */
     public void routeAgain() {
         turns.routeAgain();
     }
 
     /**
-     * Drops the current round and all later ones, whose state is unknown after a lack of memory.
+     * Drops the current round and runs no more, because the lane's state is unknown after an {@link
+     * OutOfMemoryError}.
      */
     public void abandon() {
         isAbandoned = true;
     }
 
-    /** Releases what an abandoned lane holds of its store. No thread may still use the lane. */
+    /**
+     * Releases an abandoned lane's replies, rank trees, cursors and snapshots. No thread may still
+     * use the lane.
+     */
     public void discard() {
         work.outbox().abandon("OOM the server's heap is exhausted");
         work.ranks().drop(Range.all());
@@ -365,7 +376,10 @@ public final class Lane implements Scheduler {
         }
     }
 
-    /** Some client has lost its turn or a reply, and would take the next reply for it. */
+    /**
+     * Closes all connections after an unexpected failure. An unknown client may have lost a request
+     * or a reply, and would match later replies to the wrong requests.
+     */
     private void closeClients(Throwable failure) {
         abandonIfShortage(failure);
         work.clients().killAll();
@@ -373,7 +387,9 @@ public final class Lane implements Scheduler {
     }
 
     /**
-     * A command may be half undone, so the round must not commit. The event loop repairs the rest.
+     * Abandons the lane and rethrows if the failure is a lack of memory or a {@link LinkageError}.
+     * A command may then be half undone, so the round must not commit. The event loop handles the
+     * rethrown error.
      */
     private void abandonIfShortage(Throwable failure) {
         isAbandoned |= Shortage.of(failure) != null || failure instanceof LinkageError;

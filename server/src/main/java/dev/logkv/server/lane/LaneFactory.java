@@ -19,12 +19,16 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Builds lanes from their parts, and has what only lanes share. */
+/**
+ * Builds each {@link Lane}, and owns what the lanes share: the disk loader threads and the memory
+ * budget for commits.
+ */
 public final class LaneFactory {
     /** A round ends after the command whose writes or replies reach this size. */
     private static final long ROUND_BYTES_MAX = 1 << 20;
 
-    // The capacity that the reply buffer keeps between rounds. A node may have many shards.
+    // The capacity that a lane's reply buffer keeps between rounds. It is large for the server's
+    // first (home) lane, and small for the others, because a node may have many shards.
     private static final int HOME_BUFFER_BYTES = 4 << 20;
     private static final int SHARD_BUFFER_BYTES = 64 << 10;
 
@@ -36,7 +40,7 @@ public final class LaneFactory {
     private final Parking parking;
 
     /**
-     * Creates it, without any threads yet.
+     * Creates the factory without starting any threads.
      *
      * @param syncs whether commits wait for an fsync
      * @param laneOfKey returns the lane that has a key or a bucket, or null if there is none
@@ -65,8 +69,8 @@ public final class LaneFactory {
     /**
      * Creates a lane.
      *
-     * @param home the server's first lane, or null if this is it
-     * @param onIdle learns that a round has ended, and no other is due
+     * @param home the server's first lane, or null to create that lane
+     * @param onIdle called when a round has ended and no further round is due
      */
     public Lane create(Backend backend, @Nullable Lane home, Consumer<Lane> onIdle) {
         return new Lane(home == null, onIdle, lane -> assemble(lane, backend, home));
@@ -78,7 +82,8 @@ public final class LaneFactory {
     }
 
     private Lane.Parts assemble(Lane lane, Backend backend, @Nullable Lane home) {
-        // A command may start in an almost full round, and the two must fit into one commit.
+        // Reserve a margin: a command may start in an almost full round, and the writes of both
+        // must fit into one commit.
         long commitBytesMax = backend.committer().bytesMax();
         long marginBytes = Math.min(ROUND_BYTES_MAX, commitBytesMax / 4);
         long roundBytesMax = Math.min(marginBytes, commandBytesMax / 4);
@@ -151,7 +156,10 @@ public final class LaneFactory {
                 memory);
     }
 
-    /** Returns null unless the lane writes to a store with a disk bound. */
+    /**
+     * Creates the lane's evictor, or returns null unless the lane writes to a store with a disk
+     * space limit.
+     */
     private @Nullable Evictor evictor(Workspace work) {
         Backend backend = work.backend();
         if (node.diskBound().bytesMax() == 0 || !backend.ownsStore()) {
@@ -161,7 +169,7 @@ public final class LaneFactory {
         return new Evictor(work, node.diskBound(), memoryBytes);
     }
 
-    /** Returns the chores in the order in which they run. */
+    /** Returns the lane's background tasks in the order in which they run. */
     private static List<Chore> chores(Workspace work, @Nullable Evictor evictor) {
         var chores = new ArrayList<Chore>();
         Optional.ofNullable(work.deliveries()).ifPresent(chores::add);

@@ -10,7 +10,8 @@ import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.storage.Overlay;
 
 /**
- * The backend of a standalone server. It alone changes its data, so a read needs no confirmation.
+ * The backend of a standalone server. Unlike a Raft leader, it can answer reads without confirming
+ * with other nodes that its data is current.
  */
 public record LocalBackend(LogKV store, Committer committer) implements Backend {
 
@@ -24,14 +25,21 @@ public record LocalBackend(LogKV store, Committer committer) implements Backend 
         return store.isOpenedReadOnly();
     }
 
-    /** Only the threads of a cluster have interpreters. */
+    /**
+     * Returns whether a shard thread can run a request. Scripts are excluded, because a standalone
+     * server's shard thread has no Lua interpreter.
+     */
     @Override
     public boolean runsOnThread(Run request, ClientSession session, SlotRange slots) {
         return request.runsOnCopy(session)
                 && !request.runs(session, each -> each.has(Flag.RUNS_SCRIPT));
     }
 
-    /** There is only one offload. At the limit itself, the event loop gives the error. */
+    /**
+     * Returns almost a command's whole memory limit, since only one shard thread runs at a time.
+     * Staying one byte below it sends an oversized request back to the event loop, which reports
+     * the error.
+     */
     @Override
     public long offloadBytesMax(Limits limits) {
         return limits.commandBytesMax() - 1L;

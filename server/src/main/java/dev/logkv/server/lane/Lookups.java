@@ -21,17 +21,24 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up the keys of a round's next requests together, before they run: first the keys' entries,
- * and then the {@link Members} that the requests name. The waits for memory thus overlap, and the
- * handlers find the results in the overlay. A request whose data is on disk parks without running.
- * The first request of a turn also parks if a later one's data is on disk, because a client that
- * parks in the middle of a turn makes all others wait.
+ * Looks up the keys of many queued requests in one batch before they run, so that the CPU cache
+ * misses overlap. It first reads the keys' entries, and then the {@link Members} that the requests
+ * name. The overlay caches the results, and the handlers find them there with ordinary reads.
  *
- * <p>A handler uses a result only in the database or collection for which it was planned, and below
- * the pending writes. A wrong guess thus costs time but changes no reply.
+ * <p>The lookups also reveal which data is on disk. A request that needs such data <i>parks</i>
+ * without running: it waits while loader threads read the data (see {@link Parking}). A <i>turn</i>
+ * is a short pipeline that no other client may interrupt, so parking in the middle of a turn makes
+ * all clients wait. The first request of a turn therefore parks for the later requests too.
+ *
+ * <p>The lookups only predict what the handlers will read. Results are cached under their full
+ * store key, and pending writes take precedence, so a wrong prediction costs time but changes no
+ * reply.
  */
 final class Lookups {
-    /** Stands for the miss of a request that has not run. Its {@link AwaitedData} has the loads. */
+    /**
+     * A cache miss that the lookups have found before the request ran. The request's {@link
+     * AwaitedData} has the reads to make.
+     */
     static final class Foreseen extends CacheMiss {
         @Serial private static final long serialVersionUID = 1;
 
@@ -39,13 +46,17 @@ final class Lookups {
         public void load() {}
     }
 
-    /** A batch takes no further client after this many reads, so it stays in the CPU cache. */
+    /**
+     * No further client is added to a batch with this many reads, so that the results fit in the
+     * CPU cache.
+     */
     private static final int BATCH_READS = 128;
 
     /**
-     * A read, and the command that needs it.
+     * A planned read of a key or a member, and the command that needs it.
      *
-     * @param first the first request of its turn
+     * @param first the first request of the turn that contains the command
+     * @param request the command's own request, or the {@code EXEC} that runs it
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Need(
@@ -67,7 +78,7 @@ final class Lookups {
 
     private final List<Need> needs = new ArrayList<>();
 
-    /** The data that requests await. It is cleared after the round, which may not run them all. */
+    /** All {@link AwaitedData} of this round, kept in order to clear it when the round ends. */
     private final List<AwaitedData> awaited = new ArrayList<>();
 
     /** The first request of the turn that is being planned, or null before it is visited. */
@@ -76,7 +87,11 @@ final class Lookups {
     /** How many of the next turns the last batch covers. */
     private int turnsCovered;
 
-    /** The limit is that of the reads in one batch. */
+    /**
+     * Creates the lookups of one lane.
+     *
+     * @param readsMax the most reads in one batch
+     */
     Lookups(
             Keyspace keyspace,
             Backend backend,
@@ -106,8 +121,9 @@ final class Lookups {
     }
 
     /**
-     * Looks up the keys of the first clients in a queue, unless those of the first are known. For a
-     * turn that resumes, it looks up only the next part.
+     * Runs a batch for the clients at the head of the queue, unless the previous batch has covered
+     * the first client. For an interrupted turn, the batch covers only that turn's next {@link
+     * Pipeline#PART_REQUESTS_MAX} requests.
      */
     void beforeTurn(Queue<Client> queue) {
         boolean resumes = queue.element().isMidTurn();
@@ -116,7 +132,9 @@ final class Lookups {
             try {
                 lookUp(resumes ? List.of(queue.element()) : queue);
             } catch (RuntimeException e) {
-                Shortage.rethrow(e); // after any other, a command meets it again and reports it
+                // Rethrow only a lack of memory. A command hits any other failure again, and
+                // reports it.
+                Shortage.rethrow(e);
             } finally {
                 needs.clear();
                 firstOfTurn = null;
@@ -152,8 +170,9 @@ final class Lookups {
             }
         }
         keyspace.overlay().readPlanned();
-        // On a follower, a parked pipeline does not block other clients. Its snapshot may also
-        // hold only a part of a large command, so a new tree could get a wrong size.
+        // Followers do not prepare rank trees. A parked pipeline blocks no other client there, and
+        // the snapshot may contain only part of a large command, which would give a new tree a
+        // wrong size.
         if (!backend.isFollower()) {
             prepareRanks();
         }
@@ -166,6 +185,10 @@ final class Lookups {
         }
     }
 
+    /**
+     * Adds a command's keys to the batch, except those of other shards. Returns whether the batch
+     * has room for more.
+     */
     private boolean plan(
             Client client, Parsed request, Command command, byte[][] arguments, int database) {
         Parsed first = firstOfTurn == null ? request : firstOfTurn;
@@ -186,6 +209,10 @@ final class Lookups {
         return needs.size() < readsMax;
     }
 
+    /**
+     * Adds the members that the commands name to the batch, once their keys' entries have been
+     * read.
+     */
     @SuppressWarnings("ReferenceEquality") // the overlay has one cell for each key
     private void planMembers() {
         Cell entry = null;
@@ -235,13 +262,17 @@ final class Lookups {
                 } catch (Division.Pending pending) {
                     awaitedBy(need.first()).await(pending);
                 } catch (CacheMiss _) {
-                    prepared = entry; // only a key list is missing
+                    // The tree is built. Only the read of one leaf's keys has missed the cache.
+                    prepared = entry;
                 }
             }
         }
     }
 
-    /** The further reads of a command depend on its key's entry, so only a rehearsal finds them. */
+    /**
+     * Gives a request the task that loads a key or member from disk. If the command's further reads
+     * depend on the key's entry, the task is a dry run of the command; see {@link Rehearsals}.
+     */
     private void addLoad(Need need) {
         Step step = Step.ahead(need.command(), need.arguments(), need.client(), need.database());
         if (step != null) {

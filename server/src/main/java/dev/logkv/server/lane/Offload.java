@@ -20,16 +20,20 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of a round that a shard thread runs. The event loop {@linkplain #add admits} them,
- * the thread {@linkplain #run attempts} them in order, and the loop {@linkplain #conclude
- * concludes} the attempts in the same order. A client's requests stay in its input until then, so
- * the thread may stop after any of them.
+ * The requests of a {@link Round} that run on a shard thread, so that the event loop can serve
+ * other shards meanwhile. The event loop {@linkplain #add admits} them, the thread {@linkplain #run
+ * attempts} them in order, and the loop {@linkplain #conclude concludes} the attempts in the same
+ * order. A client's requests stay in its input until then, so the thread may stop after any of
+ * them.
  */
 final class Offload {
     /** An attempt, with the events that it has caused. */
     private record Result(Attempt attempt, List<KeyEvent> events) {}
 
-    /** One client's part. The client stays running meanwhile. */
+    /**
+     * The offloaded requests of one client's turn (see {@link Turns}), and their results. The
+     * client stays in the running state during the offload.
+     */
     static final class Turn {
         final Client client;
         final long queuedNanos;
@@ -44,7 +48,7 @@ final class Offload {
         /** Whether a request of the client's turn has run, here or before the offload. */
         private boolean hasBegun;
 
-        /** What has failed outside a handler. */
+        /** An exception that the shard thread has caught outside a handler, or null. */
         private @Nullable Throwable failure;
 
         private Turn(Client client, long queuedNanos) {
@@ -53,7 +57,10 @@ final class Offload {
             hasBegun = client.isMidTurn();
         }
 
-        /** Returns whether it has left requests that the rest of the round should run. */
+        /**
+         * Returns whether the turn has requests left, which the event loop should run in this
+         * round.
+         */
         boolean isUnfinished() {
             return client.isRunning()
                     && (isCut || client.input().hasPending() || results.size() < requests.size());
@@ -67,7 +74,7 @@ final class Offload {
     private final long shareBytes;
     private final List<Turn> turns = new ArrayList<>();
 
-    /** The size of the round's messages, if each event becomes one. */
+    /** The estimated size of the round's push messages, assuming one message per key event. */
     private long messageBytes;
 
     private @Nullable Overlay earlierState;
@@ -89,8 +96,9 @@ final class Offload {
     }
 
     /**
-     * Returns whether a request must be added. Once any is, none that could use data may overtake
-     * it, and so fill the round or wake a blocked client.
+     * Returns whether a request must go to {@link #add} instead of running now. Once the offload
+     * has a request, that holds for all but {@code MULTI}: a request that overtook the offload
+     * could fill the round or wake a blocked client.
      */
     boolean takes(Client client, Run request) {
         return turns.isEmpty()
@@ -98,7 +106,10 @@ final class Offload {
                 : !request.command().has(Flag.BEGINS_TRANSACTION);
     }
 
-    /** Adds an admitted request and the rest of its turn, and returns how many the thread gets. */
+    /**
+     * Adds an admitted request and the rest of its turn, and returns the number of requests that
+     * the thread will get.
+     */
     int add(Client client, long queuedNanos, Run first) {
         var turn = new Turn(client, queuedNanos);
         client.input().hold(new Pending(first, work.lane()));
@@ -129,7 +140,8 @@ final class Offload {
         work.memory().hold(work.clients().limits().shareBytes());
         for (Turn turn : turns) {
             if (turn.client.hasEnded()) {
-                turn.requests.clear(); // it may have been told that they were refused
+                // Skip a closed client's requests: it may have been told that they were refused.
+                turn.requests.clear();
             }
         }
         dispatcher.updateExpiry();
@@ -137,12 +149,13 @@ final class Offload {
         tally.beginOffload();
         messageBytes = work.outbox().bytes() - work.outbox().replies().position();
         try {
-            // Other clients may read a snapshot during the offload only if its turn has not begun.
-            // Otherwise the snapshot would show them half of a pipeline.
+            // Other clients may read a snapshot during the offload only if the first turn has not
+            // begun. Otherwise the snapshot would show them half of a pipeline.
             earlierState =
                     turns.getFirst().hasBegun ? null : work.backend().freeze(keyspace.overlay());
         } catch (RuntimeException | Error e) {
-            work.failures().ofCommand(e); // the reads then wait
+            // Without a snapshot, other clients' reads wait for the offload.
+            work.failures().ofCommand(e);
         }
         work.threads().run(() -> CacheOnly.run(this::run), continuation);
     }
@@ -152,7 +165,7 @@ final class Offload {
         return earlierState;
     }
 
-    /** Releases what was held while the thread ran. */
+    /** Releases the memory reservation and the snapshot that {@link #start} has taken. */
     void release() {
         work.memory().release(work.clients().limits().shareBytes());
         Overlay earlier = earlierState;
@@ -162,7 +175,7 @@ final class Offload {
         }
     }
 
-    /** Attempts requests until the round is full. This alone runs on the shard thread. */
+    /** Attempts requests until the round is full. This is the shard thread's entry point. */
     private void run() {
         long startNanos = work.timer().restart();
         int count = 0;
@@ -192,7 +205,10 @@ final class Offload {
         }
     }
 
-    /** Takes the lane back, and returns the turns, which the caller must conclude. */
+    /**
+     * Returns control of the lane to the event loop, and returns the turns, which the caller must
+     * conclude.
+     */
     List<Turn> end() {
         keyspace.overlay().budget().postponeAbove(Long.MAX_VALUE);
         try {
@@ -211,7 +227,8 @@ final class Offload {
                 count += conclude(turn.client, turn.results.get(i), i == 0) ? 1 : 0;
             } catch (RuntimeException | Error e) {
                 Shortage.rethrow(e);
-                work.clients().kill(turn.client); // it would take the next reply for this one
+                // Close the client, which would mistake the next reply for the lost reply.
+                work.clients().kill(turn.client);
                 work.failures().ofCommand(e);
             }
         }
@@ -222,7 +239,10 @@ final class Offload {
         return count;
     }
 
-    /** The writes of a client that has ended meanwhile commit too, so their events are needed. */
+    /**
+     * Concludes one attempt, and returns whether it has a reply. The events are handled even if the
+     * client has disconnected, because its writes are still committed.
+     */
     private boolean conclude(Client client, Result result, boolean isFirst) {
         Attempt attempt = result.attempt();
         boolean hasReply = attempt.miss() == null && !attempt.isPostponed();
@@ -266,7 +286,10 @@ final class Offload {
         return result;
     }
 
-    /** A blocked client must be served before the next command, which could take its element. */
+    /**
+     * Returns whether an attempt may wake a blocked client. That client must be served before the
+     * next command, which could take the element that it waits for.
+     */
     private boolean wakesClient(Result result) {
         for (KeyEvent event : result.events()) {
             if (work.blocked().mayWake(event)) {

@@ -25,26 +25,44 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets requests wait for the disk outside the event loop. All lanes share it. It decides whether a
- * request may park and what is loaded for it; the package comment has the argument.
+ * Keeps disk reads off the event loop. A request that misses the cache is undone and <i>parks</i>:
+ * its client waits while loader threads read the data, and the request then runs again. To find all
+ * the data, a loader may <i>rehearse</i> the command, that is, run it and discard the output.
+ *
+ * <p>This class decides whether a request may park and what is loaded for it. All lanes share one
+ * instance. The package comment explains why retries are safe.
  */
 final class Parking {
-    /** A rehearsal loads all that a command reads, so it misses again only after an eviction. */
+    /**
+     * How often a single command may park. A rehearsal loads all that the command reads, so it
+     * misses again only after a cache eviction.
+     */
     private static final int PARKS_MAX = 4;
 
-    /** A script or a transaction parks once for each command whose reads were not foreseen. */
+    /**
+     * How often a script or a transaction may park. It parks once for each nested command whose
+     * reads were not predicted.
+     */
     private static final int NESTING_PARKS_MAX = 64;
 
-    /** A request whose undone attempts have taken this long would delay others less by reading. */
+    /**
+     * A request no longer parks once its undone attempts have taken this long in total. Blocking on
+     * the disk then delays other clients less than further retries.
+     */
     private static final long UNDONE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** How long requests whose data is loaded may yield to new ones. */
+    /**
+     * How long the retry of a request whose data is loaded may be delayed in favor of new requests.
+     */
     private static final long YIELD_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(3);
 
     /** The estimated heap size of a read that has not started. */
     private static final int READ_BYTES = 128;
 
-    /** More blocks would evict each other before the retry. */
+    /**
+     * The most reads for one parked client. With more, the loaded blocks would evict each other
+     * before the retry.
+     */
     private static final int READS_MAX = 4096;
 
     private final Loaders loaders;
@@ -55,7 +73,7 @@ final class Parking {
     private long prefetches;
 
     /**
-     * Creates it, without any threads yet.
+     * Creates an instance without starting any threads.
      *
      * @param syncs whether commits wait for an fsync, which all retries should then share
      * @param laneOfKey returns the lane that has a key or a bucket, or null if there is none
@@ -93,10 +111,10 @@ final class Parking {
     }
 
     /**
-     * Returns whether a request may park to load the data of later ones. One park is reserved for
-     * its own data.
+     * Returns whether a request may park to load the data of later requests in its pipeline. One
+     * park is reserved for its own data.
      *
-     * @param request null if it has not been admitted yet
+     * @param request the request, or null if it has not been admitted yet
      */
     static boolean mayParkForOthers(@Nullable Run request) {
         Retry retry = request == null ? null : request.retry();
@@ -168,7 +186,11 @@ final class Parking {
         return awaited == null ? List.of() : awaited.takeLoads();
     }
 
-    /** After one miss that the lookups could not foresee, the next commands probably have more. */
+    /**
+     * Adds a rehearsal of a queued command to the reads, if it reads more than its keys' entries.
+     * After one miss that {@link Lookups} could not predict, the client's next commands will
+     * probably miss too.
+     */
     private void rehearse(@Nullable Step step, List<Runnable> reads) {
         if (step == null || !step.readsFurther()) {
             return;
@@ -184,15 +206,18 @@ final class Parking {
         }
     }
 
-    /** Runs what has missed and cannot park, on any thread. All of its lane wait for its reads. */
+    /**
+     * Runs work that has missed the cache but cannot park, and lets it block on disk reads. The
+     * whole lane waits meanwhile. Any thread may call this.
+     */
     void readInline(Runnable work) {
         statistics.addInlineRead();
         CacheOnly.suspend(work);
     }
 
     /**
-     * Evaluates a condition that a miss leaves without effect, and {@linkplain #readInline waits}
-     * if needed.
+     * Evaluates a condition, and after a cache miss evaluates it again with {@link #readInline}.
+     * The condition must be safe to repeat.
      */
     boolean testInline(BooleanSupplier condition) {
         try {

@@ -12,13 +12,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A walk over the commands that a client will probably run in its planned turn. It follows {@code
- * SELECT}, and shows the commands of a transaction with its {@code EXEC}.
+ * Visits the commands that a client will probably run in its next {@linkplain Turns turn}, without
+ * running them, so that their data can be read ahead. It tracks the database across {@code SELECT},
+ * and visits a transaction's commands when it reaches the {@code EXEC}.
  */
 final class Pipeline {
     interface Visitor {
         /**
-         * Returns whether to continue.
+         * Visits a command, and returns whether to continue.
          *
          * @param request the command's own request, or the {@code EXEC} that runs it
          */
@@ -28,11 +29,11 @@ final class Pipeline {
 
     /**
      * The rest of an interrupted turn is walked, and run, in parts of this many requests. Otherwise
-     * each further interruption would waste the lookups for all of it.
+     * each further interruption would waste the key lookups for all remaining requests.
      */
     static final int PART_REQUESTS_MAX = 64;
 
-    /** A transaction may have many more. */
+    /** The most commands that one walk visits, since a transaction can be very long. */
     private static final int COMMANDS_MAX = 4096;
 
     private final Client client;
@@ -41,10 +42,12 @@ final class Pipeline {
     private int shown;
     private int requests;
 
-    /** What the client has queued already, until the walk has passed its {@code EXEC}. */
+    /** The transaction that was open before the walk, or null once the walk has passed its end. */
     private @Nullable Transaction transaction;
 
-    /** What it will queue after that; null outside a transaction. */
+    /**
+     * The commands that the walk has found for the open transaction; null outside a transaction.
+     */
     private @Nullable List<Transaction.Queued> queued;
 
     private Pipeline(Client client, Visitor visitor) {

@@ -10,7 +10,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The stages of a lane's current round. The {@link Lane} calls them in the order of this file. */
+/**
+ * The stages of a lane's current <i>round</i>, which runs a batch of requests, commits their writes
+ * together and then replies. A <i>sweep</i> is a round that runs {@link Chores}, such as expiry,
+ * instead of requests. The {@link Lane} calls the stages in the order of this file.
+ */
 final class Round {
     private final Workspace work;
     private final Backend backend;
@@ -28,7 +32,7 @@ final class Round {
     private long heldBytes;
 
     /**
-     * Creates it.
+     * Creates the stages, which all rounds of a lane reuse.
      *
      * @param marginBytes the part of a commit that is reserved for a round's earlier commands
      * @param invalidateCaches invalidates all client-side caches
@@ -55,11 +59,13 @@ final class Round {
     }
 
     /**
-     * Decides whose round it is, and holds the writers back if the store or a chore asks for it.
+     * Decides whether this round is a sweep or serves clients, and stalls writing clients if the
+     * store or a chore asks for a delay.
      */
     void plan(LongSupplier writeDelay) {
         startNanos = work.timer().restart();
-        // A sweep runs first after a stall. Another stall right after it would starve the writers.
+        // Do not stall right after a sweep that has written. A sweep runs first after each stall,
+        // so the writing clients would starve.
         boolean followsSweep = chores.isSweep() && hasEffects;
         chores.chooseRound(turns.isStopped());
         if (!followsSweep) {
@@ -67,7 +73,7 @@ final class Round {
         }
     }
 
-    /** Fixes the round's start time, its role and the data that it sees. */
+    /** Fixes the round's start time, its role as leader or follower, and the data that it sees. */
     void begin() {
         dispatcher.beginRound();
         long systemMillis = work.clock().read(startNanos);
@@ -86,7 +92,8 @@ final class Round {
         } else {
             keyspace.overlay().budget().limitCommits(backend.committer().bytesMax() - marginBytes);
         }
-        // After a follower's snapshot, so that none of these slots' keys has been dropped in it.
+        // Read the slots after a follower has taken its snapshot. In the other order, a shard split
+        // in between could remove keys of these slots from the snapshot.
         SlotRange slots = backend.slots();
         if (!slots.equals(keyspace.slots())) {
             keyspace.setSlots(slots);
@@ -96,12 +103,13 @@ final class Round {
         undoLog.beginRound();
     }
 
-    /** Runs the sweep or the clients' turns, and starts the reads for what they have missed. */
+    /** Runs the sweep or the clients' turns, and starts the disk reads for their cache misses. */
     void run() {
         try {
             if (work.divisions().hasWork()) {
                 work.divisions().step();
-                startNanos = work.timer().restart(); // the clients get a whole round
+                // Do not count the work on a rank tree against the clients' time.
+                startNanos = work.timer().restart();
             }
             chores.beginRound();
             if (chores.isSweep()) {
@@ -118,7 +126,10 @@ final class Round {
         }
     }
 
-    /** Does the same for what is left after an offload. */
+    /**
+     * Runs the rest of the round after an {@link Offload}, and starts the disk reads for its cache
+     * misses.
+     */
     void resume() {
         turns.resumeAfterOffload();
         work.loaders().flush();
@@ -167,7 +178,10 @@ final class Round {
                 || (backend.isFollower() && !work.blocked().isEmpty());
     }
 
-    /** Discards what clients rely on, because the shard may have changed without any events. */
+    /**
+     * Invalidates all state derived from the data, such as rank trees, watches and client-side
+     * caches, because the shard may have changed without key events.
+     */
     void distrust() {
         work.ranks().drop(Range.all());
         undoLog.distrust();

@@ -5,9 +5,9 @@ import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The time within a round: its start, on which the nodes of a cluster agree, plus the time that has
- * passed since. Each request runs at a fixed time, by which it sets and checks expiry. Only the
- * thread that runs the round may use this class.
+ * The time within a {@link Round}: its start, on which the nodes of a cluster agree, plus the time
+ * that has passed since. Each request runs at a fixed time, by which it sets and checks expiry.
+ * Only the thread that runs the round may use this class.
  */
 final class RoundClock {
     private static final long MILLI_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -19,7 +19,7 @@ final class RoundClock {
     private long systemStartMicros;
     private long startNanos;
 
-    // The last reading, and its System.nanoTime.
+    // The latest computed time, and the System.nanoTime at which it was computed.
     private long micros;
     private long readNanos;
 
@@ -57,7 +57,10 @@ final class RoundClock {
         return clock.makeUnique(micros);
     }
 
-    /** The monotonic clock limits the step, so that a wrong reading cannot expire any keys. */
+    /**
+     * Advances the time from the system clock, but by no more than the monotonic clock allows, so
+     * that a jump of the system clock cannot expire keys.
+     */
     private void read(long nanos) {
         Instant now = clock.source().instant();
         long passed = now.getEpochSecond() * 1_000_000 + now.getNano() / 1000 - systemStartMicros;

@@ -2,7 +2,10 @@ package dev.logkv.server.lane;
 
 import dev.logkv.server.connection.Owner;
 
-/** A {@link Lane} as its own parts know it: they can ask for rounds, and yield the loop. */
+/**
+ * The operations of a {@link Lane} that its components use: scheduling rounds, and letting other
+ * tasks of the event loop run.
+ */
 interface Scheduler extends Owner {
 
     void scheduleRound();
@@ -10,12 +13,15 @@ interface Scheduler extends Owner {
     /** Schedules a sweep, which is a round of the {@link Chores}. */
     void scheduleSweep();
 
-    /** Runs an action that uses the lane's state outside a round: now, or after its offload. */
+    /**
+     * Runs an action that uses the lane's state outside a round. If a shard thread is using the
+     * lane (see {@link Offload}), the action waits until that thread has finished.
+     */
     void whenOnLoop(Runnable action);
 
     /**
-     * Runs other tasks of the event loop in the middle of a command. To them, the lane looks as
-     * during an offload.
+     * Runs other tasks of the event loop in the middle of a command. Meanwhile the lane counts as
+     * in use by a shard thread, so these tasks leave its state alone.
      */
     void interrupt(Runnable tasks);
 }

@@ -20,19 +20,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clients and jobs that wait in a {@link Lane}. It runs as many of them as fit into a round.
+ * The clients and jobs that wait in a {@link Lane}. It runs as many of them as fit into a {@link
+ * Round}.
  *
  * <p>A client's <i>turn</i> is a short pipeline, as {@link TurnBounds} defines it, and no other
  * client runs in the middle of it. A turn that is interrupted, by the end of the round or by a wait
- * that only the server causes, leaves its client as the lane's <i>holder</i>. The following rounds
- * run only the holder until its turn is over.
+ * that the server imposes, such as for a disk read, leaves its client as the lane's <i>holder</i>.
+ * The following rounds run only the holder until its turn is over.
  */
 final class Turns {
     // The target for the commands in a round. A further turn begins only if a turn as long as the
     // previous one would still fit.
     private static final int ROUND_COMMANDS_MAX = 1024;
 
-    // A round with few commands may take longer, so that slow ones share a commit.
+    // A round with fewer than FEW_COMMANDS commands may exceed its time limit by this factor, so
+    // that slow commands still share a commit.
     private static final int FEW_COMMANDS = 8;
     private static final int FEW_COMMANDS_TIME_FACTOR = 50;
 
@@ -41,7 +43,10 @@ final class Turns {
 
     private static final int LITTLE_INPUT_BYTES = 1 << 10;
 
-    /** A holder loses the lane once it has waited this many ticks for output to be read. */
+    /**
+     * A holder loses the lane once it has waited this many {@linkplain #tick ticks} for clients to
+     * read their replies.
+     */
     private static final int READER_TICKS_MAX = 10;
 
     private final Workspace work;
@@ -57,14 +62,16 @@ final class Turns {
     private final long roundNanosMax;
     private final long roundBytesMax;
 
-    // The lane pins the clients in these two queues.
+    // The clients that wait for a turn, and the clients that move to another lane once the round's
+    // replies are sent. Both are pinned, so that no other lane can take them.
     private final ArrayDeque<Client> ready = new ArrayDeque<>();
     private final ArrayDeque<Client> leaving = new ArrayDeque<>();
 
     private final ArrayDeque<Runnable> jobs = new ArrayDeque<>();
 
     /**
-     * The client whose interrupted turn comes first, or null. An extra pin keeps it in this lane.
+     * The client whose interrupted turn comes first, or null. It stays {@linkplain Client#pin
+     * pinned} to this lane even while it is not queued.
      */
     private @Nullable Client holder;
 
@@ -76,7 +83,10 @@ final class Turns {
     private long roundStartNanos;
     private boolean isStopped;
 
-    /** Whether the round's offload is over. There is at most one, which bounds the hand-offs. */
+    /**
+     * Whether the round's {@link Offload} is over. A round has at most one, which limits the
+     * hand-offs between threads.
+     */
     private boolean hasOffloaded;
 
     Turns(Workspace work, Dispatcher dispatcher, Offload offload, RoundTimer roundTimer) {
@@ -98,13 +108,15 @@ final class Turns {
         client.beginQueueing(roundTimer.nanos());
         client.pin(lane);
         if (client.input().awaitsThread()) {
-            ready.addFirst(client); // so that no other reply waits for its round
+            // A request that needs a shard thread goes first, so that no earlier reply has to wait
+            // for the end of its long round.
+            ready.addFirst(client);
         } else {
             ready.add(client);
         }
     }
 
-    /** Has the queued clients choose their lane again. */
+    /** Empties the queue, and routes each client again, possibly to another lane. */
     void routeAgain() {
         List<Client> queued = List.copyOf(ready);
         ready.clear();
@@ -127,7 +139,10 @@ final class Turns {
         releaseHolder();
     }
 
-    /** Counts the time for which slow readers keep the lane waiting. Call it before a round. */
+    /**
+     * Counts one tick of the server's periodic timer, and releases a holder that has waited too
+     * long for replies to be read. Call this before a round.
+     */
     void tick() {
         Client client = holder;
         if (client != null && client.awaitsReaders() && ++holderReaderTicks > READER_TICKS_MAX) {
@@ -148,7 +163,10 @@ final class Turns {
                 || (!isStopped && (hasNextTurn() || blocked.mayResume()));
     }
 
-    /** Lets the clients move on that have waited for the round's replies to be sent. */
+    /**
+     * Ends the round's lookups, and releases the clients that had to wait for the round's replies
+     * before changing lanes.
+     */
     void endRound() {
         work.lookups().endRound();
         while (!leaving.isEmpty()) {
@@ -235,12 +253,16 @@ final class Turns {
             if (client.state() instanceof Queued(long sinceNanos)) {
                 runTurn(client, sinceNanos);
             } else {
-                client.unpin(); // it has ended
+                // The client has disconnected while it was queued.
+                client.unpin();
             }
         }
     }
 
-    /** Returns whether a queued client may run. It first releases a holder that has left. */
+    /**
+     * Returns whether a queued client may run. It first releases the holder if it has disconnected
+     * or the lane has become a follower.
+     */
     private boolean hasNextTurn() {
         if (holder != null && (holder.hasEnded() || lane.isFollower())) {
             releaseHolder();
@@ -267,12 +289,15 @@ final class Turns {
         ready.addAll(others);
     }
 
-    /** Runs what must precede any further request. */
+    /**
+     * Runs the work that precedes any further request: queued jobs, and blocked commands that can
+     * resume or have timed out.
+     */
     private void runPendingWork() {
         while (!jobs.isEmpty()) {
             jobs.remove().run();
         }
-        // After a stop, an element that is popped might not reach its client any more.
+        // A stopped lane resumes no blocked command: the popped element might not reach its client.
         while (blocked.mayResume() && hasRoom() && !isStopped) {
             BlockedClients.Resumption next = blocked.next();
             if (next != null) {
@@ -307,7 +332,8 @@ final class Turns {
         int requestsLeft = client.isMidTurn() ? Pipeline.PART_REQUESTS_MAX : Integer.MAX_VALUE;
         try {
             if (work.pause().isOnlyStalled() && work.lookups().turnMayWrite(client)) {
-                // A writer waits before its turn, because a holder would block the readers.
+                // During a write stall, a writing client waits before its turn begins. In the
+                // middle of the turn, it would become the holder and block the readers too.
                 work.pause().holdForStall(client);
                 return;
             }
@@ -326,7 +352,8 @@ final class Turns {
             hadLongTurn |= lastTurnCommands >= LONG_TURN_COMMANDS;
             if (client.isWaiting() && !client.isBlocked()) {
                 client.keepQueuedTime(queuedNanos);
-                earlierCommands += client.isParked() ? 1 : 0; // its retry counts instead
+                // Do not count a request that waits for the disk, since its retry is counted.
+                earlierCommands += client.isParked() ? 1 : 0;
             }
             roundTimer.ranTurn(queuedNanos, roundCommands - earlierCommands);
         } finally {
@@ -336,7 +363,11 @@ final class Turns {
         }
     }
 
-    /** A pending request is for another lane, or is the next part of one that has just run. */
+    /**
+     * Ends a client's turn, and wakes the client if it has more to run. If it has a pending request
+     * (for another lane, or the next part of a request) and unsent replies, it first waits for the
+     * end of the round.
+     */
     private void endTurn(Client client, boolean mayHaveMore) {
         updateHolder(client);
         boolean moves = client.isRunning() && client.input().hasPending();
@@ -355,14 +386,18 @@ final class Turns {
     }
 
     /**
-     * Marks a turn as begun, unless it has yielded, or the lane is a follower, whose data changes
-     * between rounds anyway.
+     * Marks a turn as begun, so that no other client may interrupt it. This does not apply if the
+     * turn has already let other clients run, or on a follower, whose data changes between rounds
+     * anyway.
      */
     private void markMidTurn(Client client) {
         client.setMidTurn(!lane.isFollower() && !client.input().turn().hasYielded());
     }
 
-    /** Makes a client that stops running the holder, if its turn has begun and continues here. */
+    /**
+     * Updates the holder when a client stops running. The client is the holder if its turn has
+     * begun and will continue in this lane.
+     */
     private void updateHolder(Client client) {
         ClientInput input = client.input();
         boolean continues =
@@ -424,7 +459,10 @@ final class Turns {
         return true;
     }
 
-    /** Returns false for a request that only prepares a connection or a transaction. */
+    /**
+     * Returns whether a request begins the uninterruptible part of a turn. Requests that only set
+     * up a connection or a transaction do not.
+     */
     private static boolean concernsOthers(Client client, Request request) {
         return request instanceof Run run
                 ? !run.command().has(Flag.HANDSHAKE) && !run.command().has(Flag.BEGINS_TRANSACTION)

@@ -4,7 +4,7 @@
  * dev.logkv.server.lane.Backend} makes a lane standalone or replicated.
  *
  * <p><b>Threads.</b> Every round begins and ends on the event loop. A lane has its own keyspace,
- * dispatcher, watches, blocked clients and outbox. What it shares with others is in {@code node},
+ * dispatcher, watches, blocked clients and outbox. The state that lanes share is in {@code node},
  * in a few counters, or in the memory budget of the rank trees. It reaches another lane in three
  * ways, all on the loop: it wakes a client or submits a job, it releases a client's watches, and it
  * appends an invalidation to the outbox that has the client's replies. A commit may complete on any
@@ -13,9 +13,11 @@
  * <p><b>A round</b> has three steps, and the next round starts only after the third.
  *
  * <ol>
- *   <li>{@code Turns} runs queued clients until a limit of commands, bytes or time. Handlers write
- *       to the overlay, not to the store, and read through it, so each sees all earlier commands. A
- *       turn that does not fit continues in the next round, before any other client's.
+ *   <li>{@code Turns} gives each queued client a <i>turn</i>, in which it runs a short pipeline,
+ *       until the round reaches a limit of commands, bytes or time. Handlers write to the
+ *       <i>overlay</i>, a buffer of pending writes, not to the store, and read through it, so each
+ *       sees all earlier commands. A turn that does not fit continues in the next round, before any
+ *       other client's.
  *   <li>The backend commits the overlay's effects as one atomic batch. All clients of the round
  *       share that write and its fsync, which is why the rate rises with the number of clients.
  *   <li>The outbox sends the replies.
@@ -26,10 +28,10 @@
  * clients: eviction, splits and expiry.
  *
  * <p>Commands are thus serial, and {@code INCR}, {@code EXEC} and scripts need no locks or retries.
- * Rounds do not overlap, because the next one would read writes whose commit can still fail. A
- * command that writes more than fits into a commit after a full round <i>spills</i> to the store,
- * and {@code UndoLog} keeps it atomic. A read with a large reply leaves the round with a snapshot,
- * and {@code DeferredReads} keeps it at its place in the order.
+ * Rounds do not overlap, because the next one would read writes whose commit could still fail. A
+ * command that writes more than fits into a commit after a full round <i>spills</i>: it writes to
+ * the store in several commits, and {@code UndoLog} keeps it atomic. A read with a large reply runs
+ * after the round, on a snapshot from its place in the command order ({@code DeferredReads}).
  *
  * <p><b>Shard threads.</b> With several shards, the first step passes the {@linkplain
  * dev.logkv.server.command.Command#isShardLocal local} requests to a shard thread, as one {@code
@@ -38,20 +40,21 @@
  * loop handles the replies, events and statistics afterwards, in order. Every other use of the
  * lane's data is part of a round, or waits in {@link dev.logkv.server.lane.Lane#whenOnLoop}. To the
  * rest of the node, an offload thus looks like a round that has run when it was admitted, and
- * commits slowly. Two cases end it early, and the round continues on the loop:
+ * commits slowly. Two cases end an offload early, and the round continues on the loop:
  *
  * <ul>
  *   <li>a command has changed a key for which a client is blocked, and that client comes next;
- *   <li>a request needs the node, or more than a thread's share of the memory. It is undone like
- *       one that parks ({@link dev.logkv.server.spi.Postponed}).
+ *   <li>a request needs the node's shared state, or more than a thread's share of the memory. It is
+ *       undone and retried ({@link dev.logkv.server.spi.Postponed}).
  * </ul>
  *
- * <p>A request that must spill is undone on the loop too, and moves to the next offload, where it
- * may. That also holds with one shard and on a standalone server. The latter meanwhile serves reads
- * from the state before that offload, in a second lane ({@link
- * dev.logkv.server.lane.EarlierState}). Nothing of the offload has been acknowledged then, so they
- * take effect before it. That lane also answers the commands that set up or check a connection. It
- * does so on a node too while a busy script polls the event loop ({@code node.BusyScripts}).
+ * <p>A request that must spill while it runs on the loop is undone, and retried in the next
+ * offload, where it may spill. This also applies with one shard and on a standalone server. A
+ * standalone server meanwhile serves reads in a second lane, from a snapshot taken before the
+ * offload ({@link dev.logkv.server.lane.EarlierState}). No write of the offload has been
+ * acknowledged yet, so these reads are ordered before it. The second lane also answers the commands
+ * that set up or check a connection, as it does on a cluster node while a busy script polls the
+ * event loop ({@code node.BusyScripts}).
  *
  * <p><b>When a reply may leave.</b> Only after the commit, so an acknowledged write is as durable
  * as the backend makes it. A read waits too, since it may have seen a write of its round. On a
@@ -69,16 +72,16 @@
  *
  * <p><b>A failed commit</b> discards the writes of the whole round, because the overlay was drained
  * and the store is the only copy. Each reply that wrote, or used data after a write, becomes an
- * error; on a leader, each that used data at all. Blocked clients are checked again, since popped
- * elements are back. Watches that the round made dirty stay dirty, which costs a retry and is safe.
- * On a replica the entry may still be applied later, without any events. The lane then
+ * error; on a leader, so does each reply that used any data. Blocked clients are checked again,
+ * since popped elements are back. Watches that the round made dirty stay dirty, which costs a retry
+ * and is safe. On a replica the entry may still be applied later, without any events. The lane then
  * <i>distrusts</i> its data: all its watches become dirty, and client-side caches are invalidated.
  * It does the same when a leadership ends.
  *
  * <p><b>Lookups.</b> Before a client's turn, {@code Lookups} reads the keys and members that the
  * next requests of several clients name, all together, so that their cache misses overlap. The
- * overlay keeps the results below its pending writes, and only until the round ends. Handlers find
- * the results there like any other key.
+ * overlay caches the results until the round ends, and handlers find them there with ordinary
+ * reads. Pending writes take precedence over cached results.
  *
  * <p><b>Disk reads: park, load, retry.</b> The method is H-Store's anti-caching (DeBrabant et al.,
  * VLDB 2013). A round runs in {@link dev.logkv.CacheOnly}, so a read that would wait for the disk
@@ -93,8 +96,8 @@
  *       reads depend on reads, they <i>rehearse</i> the command: they run its handler on a private
  *       keyspace and discard all output ({@code Rehearsals}). After an unforeseen miss, they also
  *       rehearse the rest of the client's transaction and {@code Pipeline}.
- *   <li>The request is admitted again, like one that has waited for a pause. It is checked against
- *       the current user, leader and watches, and runs from the start.
+ *   <li>The request is admitted again, as after {@code CLIENT PAUSE}. It is checked against the
+ *       current user, leader and watches, and runs from the start.
  * </ol>
  *
  * <p>Only immutable blocks cross threads, never a result. A request thus takes effect in the one
@@ -102,13 +105,14 @@
  * rehearsal costs only time, and Raft sees nothing of this. An undone attempt must leave no trace:
  * {@code EXEC} restores its transaction and watches, and {@code Tally} holds the statistics of
  * nested commands back. All attempts share a random seed, or {@code SPOP} would favor cached
- * members. Scripts are not rehearsed, because loaders have no interpreter; the command that has
- * missed is, so a script parks once for each read that its declared keys do not cover.
+ * members. Scripts are not rehearsed, because loaders have no interpreter. Only the nested command
+ * that has missed is rehearsed, so a script parks once for each read that its declared keys do not
+ * cover.
  *
  * <p>A request also parks while {@code Divisions} builds the rank tree of its sorted set.
  *
- * <p>What cannot park reads <i>inline</i>, on the thread that runs it, and is counted for {@code
- * INFO}:
+ * <p>Work that cannot park reads <i>inline</i>: it blocks its thread on the disk. These cases are
+ * counted for {@code INFO}:
  *
  * <ul>
  *   <li>a request that has parked too often, or reads more than a rehearsal may, such as {@code

@@ -23,9 +23,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Writes the keys of a snapshot to a new store that has no server, with the code of {@code
- * RESTORE}. A value of any size is written in parts. There is no undo log, so the caller must
- * discard the store after a failure. Not thread-safe.
+ * Writes the keys of a Redis snapshot (an RDB file) to a new store that has no server, with the
+ * code of {@code RESTORE}. A value of any size is written in parts. There is no undo log, so the
+ * caller must discard the store after a failure. Not thread-safe.
  *
  * <p>The loader's clock stays at the epoch, so every key and field keeps its deadline, even one
  * that has passed. The server that gets the store expires them.
@@ -41,7 +41,7 @@ public final class KeyLoader {
     private final Spill spill = new StoreSpill();
     private long keyCount;
 
-    /** Starts with an empty store. */
+    /** Creates a loader for a store, which must be empty. */
     public KeyLoader(LogKV store) {
         this.store = store;
         overlay = new Overlay(store, Long.MAX_VALUE);
@@ -53,7 +53,8 @@ public final class KeyLoader {
     /**
      * Adds a key. Like Redis, it skips an empty collection.
      *
-     * @throws CommandException with the reason, if a server cannot hold the key as it is
+     * @throws CommandException with the reason, if a server cannot store the key without losing
+     *     information
      * @throws RdbException if the value is malformed
      */
     public void add(RdbFile.Key key) {

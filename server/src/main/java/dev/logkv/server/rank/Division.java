@@ -9,15 +9,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides the large leaf around a query's target, in short steps. Each step scans some keys at one
- * end of the leaf, and makes small leaves of them. The two ends take turns, so the work is in
- * proportion to the target's distance from the nearer one. The tree is exact after every step, and
- * other commands may change it in between. Confined to the lane.
+ * Splits the large leaf of a {@link RankTree} that contains a query's target. Splitting requires a
+ * scan of the leaf's keys, so it proceeds in short steps between which other clients can run.
+ *
+ * <p>Each step scans some keys at one end of the leaf, and turns them into small leaves. Steps
+ * alternate between the two ends, so the work is proportional to the target's distance from the
+ * nearer end. The tree's counts are exact after every step, and other commands may change the set
+ * between steps. Confined to the <i>lane</i>, which runs one store's commands serially in batches
+ * called <i>rounds</i>.
  */
 public final class Division {
     /**
-     * Thrown by a rank query whose leaf is too large to divide at once. The lane parks the request,
-     * divides the leaf over several rounds, and runs the request again.
+     * Thrown by a rank query whose leaf is too large to divide at once. The lane suspends (parks)
+     * the request, divides the leaf over several rounds, and runs the request again.
      */
     public static final class Pending extends CacheMiss {
         @Serial private static final long serialVersionUID = 1;
@@ -43,6 +47,8 @@ public final class Division {
     private final KeyRanks set;
     private final RankTree tree;
     private final Target target;
+
+    /** Whether the next step scans backward from the leaf's upper end. */
     private boolean isAtEnd;
 
     Division(RankIndex index, KeyRanks set, RankTree tree, Target target) {
@@ -52,12 +58,18 @@ public final class Division {
         this.target = target;
     }
 
-    /** Returns whether the query should run again. */
+    /**
+     * Returns whether the query should run again, because its leaf is small or the tree was
+     * dropped.
+     */
     public boolean isDone() {
         return tree.isDropped() || (!awaitsCommit() && largeLeaf() == null);
     }
 
-    /** Returns whether a follower must first finish applying a commit that the tree has missed. */
+    /**
+     * Returns whether the build must wait until a follower has applied a commit that began before
+     * the tree existed. The tree is not told of that commit's changes.
+     */
     public boolean awaitsCommit() {
         return !index.mayBegin(tree);
     }
@@ -75,7 +87,8 @@ public final class Division {
             for (long passed = leafKeys; passed <= keysMax; passed += leafKeys) {
                 byte[] last = KeyRanks.advance(scan, leafKeys - 1);
                 byte[] next = KeyRanks.advance(scan, 1);
-                // The shortest key that separates the two, and has a whole score.
+                // The boundary is the shortest prefix that separates the two keys and includes all
+                // eight bytes of the score.
                 int length = Math.max(Long.BYTES, Arrays.mismatch(last, next) + 1);
                 tree.divide(
                         Arrays.copyOf(isAtEnd ? last : next, length),
@@ -85,7 +98,10 @@ public final class Division {
         isAtEnd = !isAtEnd;
     }
 
-    /** Returns a task that reads the keys of the next step on any overlay, to load them. */
+    /**
+     * Returns a task that reads the keys of the next step on any overlay, to bring them into the
+     * cache.
+     */
     public Consumer<Overlay> readAhead() {
         Span leaf = largeLeaf();
         boolean isReversed = isAtEnd;
@@ -101,7 +117,7 @@ public final class Division {
     /**
      * Completes the division, and returns the target's leaf, or null if the tree has no leaves.
      *
-     * @throws Pending instead, if the request may park and the work is long
+     * @throws Pending if the request may park and the leaf has more keys than one step scans
      */
     @Nullable Span runOrPark(Overlay overlay, boolean mayPark) {
         Span leaf = largeLeaf();

@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.function.BiFunction;
 
 /**
- * Converts between the keys of one score index and their ranks: the tree gives a leaf, and a scan
- * counts within it. It is valid until the command changes the set. Its queries throw {@link
- * Division.Pending} if the tree needs much work first.
+ * Converts between the keys of a sorted set's score index and their ranks. The {@link RankTree}
+ * narrows a query to one leaf, and a scan counts the keys within that leaf. An instance is valid
+ * until the command changes the set. Queries throw {@link Division.Pending} if much of the tree
+ * must be built first.
  *
  * @param size the number of the set's members
  * @param scanner opens a scan of a range of this score index, on any overlay of the store
@@ -22,15 +23,18 @@ public record KeyRanks(
         long size,
         BiFunction<Overlay, Range, Scan> scanner) {
 
-    /** Passing this many keys costs about as much as a seek. */
+    /** Scanning past this many keys costs about as much as a seek. */
     public static final int STEPS_MAX = 32;
 
-    /** A set gets no tree for a count or an offset of up to this many keys, as in a queue. */
+    /**
+     * Counts and offsets of up to this many keys are scanned without building a tree, so a set that
+     * is used as a queue never needs one.
+     */
     private static final int TREELESS_STEPS_MAX = 512;
 
     /**
-     * Returns up to how many members a query should pass instead of asking for ranks. That is more
-     * in a large set without a tree, which would take long to build.
+     * Returns the most members that a query should scan before it uses the rank tree instead. The
+     * limit is higher for a large set without a tree, because building the tree takes long.
      */
     public int stepsMax() {
         return view.hasTree(id)
@@ -71,7 +75,10 @@ public record KeyRanks(
         }
     }
 
-    /** Prepares a large set for any query: a division reaches the middle of a leaf last. */
+    /**
+     * Builds the tree of a large set ahead of its queries. It looks up the middle rank, because a
+     * {@link Division} works from both ends and so covers the whole leaf.
+     */
     public void prepare() {
         if (size > Division.STEP_KEYS) {
             var _ = find(new Target(null, size / 2));
@@ -92,7 +99,7 @@ public record KeyRanks(
         return keys;
     }
 
-    /** Passes a number of keys, which must exist, and returns the last. */
+    /** Advances a scan by a number of keys, which must exist, and returns the last key. */
     static byte[] advance(Scan scan, long steps) {
         for (long step = 0; step < steps; step++) {
             if (!scan.next()) {

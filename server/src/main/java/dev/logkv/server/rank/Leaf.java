@@ -7,17 +7,21 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A counted range of a score index, from its start up to the start of the next leaf. It is also a
- * node of the treap (a randomized binary search tree) that orders the leaves of a {@link RankTree}.
- * The static methods take the root of a subtree, which is null if that is empty. Not thread-safe.
+ * A key range of a sorted set's score index, and the number of keys in it. The range extends from
+ * the leaf's start key up to the next leaf's start key. It is also a node of the treap (a
+ * randomized binary search tree) that orders the leaves of a {@link RankTree}. The static methods
+ * take the root of a subtree, which is null if that is empty. Not thread-safe.
  */
 final class Leaf {
-    /** The estimated heap size without the content of the start. */
+    /** The estimated heap size without the bytes of the start key. */
     private static final int OVERHEAD_BYTES = 80;
 
     final byte[] start;
 
-    /** The score of the start. It decides most comparisons without a further cache miss. */
+    /**
+     * The score in the start key. This copy decides most comparisons without the CPU cache miss of
+     * reading the array.
+     */
     private final long score;
 
     private final int priority = ThreadLocalRandom.current().nextInt();
@@ -29,6 +33,8 @@ final class Leaf {
 
     @Nullable Leaf left;
     @Nullable Leaf right;
+
+    /** A cached copy of the leaf's keys, or null. */
     @Nullable KeyList keys;
 
     Leaf(byte[] start, long count) {
@@ -46,7 +52,10 @@ final class Leaf {
         return score == other ? Arrays.compareUnsigned(start, key) > 0 : score > other;
     }
 
-    /** Changes the count of a key's leaf, and returns that leaf, or null if all start after it. */
+    /**
+     * Adds to the count of the leaf that contains a key, and returns that leaf. Returns null if all
+     * leaves start after the key.
+     */
     static @Nullable Leaf count(@Nullable Leaf root, byte[] key, long change) {
         if (root == null) {
             return null;

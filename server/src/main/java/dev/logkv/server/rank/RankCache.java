@@ -4,14 +4,15 @@ import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 
 /**
- * The memory budget of all rank trees of a server. The trees may take half of it, and then shrink
- * in turn. Key lists use the rest, and the oldest is evicted first. Callers of the package-private
- * methods hold its monitor.
+ * The memory budget of all rank trees of a server. The trees may use half of the budget; beyond
+ * that, they are shrunk in round-robin order. The rest is for {@linkplain KeyList key lists}, the
+ * cached keys of single leaves, which are evicted oldest first. Callers of the package-private
+ * methods must hold this object's monitor.
  */
 public final class RankCache {
     /**
-     * A full cache admits one of this many key lists. Otherwise random queries of a large set would
-     * replace a list each, and fill the heap's old generation with garbage.
+     * A full cache admits only one in this many new key lists. Otherwise random queries of a large
+     * set would each evict a list, and fill the heap's old generation with garbage.
      */
     private static final int ADMISSION_INTERVAL = 64;
 

@@ -12,10 +12,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rank trees of one lane, which always count the data that its overlay shows. Commands report
- * their changes, and a journal reverses those of a savepoint that is rolled back. A follower gets
- * its changes from {@link ReplicatedChanges}. Whenever a change is not known exactly, the trees
- * that it may affect are dropped. Not thread-safe.
+ * The {@linkplain RankTree rank trees} of one <i>lane</i>, which runs a store's commands serially
+ * and commits them in batches called <i>rounds</i>. The trees' counts must always match the data
+ * that commands see in the {@link Overlay}, including uncommitted writes.
+ *
+ * <p>Commands therefore report their changes, and a journal reverses the changes of a savepoint
+ * that is rolled back. A follower gets its changes from {@link ReplicatedChanges}. Whenever a
+ * change is not known exactly, the trees that it may affect are dropped. Not thread-safe.
  */
 public final class RankIndex extends RankView implements Overlay.Journal {
     /** The estimated heap size of a change without the content of its key. */
@@ -31,7 +34,10 @@ public final class RankIndex extends RankView implements Overlay.Journal {
     private final Overlay overlay;
     private final Trees trees;
 
-    /** The current request's changes, also to sets without a tree: it may still create one. */
+    /**
+     * The current request's changes, for rollback. Sets without a tree are included, because the
+     * request may still build their tree.
+     */
     private List<Change> journal = new ArrayList<>();
 
     private long journalBytes;
@@ -42,7 +48,10 @@ public final class RankIndex extends RankView implements Overlay.Journal {
      */
     private final Set<Long> unjournaled = new TreeSet<>();
 
-    /** The current request's results since its last change, for {@link #frozen}; or null. */
+    /**
+     * The results of the current request's rank queries since its last change, or null. {@link
+     * #frozen} passes them on.
+     */
     private @Nullable List<Result> results;
 
     /**
@@ -53,7 +62,10 @@ public final class RankIndex extends RankView implements Overlay.Journal {
     private long roundVersion;
     private @Nullable ReplicatedChanges replicated;
 
-    /** The store's sequence number in this round, or the maximum if only the lane writes. */
+    /**
+     * The sequence number of this round's snapshot, or {@link Long#MAX_VALUE} if only the lane
+     * writes to the store.
+     */
     private long sequence = Long.MAX_VALUE;
 
     public RankIndex(RankCache cache, Overlay overlay) {
@@ -63,10 +75,11 @@ public final class RankIndex extends RankView implements Overlay.Journal {
     }
 
     /**
-     * Follows the commits of a replica, if it reports them.
+     * Subscribes to a replica's commits, if it supports that, to keep the trees current on a
+     * follower.
      *
      * @param bucket the name of the scores bucket
-     * @param onBacklog must have the lane begin a round soon; it runs on any thread
+     * @param onBacklog called on any thread when many changes are queued; it must schedule a round
      */
     public void follow(Replica replica, String bucket, Runnable onBacklog) {
         var changes = new ReplicatedChanges(trees, replica.store(), bucket, onBacklog);
@@ -74,7 +87,7 @@ public final class RankIndex extends RankView implements Overlay.Journal {
     }
 
     /**
-     * Brings the trees to the data of a new round.
+     * Updates or drops the trees, so that they match the data of a new round.
      *
      * @param writes false if something other than the lane changes the store
      */
@@ -155,8 +168,9 @@ public final class RankIndex extends RankView implements Overlay.Journal {
     }
 
     /**
-     * A read with a large reply runs again on a frozen copy, when its set may have changed. The
-     * view therefore also has the results of its first run.
+     * Returns a read-only view of the current state, for a read with a large reply that runs again
+     * later on a snapshot. The trees may have changed by then, so the view includes the query
+     * results of the read's first run.
      */
     @Override
     public RankView frozen() {
@@ -180,10 +194,12 @@ public final class RankIndex extends RankView implements Overlay.Journal {
             Span find(KeyRanks set, Target target) {
                 Span span = trees.find(set, target, Long.MAX_VALUE);
                 if (span.isLong()) {
-                    throw new Postponed(); // ends the rehearsal; the lane divides the leaf
+                    // End the dry run. The lane divides the leaf when it runs the request.
+                    throw new Postponed();
                 }
                 if (span.count() > 0) {
-                    var _ = set.keysIn(span); // the lane may read all of them
+                    // Load all keys of the leaf, since the real run may read them.
+                    var _ = set.keysIn(span);
                 }
                 return span;
             }
@@ -208,7 +224,9 @@ public final class RankIndex extends RankView implements Overlay.Journal {
         }
         Span span = tree.find(target, version);
         if (span == null || span.isLarge()) {
-            // A request that parks is rolled back, and would lose an unjournaled tree each time.
+            // A request that waits (parks) for a division is rolled back first, which drops the
+            // tree of an unjournaled set. Such a request would never finish, so it divides the leaf
+            // at once.
             boolean mayPark = CacheOnly.isActive() && !unjournaled.contains(set.id());
             span = new Division(this, set, tree, target).runOrPark(overlay, mayPark);
         }
@@ -222,7 +240,10 @@ public final class RankIndex extends RankView implements Overlay.Journal {
         return span;
     }
 
-    /** Returns whether a tree learns of every commit that the current round does not see. */
+    /**
+     * Returns whether a tree may be initialized from this round's data. That requires that every
+     * commit missing from the round's snapshot will be reported to the tree.
+     */
     boolean mayBegin(RankTree tree) {
         return sequence > tree.unseenSequence;
     }

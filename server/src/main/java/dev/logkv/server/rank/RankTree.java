@@ -7,10 +7,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@linkplain Leaf leaves} of one score index. Thread-safe: only its lane changes the counts,
- * but other threads read them, and may {@linkplain #shrink shrink} or {@linkplain #drop drop} the
- * tree between any two calls. Each change allocates before it modifies anything, so an exhausted
- * heap leaves the counts exact.
+ * An in-memory order-statistic tree over the score index of one sorted set. It divides the index
+ * into key ranges, the {@linkplain Leaf leaves}, and counts the keys in each. A key's rank is the
+ * sum of the earlier leaves' counts plus its offset within its leaf, so a query scans only one
+ * leaf.
+ *
+ * <p>Thread-safe: only the <i>lane</i>, which runs the store's commands serially, changes the
+ * counts, but other threads read them, and may {@linkplain #shrink shrink} or {@linkplain #drop
+ * drop} the tree between any two calls. Each change allocates before it modifies anything, so an
+ * exhausted heap leaves the counts exact.
  */
 final class RankTree {
     /** The number of keys in a new leaf, unless the tree had to shrink. */
@@ -19,28 +24,38 @@ final class RankTree {
     /** The estimated heap size without the leaves, including its entries in two maps. */
     private static final int OVERHEAD_BYTES = 192;
 
-    /** A larger leaf gets no {@link KeyList}, which every write would search. */
+    /**
+     * The most keys in a leaf that gets a {@link KeyList}. Every write to the leaf searches that
+     * list linearly.
+     */
     private static final int LISTED_KEYS_MAX = 512;
 
     private final RankCache cache;
     private final Consumer<RankTree> onDrop;
 
-    /** Null until the tree has {@linkplain #begin begun}, and after it was dropped. */
+    /** The root of the leaves' search tree; null before {@link #begin} and after {@link #drop}. */
     private @Nullable Leaf root;
 
     private long size;
+
+    /** The {@link RankIndex} version at which the tree was initialized or last changed. */
     private long version;
+
     private long leaves;
 
-    /** Whether a further query has used it since it was begun, or last asked to shrink. */
+    /**
+     * Whether a query other than the first has used the tree since the last call of {@link
+     * #shrink}.
+     */
     private boolean isReused;
 
     private volatile long leafKeys = LEAF_KEYS_MIN;
     private volatile boolean isDropped;
 
     /**
-     * The store's sequence number before the last replicated commit that did not know this tree. A
-     * follower can begin the tree only in a snapshot with a higher number. Confined to the lane.
+     * The store's sequence number just before the last replicated commit that began before this
+     * tree existed. That commit is not reported to the tree, so a follower may initialize the tree
+     * only from a snapshot with a higher number. Confined to the lane.
      */
     long unseenSequence;
 
@@ -52,7 +67,9 @@ final class RankTree {
         }
     }
 
-    /** Starts a query. The first makes the whole set a single leaf. */
+    /**
+     * Prepares the tree for a query. The first call initializes it with one leaf for the whole set.
+     */
     void begin(long setSize, long currentVersion) {
         synchronized (cache) {
             if (root == null && !isDropped) {
@@ -85,14 +102,15 @@ final class RankTree {
         return isDropped;
     }
 
-    /** Returns whether the lane has changed or begun the tree after a version. */
+    /** Returns whether the lane has changed or initialized the tree after the given version. */
     boolean isNewerThan(long other) {
         return version > other;
     }
 
     /**
-     * Returns the leaf of a target, or the answer if that leaf has a key list. Returns null if the
-     * tree has no leaves, or is newer than a version.
+     * Returns the range of the leaf that contains a target, or the exact {@linkplain Span#answer
+     * answer} if that leaf has a key list. Returns null if the tree has no leaves, or is newer than
+     * {@code versionMax}.
      */
     @Nullable Span find(Target target, long versionMax) {
         synchronized (cache) {
@@ -121,7 +139,10 @@ final class RankTree {
     }
 
     /**
-     * Starts a new leaf at a key whose rank is known, and which lies between two keys of a leaf.
+     * Splits a leaf in two.
+     *
+     * @param start the start of the upper leaf, which must be between two keys of the old leaf
+     * @param rank the number of the set's keys before {@code start}
      */
     void divide(byte[] start, long rank) {
         synchronized (cache) {
@@ -155,8 +176,8 @@ final class RankTree {
 
     /**
      * Frees memory by doubling the size of the leaves. A tree that would then have fewer leaves
-     * than keys in a leaf is dropped instead. One that is in use is spared once. The caller holds
-     * the cache's monitor.
+     * than keys in a leaf is dropped instead. A recently used tree is skipped once. The caller
+     * holds the cache's monitor.
      */
     void shrink() {
         if (isReused) {
@@ -196,7 +217,10 @@ final class RankTree {
         onDrop.accept(this);
     }
 
-    /** A rank beyond the end stands for the last one: the set may shrink while a query waits. */
+    /**
+     * Searches the tree for a target. A rank beyond the end is treated as the last rank, because
+     * the set may shrink while a query waits.
+     */
     private Span find(Target target) {
         byte[] key = target.key();
         long wanted = Math.min(target.rank(), size - 1);

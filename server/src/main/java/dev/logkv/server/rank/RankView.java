@@ -4,8 +4,9 @@ import dev.logkv.Range;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rank trees as one keyspace sees them. A lane's own keyspace has a {@link RankIndex}, which
- * builds and maintains trees. This base class has no trees, so its queries scan the store.
+ * A keyspace's access to the {@linkplain RankTree rank trees} of large sorted sets. The keyspace in
+ * which commands normally run has a {@link RankIndex}, which builds and maintains trees. This base
+ * class has no trees, so its queries scan the store.
  */
 public class RankView {
     public static final RankView NONE = new RankView();
@@ -15,7 +16,10 @@ public class RankView {
     /** Counts a key that has entered the score index of a set (1), or has left it (-1). */
     public void count(long id, byte[] key, int change) {}
 
-    /** Records that the current command has created a value, whose id a rollback frees again. */
+    /**
+     * Records that the current command has created a set. A rollback must drop the set's tree,
+     * because the id will be reused.
+     */
     public void markNew(long id) {}
 
     /** Drops the trees of the sets in a range of the scores bucket, because they are deleted. */
@@ -26,7 +30,10 @@ public class RankView {
         return this;
     }
 
-    /** Returns a read-only view for a rehearsal, whose results may be wrong. */
+    /**
+     * Returns a read-only view for a rehearsal: a dry run that only loads a command's data into the
+     * cache. The view may give wrong ranks.
+     */
     public RankView forRehearsal() {
         return this;
     }
@@ -38,7 +45,7 @@ public class RankView {
         return false;
     }
 
-    /** Returns the range to which a target can be narrowed, or null if that is the whole set. */
+    /** Returns a key range that contains the target, or null if the whole set must be scanned. */
     @Nullable Span find(KeyRanks set, Target target) {
         return null;
     }

@@ -16,11 +16,11 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Passes a leader's changes to a follower's rank trees. A commit does not say whether a key
  * existed, so the thread that applies it looks that up first, for the sets that have a tree. The
- * results wait in a queue until the lane begins a round whose snapshot contains the commit.
- * Thread-safe.
+ * results wait in a queue until the lane (the store's command executor) begins a round (a batch of
+ * commands) whose snapshot contains the commit. Thread-safe.
  */
 final class ReplicatedChanges implements Replica.Observer {
-    /** A longer queue asks the lane for a round. */
+    /** The queue size above which the lane is asked to run a round, which drains the queue. */
     private static final int BACKLOG_BYTES = 64 << 10;
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -38,7 +38,7 @@ final class ReplicatedChanges implements Replica.Observer {
     private final AtomicLong queuedBytes = new AtomicLong();
     private final AtomicLong lastSequence = new AtomicLong(-1);
 
-    /** False while the lane leads, and so counts its changes itself. */
+    /** Whether the replica is a follower. A leader's commands update the trees themselves. */
     private volatile boolean isFollowing;
 
     ReplicatedChanges(Trees trees, LogKV store, String bucket, Runnable onBacklog) {
@@ -60,7 +60,9 @@ final class ReplicatedChanges implements Replica.Observer {
         return lastSequence.get();
     }
 
-    /** Counts the changes that a snapshot contains, on the lane's thread. */
+    /**
+     * Applies to the trees the queued changes that a snapshot contains. Runs on the lane's thread.
+     */
     void applyUpTo(long sequence, long version) {
         while (!queue.isEmpty() && queue.element().sequence() < sequence) {
             Change next = queue.remove();
@@ -91,7 +93,8 @@ final class ReplicatedChanges implements Replica.Observer {
 
     @Override
     public void applyFailed() {
-        lastSequence.decrementAndGet(); // no new tree must wait for a snapshot with this commit
+        // The commit will never appear in a snapshot, so new trees must not wait for it.
+        lastSequence.decrementAndGet();
         trees.drop(Range.all());
     }
 
@@ -100,7 +103,8 @@ final class ReplicatedChanges implements Replica.Observer {
                 changes.deletedRanges().stream().filter(each -> !trees.in(each).isEmpty()).toList();
         for (Range range : ranges) {
             try (Cursor cursor = stored.scan(range)) {
-                // Sets without a tree do not fill the queue, so the keys are limited too.
+                // Limit the scanned keys: the queue's limit does not bound this scan, because keys
+                // of sets without a tree are not queued.
                 for (long left = trees.changeBytesMax() / RankIndex.CHANGE_BYTES;
                         cursor.next();
                         left--) {

@@ -8,8 +8,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param to the exclusive end, or null for the end of the index
  * @param rank the number of keys before the range
- * @param count the number of keys in the range. If it is 0, the query is answered
- * @param isLarge whether the range should be divided instead of being counted
+ * @param count the number of keys in the range. If it is 0, {@code from} and {@code rank} are the
+ *     query's exact answer
+ * @param isLarge whether the range should be split into smaller leaves of the {@link RankTree}
+ *     instead of being scanned for each query
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Span(byte[] from, byte @Nullable [] to, long rank, long count, boolean isLarge) {

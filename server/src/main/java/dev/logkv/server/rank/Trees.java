@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The rank trees of one store, by the ids of their sets. Thread-safe. */
 final class Trees {
-    /** Counting more changes at once would delay the lane. */
+    /**
+     * The upper bound of {@link #changeBytesMax}. Applying more changes to the trees at once would
+     * delay commands.
+     */
     private static final int CHANGE_BYTES_MAX = 8 << 20;
 
     private final RankCache cache;
@@ -28,7 +31,10 @@ final class Trees {
         return ByteBuffer.wrap(Arrays.copyOf(key, Long.BYTES)).getLong();
     }
 
-    /** Returns the limit for a request's journal, and for a follower's queue of changes. */
+    /**
+     * Returns the memory limit for a request's rollback journal in {@link RankIndex}, and for the
+     * queue of {@link ReplicatedChanges}.
+     */
     long changeBytesMax() {
         return Math.min(CHANGE_BYTES_MAX, cache.bytesMax() / 4);
     }

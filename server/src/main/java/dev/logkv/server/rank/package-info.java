@@ -4,10 +4,10 @@
  * any time and is rebuilt by the next query.
  *
  * <p>A {@code RankTree} divides one score index into leaves, and knows how many keys each has. A
- * tree starts as a single leaf. Writers only keep the counts exact, and a query that meets a large
- * leaf divides it ({@code KeyRanks}). A lane's {@code RankIndex} keeps its trees equal to the data
- * that its commands see, including their pending writes. The {@code RankCache} bounds the memory of
- * all lanes' trees, and its monitor guards them.
+ * tree starts as a single leaf. Writers only keep the counts exact, and a query that lands in a
+ * large leaf divides that leaf ({@code KeyRanks}). A lane's {@code RankIndex} keeps its trees
+ * consistent with the data that its commands see, including their pending writes. The {@code
+ * RankCache} bounds the memory of all lanes' trees, and its monitor guards them.
  */
 @NullMarked
 package dev.logkv.server.rank;

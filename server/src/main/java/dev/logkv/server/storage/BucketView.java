@@ -21,34 +21,53 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One bucket of an {@link Overlay}. Arrays are shared, not copied: the caller must not modify an
- * array that it has passed or received. Not thread-safe.
+ * One bucket of an {@link Overlay}: the stored entries, plus the pending writes of the current
+ * <i>round</i>, a batch of commands that commit together.
+ *
+ * <p>A read checks the pending writes, the pending range deletions, the cached (<i>kept</i>) reads
+ * and the store, in that order. Reads are cached only in the <i>reserved</i> buckets, which store
+ * the Redis data types.
+ *
+ * <p>Arrays are shared, not copied: the caller must not modify an array that it has passed or
+ * received. Not thread-safe.
  */
 public final class BucketView {
 
-    /** More keys are removed with a range tombstone, which every later read must search. */
+    /**
+     * The most keys that are deleted one by one. More keys get a range tombstone, which every later
+     * read must search.
+     */
     public static final int POINT_DELETES_MAX = 32;
 
-    /** A range that is spilled becomes deletions in batches of this many. */
+    /** The batch size in which {@link #takeRanges} passes on point deletions. */
     private static final int SPILLED_DELETES = 4096;
 
-    /** The order of the writes is kept up for at least this many changes that no scan needs. */
+    /**
+     * The {@link #sorted} map is maintained for at least this many changes after a scan has last
+     * used it.
+     */
     private static final int UNUSED_CHANGES_MIN = 1024;
 
-    /** With more writes than an ordinary round has, a scan drops the order of those behind it. */
+    /**
+     * With more pending writes than this, which is rare, a scan removes the keys before its start
+     * from {@link #sorted}; see {@link #passTo}.
+     */
     private static final int SORTED_WRITES_MAX = 1 << 14;
 
-    /** A longer value is read by its command, which may need only its start. */
+    /**
+     * The longest value that a batched lookup copies. A longer value is left to its command, which
+     * may need only the first bytes.
+     */
     private static final int PLANNED_BYTES_MAX = 1 << 10;
 
-    /** Bounds the memory of the kept reads, which no command accounts for. */
+    /** The memory limit for cached reads, which count against no command's budget. */
     private static final int KEPT_BYTES_MAX = 256 << 10;
 
     private final Overlay overlay;
     private final String name;
     private @Nullable Bucket stored;
 
-    /** Null to read the latest data. */
+    /** The snapshot to read from, or null to read the latest data. */
     private final @Nullable Snapshot snapshot;
 
     /**
@@ -60,13 +79,15 @@ public final class BucketView {
     private int writeCount;
 
     /**
-     * The reads that were made ahead of their commands, and those that repeat, such as a script's
-     * or a tree's upper nodes. Neither a pending write nor a rollback changes what the store
-     * returned.
+     * The cells with a cached read: keys from batched lookups, and keys that are read repeatedly,
+     * such as a script's keys or a tree's upper nodes. The cache has the store's values, so pending
+     * writes and rollbacks do not invalidate it.
      */
     private final List<Cell> kept = new ArrayList<>();
 
+    /** The cells that the next {@link #readPlanned} reads in one batch. */
     private final List<Cell> planned = new ArrayList<>();
+
     private long keptBytes;
 
     private final DeletedRanges deleted = new DeletedRanges();
@@ -77,23 +98,28 @@ public final class BucketView {
      */
     private final DeletedRanges gaps = new DeletedRanges();
 
-    /** The same writes in key order. Most rounds never scan, so this is built on demand. */
+    /** The pending writes in key order. Most rounds never scan, so this is built on demand. */
     private @Nullable TreeMap<byte[], Write> sorted;
 
-    /** The first key that it covers; see {@link #passTo}. */
+    /** The key from which {@link #sorted} is complete; see {@link #passTo}. */
     private byte[] sortedStart = Bytes.EMPTY;
 
-    /** Whether a dropped part of it was needed again. */
+    /**
+     * True once a scan has needed keys that {@link #passTo} had removed from {@link #sorted}. The
+     * map is then no longer trimmed.
+     */
     private boolean keepsOrder;
 
-    /** The changes to it since a scan has used it. */
+    /** The number of changes to {@link #sorted} since a scan last used it. */
     private int unusedChanges;
 
+    /** The cursor of the last finished scan, kept for reuse, or null. */
     private @Nullable StoredCursor parked;
 
-    /** The range of the latest {@link #countPops}, and how many keys it has lost in a row. */
+    /** The range passed to the latest {@link #countPops}, or null. */
     private @Nullable Range queue;
 
+    /** The number of keys popped consecutively from {@link #queue}. */
     private long poppedCount;
 
     /** The time at which stored entries must be live, or null if the store's clock decides. */
@@ -120,7 +146,7 @@ public final class BucketView {
         return getStart(new Cell(key), Long.MAX_VALUE);
     }
 
-    /** Like {@link #get}, but the result may lack the bytes beyond a length. */
+    /** Returns a value like {@link #get}, but may truncate it to {@code length} bytes. */
     public byte @Nullable [] getStart(Cell key, long length) {
         return read(
                 key,
@@ -129,7 +155,10 @@ public final class BucketView {
                 value -> overlay.budget().copyStart(value, length));
     }
 
-    /** Plans a read of a reserved bucket for the next {@link Overlay#readPlanned}. */
+    /**
+     * Adds a key of a reserved bucket to the batch that the next {@link Overlay#readPlanned} reads,
+     * and returns the cell that will cache the result.
+     */
     public Cell plan(Cell key) {
         if (stored == null) {
             return key;
@@ -144,7 +173,7 @@ public final class BucketView {
     /**
      * Reads a value through the pending writes and the kept reads.
      *
-     * @param keeps whether to keep a value that the store has returned completely
+     * @param keeps whether to cache the value, provided that it is small and was read in full
      * @param copier returns the start of a value, up to the length
      */
     private byte @Nullable [] read(
@@ -162,7 +191,8 @@ public final class BucketView {
             return known.value();
         }
         byte[] value = readStored(key.key(), copier);
-        // Only the reserved buckets, which have no time, are sure to stay unchanged for a round.
+        // Cache only in the reserved buckets (liveAt is null). Entries of other buckets may expire
+        // during the round.
         if (keeps
                 && liveAt == null
                 && (value == null || value.length < Math.min(length, KEPT_BYTES_MAX / 16))) {
@@ -195,7 +225,7 @@ public final class BucketView {
         }
     }
 
-    /** Returns false if the read of a cell is kept already. */
+    /** Adds a cell to the read cache. Returns false if it was there already. */
     private boolean keep(Cell cell) {
         boolean isNew = !cell.isKept && kept.add(cell);
         cell.isKept = true;
@@ -292,8 +322,8 @@ public final class BucketView {
     }
 
     /**
-     * Like {@link #get}, for an entry of a reserved bucket that many commands of a round read, such
-     * as a tree's node. They share one read of the store.
+     * Returns a value like {@link #get}, and caches it for the round. Use this for an entry of a
+     * reserved bucket that many commands read, such as a tree node.
      */
     public byte @Nullable [] getShared(byte[] key) {
         return read(new Cell(key), Long.MAX_VALUE, true, overlay.budget()::copy);
@@ -322,7 +352,7 @@ public final class BucketView {
         set(new Cell(key), null);
     }
 
-    /** Puts a value, or deletes the key if that is null. */
+    /** Puts a value, or deletes the key if the value is null. */
     public void set(Cell key, byte @Nullable [] value) {
         write(key, value, Write.NO_DEADLINE);
     }
@@ -334,8 +364,9 @@ public final class BucketView {
     }
 
     /**
-     * Deletes the first live keys of a range, which are given in its direction. Many pops from one
-     * range in a round become a single range tombstone, which the store need not sort or step over.
+     * Deletes the first live keys of a range, which must be listed in the range's scan order. Many
+     * pops from one range in a round become a single range tombstone, which the store need not sort
+     * or step over.
      */
     public void deleteFirst(Range range, List<byte[]> keys) {
         if (countPops(range, keys.size()) <= POINT_DELETES_MAX || keys.isEmpty()) {
@@ -347,7 +378,10 @@ public final class BucketView {
         }
     }
 
-    /** Counts keys that leave the start of a range, and returns how many have done so in a row. */
+    /**
+     * Records pops from the start of a range, and returns the total since the round last popped
+     * from a different range.
+     */
     public long countPops(Range range, long count) {
         poppedCount = (range.equals(queue) ? poppedCount : 0) + count;
         queue = range;
@@ -374,9 +408,12 @@ public final class BucketView {
     }
 
     /**
-     * Removes the writes that follow nothing else that is pending, and returns their size.
+     * Moves to {@code taken} the pending writes that can be committed early, and returns their
+     * size. A write qualifies unless it replaces an earlier pending write or is inside a pending
+     * range deletion.
      *
-     * @param undoLog names the candidates, and loses the entries of those that are taken
+     * @param undoLog the undo records of the candidate writes; the records of moved writes are
+     *     removed
      */
     long takeIndependentWrites(List<Overlay.Undo> undoLog, List<Write> taken) {
         sorted = null;
@@ -394,16 +431,20 @@ public final class BucketView {
         return bytes;
     }
 
-    /** A range that has since been spilled may have removed the write. */
+    /**
+     * Moves a key's pending write to {@code taken}, and always returns true. The write may be
+     * missing, if a range deletion that was committed early has removed it.
+     */
     private boolean take(Cell key, List<Write> taken) {
         Write write = setPending(key, null);
         return write == null || taken.add(write);
     }
 
     /**
-     * Replaces range deletions with deletions of the stored keys, and returns their former size.
+     * Converts pending range deletions into point deletions of the stored keys, which it passes to
+     * {@code target}. Returns the accounted size of the range deletions.
      *
-     * @param undoLog names the ranges, and loses their entries
+     * @param undoLog the undo records of the range deletions to convert, which are removed
      */
     long takeRanges(List<Overlay.Undo> undoLog, Consumer<List<Write>> target) {
         var ranges = new ArrayList<RestoreRange>();
@@ -414,7 +455,8 @@ public final class BucketView {
                                 && ranges.add(range));
         ranges.reversed().forEach(RestoreRange::apply);
         var deletes = new ArrayList<Write>();
-        var merged = new DeletedRanges(); // those of a queue's pops contain each other
+        // Merge the ranges, because those of successive pops from a queue overlap.
+        var merged = new DeletedRanges();
         ranges.forEach(taken -> merged.add(taken.range(), _ -> {}));
         for (Range range : merged.toList()) {
             StoredCursor cursor = scanStored(range);
@@ -441,7 +483,7 @@ public final class BucketView {
         }
     }
 
-    /** Gives an empty view the same pending changes. */
+    /** Copies the pending changes to an empty view. */
     void copyTo(BucketView target) {
         writes().forEach(write -> target.setPending(new Cell(write.key()), write));
         deleted.toList().forEach(range -> target.deleted.add(range, _ -> {}));
@@ -451,7 +493,9 @@ public final class BucketView {
         stored = bucket;
     }
 
-    /** Discards what it knows of the stored entries, because they change. */
+    /**
+     * Discards the cached reads, skip hints and cursor, because the stored entries are changing.
+     */
     void forgetReads() {
         park(null);
         gaps.clear();
@@ -469,7 +513,10 @@ public final class BucketView {
         apply(cell, next);
     }
 
-    /** The first change also adds the bucket's name to the effects, in UTF-8. */
+    /**
+     * Returns an upper bound for the UTF-8 size of the bucket's name, which the first change adds
+     * to the commit. Returns 0 if the bucket already has changes.
+     */
     long headerBytes() {
         return hasChanges() ? 0 : 3L * name.length();
     }
@@ -492,7 +539,7 @@ public final class BucketView {
         }
     }
 
-    /** Returns the previous write. */
+    /** Sets or clears a key's pending write, and returns the previous write. */
     private @Nullable Write setPending(Cell key, @Nullable Write write) {
         Cell cell = add(key);
         Write previous = cell.pending;
@@ -535,8 +582,9 @@ public final class BucketView {
     }
 
     /**
-     * Learns that a forward scan starts at a key. A script that scans and deletes never returns to
-     * the earlier keys, so it need not keep all its writes in order.
+     * Notes that a forward scan starts at a key, and removes the earlier keys from {@link #sorted}
+     * if there are many writes. This saves memory for a script that scans and deletes, and never
+     * returns to earlier keys.
      */
     void passTo(byte[] key) {
         if (writeCount > SORTED_WRITES_MAX && !keepsOrder) {
@@ -545,7 +593,7 @@ public final class BucketView {
         }
     }
 
-    /** Returns pending writes in key order, among which are all from a key on. */
+    /** Returns the pending writes in key order. Writes before {@code from} may be missing. */
     NavigableMap<byte[], Write> sorted(byte[] from) {
         unusedChanges = 0;
         if (Arrays.compareUnsigned(from, sortedStart) < 0) {

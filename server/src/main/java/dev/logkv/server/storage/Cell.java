@@ -7,25 +7,32 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key of a bucket, and what a {@link BucketView} knows of it. A view that has the cell uses it
- * without a search. To any other it is only a key, so a cell never becomes invalid. Not
+ * A key of a bucket, with its pending write and its cached read from the store.
+ *
+ * <p>A cell belongs to at most one {@link BucketView}, which uses it without a map lookup. Any
+ * other view treats the cell as a plain key and looks it up, so a cell never becomes invalid. Not
  * thread-safe.
  */
 public final class Cell implements Comparable<Cell> {
     private final byte[] key;
     private final int hash;
 
-    /** The view that has it. The other fields are unset without one. */
+    /** The view that owns this cell, or null. Without an owner, the fields below are unset. */
     @Nullable BucketView view;
 
+    /** The key's uncommitted write, or null. */
     @Nullable Write pending;
 
-    /** Whether the view keeps its read of the store, which may only be planned so far. */
+    /**
+     * Whether the view caches the key's stored value, or has {@linkplain BucketView#plan planned}
+     * to read it.
+     */
     boolean isKept;
 
+    /** The cached result of reading the key from the store, or null. */
     @Nullable Peek stored;
 
-    /** Creates a cell that no view has. The array must not change. */
+    /** Creates a cell that belongs to no view yet. The array must not change. */
     public Cell(byte[] key) {
         this.key = key;
         hash = Bytes.hash(key);
@@ -35,12 +42,12 @@ public final class Cell implements Comparable<Cell> {
         return key;
     }
 
-    /** Returns whether a planned read has found that the key's data is on disk. */
+    /** Returns whether a batched lookup has found that the key's data is on disk. */
     public boolean isOnDisk() {
         return stored != null && stored.status() == Peek.Status.ON_DISK;
     }
 
-    /** Returns a task that brings the data of such a key into memory, on any thread. */
+    /** Returns a task that loads the key's data from disk. Any thread may run the task. */
     public Runnable loader() {
         return Objects.requireNonNull(view).loaderOf(key);
     }

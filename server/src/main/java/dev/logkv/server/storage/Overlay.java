@@ -15,8 +15,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store as the commands of a round see it: the committed data under the round's pending writes.
- * Writes happen inside savepoints, which nest. Not thread-safe.
+ * A write buffer over the store for one <i>round</i>, a batch of commands that commit together.
+ * Reads see the round's pending writes first, and then the committed data. Writes happen inside
+ * savepoints, which nest. Not thread-safe.
  *
  * <p>Its {@link Budget} limits each command. A savepoint that writes too much can {@linkplain
  * #spill spill}: a {@link Spiller} then moves its writes to the store.
@@ -27,7 +28,10 @@ public final class Overlay {
     interface Undo {
         void apply();
 
-        /** Returns whether the state that this restores was itself created at or after a serial. */
+        /**
+         * Returns whether this record restores a write with the given serial number or a later one.
+         * A savepoint that began at that number does not need the record.
+         */
         default boolean restoresStateSince(long serial) {
             return false;
         }
@@ -42,7 +46,7 @@ public final class Overlay {
 
         void rollBackTo(long position);
 
-        /** Discards its records, because the outermost savepoint has closed. */
+        /** Discards the journal's records, because the outermost savepoint has closed. */
         void endRequest();
     }
 
@@ -69,7 +73,10 @@ public final class Overlay {
     private @Nullable Journal journal;
 
     private @Nullable SharedSnapshot snapshot;
+
+    /** The serial number of the next change. */
     private long serial;
+
     private long bytes;
     private long accesses;
     private boolean grows;
@@ -78,7 +85,7 @@ public final class Overlay {
     private @Nullable CommandException refusal;
     private Predicate<String> isRefused = _ -> true;
 
-    /** Null unless a savepoint of this round has spilled. */
+    /** Moves writes to the store; null unless a savepoint of this round has spilled. */
     private @Nullable Spiller spiller;
 
     private boolean isSpilling;
@@ -86,10 +93,13 @@ public final class Overlay {
     /** Increases whenever a spill changes the store, which open cursors do not see. */
     private long generation;
 
-    /** The generation of the last change that was not a pending write before. */
+    /**
+     * The {@link #generation} of the last store change that did more than move pending writes, such
+     * as the rollback of a spill.
+     */
     private long resetGeneration;
 
-    /** Creates an empty overlay whose commits take any size. */
+    /** Creates an empty overlay without a limit on the commit size. */
     public Overlay(LogKV store, long commandBytesMax) {
         this(store, commandBytesMax, Long.MAX_VALUE);
     }
@@ -97,10 +107,10 @@ public final class Overlay {
     /**
      * Creates an empty overlay.
      *
-     * @param store null for an overlay on no data
+     * @param store null for an overlay without a store
      * @param commandBytesMax the limit for the writes and the working memory of an outermost
      *     savepoint
-     * @param commitBytesMax what a commit takes of the writes of an outermost savepoint
+     * @param commitBytesMax the most bytes that an outermost savepoint may add to one commit
      */
     public Overlay(@Nullable LogKV store, long commandBytesMax, long commitBytesMax) {
         this.store = store;
@@ -133,8 +143,8 @@ public final class Overlay {
     }
 
     /**
-     * Returns an overlay that keeps the present content of this one, for reads on any one thread.
-     * The caller must {@link #drain} it.
+     * Returns a point-in-time copy of this overlay, for reads on any one thread. The caller must
+     * {@link #drain} it.
      */
     public Overlay freeze() {
         var frozen = new Overlay(store, budget.commandBytesMax(), budget.commitBytesMax());
@@ -154,16 +164,19 @@ public final class Overlay {
         return frozen;
     }
 
-    /** Returns whether its store meets a condition, and has changed since its snapshot. */
+    /**
+     * Returns whether the store meets a condition and has changed since this overlay's snapshot.
+     */
     public boolean isOutdatedIn(Predicate<LogKV> condition) {
-        SharedSnapshot seen = snapshot; // the thread that reads a frozen overlay may drain it
+        // Read the field once, because the thread that uses a frozen overlay may clear it.
+        SharedSnapshot seen = snapshot;
         return store != null
                 && seen != null
                 && condition.test(store)
                 && store.stats().sequence() > seen.get().sequence();
     }
 
-    /** Fails all further use of some buckets in this round. */
+    /** Makes {@link #bucket} throw an error for the matching names until the round ends. */
     public void refuse(Predicate<String> names, CommandException error) {
         isRefused = names;
         refusal = error;
@@ -191,19 +204,23 @@ public final class Overlay {
     public void spillTo(Spill target) {
         spiller = new Spiller(this, undoLog, target);
         isSpilling = true;
-        // A later command could not tell that what it reads is uncommitted.
+        // End the round: a later command would mistake the spilled writes for committed data.
         markRoundFull();
     }
 
     /**
-     * Makes the savepoint that was just opened overflow after many writes of any size. The caller
-     * must then let it spill, which is faster than so large a map.
+     * Limits the number of writes in the savepoint that was just opened, however small they are. If
+     * it exceeds the limit, the caller must let it spill, which is faster than buffering that many
+     * writes.
      */
     public void overflowEarly() {
         budget.limitUndoCount((long) undoLog.size() + EARLY_OVERFLOW_WRITES);
     }
 
-    /** Learns of the id of a new value, under which and above which nothing is stored yet. */
+    /**
+     * Records the id of a new large value. The store has no entries with this id or a higher id, so
+     * a spill need not save their old values.
+     */
     public void markNew(long id) {
         newIds.add(id);
     }
@@ -232,13 +249,14 @@ public final class Overlay {
     }
 
     /**
-     * Makes the {@linkplain BucketView#plan planned} reads together, without waiting for the disk.
+     * Reads all {@linkplain BucketView#plan planned} keys in one batch per bucket, without waiting
+     * for the disk.
      */
     public void readPlanned() {
         buckets.values().forEach(BucketView::readPlanned);
     }
 
-    /** Limits the memory of earlier reads, before more are planned. */
+    /** Discards the cached reads of each bucket in which they take too much memory. */
     public void trimReads() {
         buckets.values().forEach(BucketView::trimReads);
     }
@@ -281,12 +299,14 @@ public final class Overlay {
         if (savepoints.size() == 1) {
             undoLog.clear();
         } else {
-            // Otherwise a transaction would retain every version of a key that it overwrites.
+            // Drop the undo records that the enclosing savepoint does not need. Otherwise a
+            // transaction would retain every version of a key that it overwrites.
             long outer = savepoints.get(savepoints.size() - 2).serial();
             undoLog.subList(savepoints.getLast().undoCount(), undoLog.size())
                     .removeIf(undo -> undo.restoresStateSince(outer));
         }
-        savepoints.removeLast(); // only now, since the caller rolls it back after a failure
+        // Remove the savepoint last, because the caller rolls it back if the code above fails.
+        savepoints.removeLast();
         endJournal();
     }
 
@@ -299,7 +319,9 @@ public final class Overlay {
         endJournal();
         while (undoLog.size() > closed.undoCount()) {
             undoLog.getLast().apply();
-            undoLog.removeLast(); // after a failure, the enclosing savepoint tries again
+            // Remove the record only after it is applied, so that the enclosing savepoint can retry
+            // a failure.
+            undoLog.removeLast();
         }
         bytes = closed.bytes();
         grows = closed.grows();
@@ -324,13 +346,16 @@ public final class Overlay {
         }
     }
 
-    /** Like {@link #expectWrites}, for at least this many writes to different keys. */
+    /** Fails the current command at once if this many writes to different keys cannot fit. */
     public void expectEntries(long count) {
         budget.checkUndoCount(undoLog.size() + count);
         expectWrites(count * Write.OVERHEAD_BYTES);
     }
 
-    /** Like {@link #isHalfFull}, for the lower limit that may apply on this thread. */
+    /**
+     * Returns whether the outermost savepoint has used half of the current thread's limit for
+     * writes. Off the event loop, that limit may be lower than for {@link #isHalfFull}.
+     */
     public boolean isCrowded() {
         return bytes - savepoints.getFirst().bytes() > budget.writeBytesMax() / 2;
     }
@@ -345,7 +370,10 @@ public final class Overlay {
         grows = true;
     }
 
-    /** Returns its argument, and records if it is true; see {@link Effects#sawExpiry}. */
+    /**
+     * Records that the round has seen expired data if {@code isExpired} is true, and returns the
+     * argument; see {@link Effects#sawExpiry}.
+     */
     public boolean noteExpiry(boolean isExpired) {
         sawExpiry |= isExpired;
         return isExpired;
@@ -378,7 +406,7 @@ public final class Overlay {
                     });
             return new Effects(changed, bytes, grows, sawExpiry);
         } finally {
-            // Also if the heap is exhausted: the next round must not commit these writes.
+            // Reset even after an OutOfMemoryError: the next round must not commit these writes.
             bytes = 0;
             isRoundFull = false;
             refusal = null;
@@ -413,7 +441,10 @@ public final class Overlay {
         return serial++;
     }
 
-    /** Spills if that is due. A change must be complete by now. */
+    /**
+     * Spills if the savepoint is spilling and has buffered enough. Call this only after a change is
+     * complete.
+     */
     void afterChange() {
         if (isSpilling) {
             Objects.requireNonNull(spiller).spillIfDue();

@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The elements of a large {@link MemberTable}. Members are ordered by a keyed hash, which is the
- * cursor of a scan. A <i>name</i> is a member's {@linkplain Names#stored stored form}; a shortened
- * one has a further entry with the full member. Not thread-safe.
+ * cursor of a scan. A <i>name</i> is a member's {@linkplain Names#stored stored form}; if a long
+ * member was shortened, a further entry stores it in full. Not thread-safe.
  */
 public final class MemberElements {
 
-    // The first byte of an element's key. On disk: never renumber.
+    // The first byte of an element's key. Part of the disk format: never renumber.
     private static final byte MEMBER = 0;
     private static final byte FULL_NAME = 1;
 
@@ -36,10 +36,16 @@ public final class MemberElements {
     /** The mean number of members in a window of {@link #randomName}. */
     private static final int WINDOW_MEAN = 4;
 
-    /** Fewer than 1 % of the members are in a window with more members than this. */
+    /**
+     * The number of slots that {@link #randomName} draws from in a window. Fewer than 1 % of the
+     * members are in a window with more members than this.
+     */
     private static final int WINDOW_SLOTS = 10;
 
-    /** About one attempt in three succeeds, so reaching this means that the size is wrong. */
+    /**
+     * The most attempts of {@link #randomName}. About one attempt in three succeeds, so reaching
+     * this limit means that the collection's stored size is wrong.
+     */
     private static final int RANDOM_ATTEMPTS_MAX = 1000;
 
     /** The last name used and its element key, so that a read and then a write hash it once. */
@@ -62,7 +68,10 @@ public final class MemberElements {
         this.elements = item.elements();
     }
 
-    /** Declares the members of a command: a range of its arguments, as in {@link KeyPositions}. */
+    /**
+     * Declares which arguments of a command are members, so that they can be looked up before it
+     * runs. The parameters are as in {@link KeyPositions#range}.
+     */
     public static Members named(int first, int last, int step) {
         return new Members(
                 KeyPositions.range(first, last, step),

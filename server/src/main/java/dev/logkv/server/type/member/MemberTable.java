@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A map from members to values: what hashes, sets and sorted sets have in common. A small table is
- * {@linkplain InlineMembers inline}. Once it outgrows that, it has {@linkplain MemberElements
- * elements} until it is deleted, and each type may add an index to them.
+ * {@linkplain InlineMembers inline}. Once it outgrows the inline limits, it is stored as separate
+ * {@linkplain MemberElements elements} until it is deleted, and each type may add an index to them.
  *
  * <p>An absent key reads as empty, and is created by the first insertion. The caller saves the key
  * after a change. Visitors must not change the table. Not thread-safe.
@@ -44,7 +44,8 @@ public abstract class MemberTable {
         }
     }
 
-    // Every change rewrites an inline table, and every lookup searches it linearly.
+    // The limits of an inline table. They are low because every change rewrites the table, and
+    // every lookup searches it linearly.
     private static final int INLINE_MEMBERS_MAX = 128;
     private static final int INLINE_BYTES_MAX = 2 << 10;
 
@@ -174,7 +175,9 @@ public abstract class MemberTable {
         item.setSize(item.size() + 1);
     }
 
-    /** Removes a member of a large table that is no longer in the type's index. */
+    /**
+     * Removes a member from a large table, after the caller has removed it from the type's index.
+     */
     protected final void removeUnlinked(byte[] name) {
         members().delete(name);
         item.setSize(item.size() - 1);

@@ -15,9 +15,10 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * A set. An inline one has empty values, and keeps insertion order unless all members are integers,
- * which are sorted as in Redis. In a large one, a member's value is its <i>position</i>, and an
- * index maps the positions 0 to size - 1 back to names, so that a random choice is one lookup.
+ * A Redis set. A small set is inline in its key's entry, has empty values, and keeps insertion
+ * order unless all members are integers, which are sorted as in Redis. In a large set, a member's
+ * value is its <i>position</i>, and an index maps the positions 0 to size - 1 back to names, so
+ * that a random choice is one lookup.
  */
 public final class SetValue extends MemberTable {
 
@@ -42,7 +43,7 @@ public final class SetValue extends MemberTable {
         insert(member, Bytes.EMPTY);
     }
 
-    /** Visits all members, and those of a small set of integers in ascending order. */
+    /** Visits all members. A small set of integers is visited in ascending order, as in Redis. */
     void forEachInRedisOrder(Consumer<byte[]> visitor) {
         var integers = new ArrayList<byte[]>();
         if (!item.isInline() && size() <= SORTED_INTEGERS_MAX) {
@@ -117,7 +118,7 @@ public final class SetValue extends MemberTable {
         return item.keyspace().random().nextLong(size());
     }
 
-    /** Keeps the positions dense: the last member moves into the hole. */
+    /** Frees a position by moving the last member into it, so that the positions have no gaps. */
     private void vacate(long position) {
         long last = size() - 1;
         if (position != last) {

@@ -82,7 +82,10 @@ final class SortedSetRanges {
                 .runs(call -> remove(call, RangeKind.LEX));
     }
 
-    /** Returns whether a request is for a range by rank whose start has five characters or more. */
+    /**
+     * Guesses whether a request selects by rank and starts far enough into the set to need the rank
+     * tree. It does so if the start index has five characters or more, such as 10000 or -1000.
+     */
     private static boolean startsFarIn(byte[][] request) {
         return request.length > 3
                 && request[2].length >= 5
@@ -129,9 +132,9 @@ final class SortedSetRanges {
     }
 
     /**
-     * Parses the two ends and the options that follow a key.
+     * Parses the range's two bounds and the options that follow a key.
      *
-     * @param keyIndex 1, or 2 after a destination
+     * @param keyIndex the argument index of the source key: 1, or 2 if a destination precedes it
      * @param fixedKind null if options choose the kind and the direction
      */
     private static Query parse(

@@ -17,8 +17,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * A sorted set: a member table whose values are scores. An inline one is kept in order, and a large
- * one has a {@link ScoreIndex}. A score of -0 is stored as 0.
+ * A sorted set: a member table whose values are scores. A small set is kept in order inline in its
+ * key's entry, and a large set has a {@link ScoreIndex}. A score of -0 is stored as 0.
  */
 public final class SortedSetValue extends MemberTable {
 
@@ -29,10 +29,16 @@ public final class SortedSetValue extends MemberTable {
         boolean visit(byte[] member, double score);
     }
 
-    /** A removal of up to this many members of a large set needs no second pass. */
+    /**
+     * The most index keys that {@link #removeAll} collects while it visits a large set. Removing
+     * more members takes a second pass.
+     */
     private static final int REMEMBERED_KEYS_MAX = 64;
 
-    /** The first byte of the elements of a stored rank tree. On disk: never renumber. */
+    /**
+     * The key prefix of the elements in which earlier releases stored a rank tree; see {@link
+     * #countKey}. Part of the disk format: never renumber.
+     */
     private static final byte STORED_TREE = 3;
 
     /** Wraps a key that is a sorted set or absent. */
@@ -100,7 +106,10 @@ public final class SortedSetValue extends MemberTable {
         return walk(seeks ? new Ranks(this).seek(selection) : selection, visitor);
     }
 
-    /** Like {@link #forEach}, but it passes the selection's offset member by member. */
+    /**
+     * Visits a selection like {@link #forEach}, but skips the offset by scanning, without the rank
+     * tree.
+     */
     long walk(Selection selection, Consumer<Scored> visitor) {
         long count = 0;
         try (ScoreCursor cursor = open(selection)) {
@@ -112,7 +121,10 @@ public final class SortedSetValue extends MemberTable {
         return count;
     }
 
-    /** Visits the members from a rank on, which counts in a direction. */
+    /**
+     * Visits up to {@code count} members, starting at rank {@code from}. If reversed, ranks count
+     * from the highest score.
+     */
     public void forEachMember(long from, long count, boolean reversed, Consumer<byte[]> visitor) {
         forEach(
                 Selection.all(reversed).slice(from, count),
@@ -157,7 +169,8 @@ public final class SortedSetValue extends MemberTable {
                             }
                         });
         if (count == keys.size()) {
-            // Only a tie at the end can leave keys of the index between the removed ones.
+            // deleteFirst needs consecutive index keys. They are consecutive unless the last key
+            // may be in a tie: long names that the index stores out of order (see ScoreIndex).
             if (count > 0 && selection.startsAtEnd() && !ScoreIndex.mayTie(keys.getLast())) {
                 item.scores().deleteFirst(selection.reversed(), keys);
             } else {
@@ -172,7 +185,8 @@ public final class SortedSetValue extends MemberTable {
                 List.of(
                         Selection.from(Bound.at(lowest, true), true),
                         Selection.from(Bound.at(highest, true), false));
-        // Comparing the counts first spares a small removal from reading the rest.
+        // Rebuild the set from the remaining members if that writes less than the removal. The
+        // counts are compared first, so that a small removal need not read the remaining members.
         if (2 * (size() - count) < count && copyFits(rest, removalBytes[0])) {
             rebuildFrom(rest);
         } else {
@@ -213,7 +227,7 @@ public final class SortedSetValue extends MemberTable {
         return value != null;
     }
 
-    /** Removes the member of an index key, which the caller deletes. */
+    /** Removes the member that an index key refers to. The caller deletes the index key itself. */
     private void removeUnindexed(byte[] key) {
         countKey(key, -1);
         removeUnlinked(ScoreIndex.nameOf(key));
@@ -275,7 +289,11 @@ public final class SortedSetValue extends MemberTable {
         }
     }
 
-    /** Deletes the members one by one, and their index keys as a range, which ties cannot bound. */
+    /**
+     * Deletes the members between two entries, inclusive, one by one, and their index keys as one
+     * range. An index key that {@linkplain ScoreIndex#mayTie may be out of order} cannot bound that
+     * range, and is deleted separately.
+     */
     private void removeBetween(Scored lowest, Scored highest) {
         byte[][] range = new byte[2][];
         forEach(
@@ -313,7 +331,10 @@ public final class SortedSetValue extends MemberTable {
         return entries::pollLast;
     }
 
-    /** A lexicographic start is sought among the members with the first score. */
+    /**
+     * Opens the score index for a selection. A lexicographic start bound has no score, so it gets
+     * the score of the first member in the selection's direction.
+     */
     private ScoreCursor.Source indexSource(Selection selection) {
         boolean reversed = selection.reversed();
         Bound start = selection.start();
