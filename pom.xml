@@ -798,6 +798,7 @@
                                     <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
                                 </manifest>
                             </archive>
+                            <bottom>Licensed under the Apache License, Version 2.0.</bottom>
                             <quiet>true</quiet>
                             <doclint>all,-missing</doclint>
                             <!-- Internal packages, exported only to other LogKV modules. -->

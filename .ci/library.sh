@@ -70,7 +70,7 @@ readme() {
 mkdir "$work/readme"
 cd "$work/readme"
 readme java >Hello.java
-expect "program of the README, on JDK 21" 4411 \
+expect "program of the README, on JDK 21" 36 \
     "$jdk21/bin/java" -cp "$repository/dev/logkv/logkv/$version/logkv-$version.jar" Hello.java
 readme xml | grep -qF "<version>$version</version>" || {
     echo "the version in README.md differs from the one in pom.xml: $version" >&2

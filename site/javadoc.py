@@ -1,5 +1,6 @@
 """MkDocs hooks that add the libraries' Javadoc to the site, with a page that lists it. Maven builds the Javadoc."""
 
+import re
 import shutil
 from pathlib import Path
 
@@ -29,6 +30,11 @@ def on_files(files: Files, config: MkDocsConfig) -> None:
     # The links are HTML, because MkDocs rejects Markdown links to files that are copied after its build.
     items = [f'* <a href="{name}/index.html">{name}</a>: {subject}\n' for name, (_, subject) in LIBRARIES.items()]
     files.append(File.generated(config, PAGE, content="# Javadoc\n\n" + "".join(items)))
+
+
+def on_page_markdown(markdown: str, **_: object) -> str:
+    """Points links to the Javadoc at its page. In the repository, they lead to the command that builds it."""
+    return re.sub(r"(Javadoc\]\([\w./]*)README\.md#as-a-site", rf"\1../{PAGE}", markdown)
 
 
 def on_post_build(config: MkDocsConfig) -> None:

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Compiles the Java samples of the README and the manual for Java 21. {@link TutorialsTest}
  * compiles those of the tutorials.
  */
-class SamplesTest {
+class JavaSamplesTest {
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 
     /** The server needs Java 25, and this module lacks the libraries of the other two pages. */
