@@ -16,8 +16,9 @@ package dev.logkv.engine.log;
 final class BurstDetector {
 
     /**
-     * The most unsynced bytes that are appended with write calls. It is about two folios, and a
-     * record of this length still fits into the encoder's array together with its terminator.
+     * The most bytes that are appended with write calls after an fsync: about two folios. A record
+     * of this length still fits into the array of {@link RecordEncoder}, together with the zeros
+     * that mark the end of the log.
      */
     static final int QUIET_BYTES_MAX = RecordEncoder.CHUNK_BYTES_MAX - RecordFormat.HEADER_BYTES;
 
@@ -27,13 +28,14 @@ final class BurstDetector {
     /** The log's durable position when a writer last exceeded the rate limit, or -1. */
     private long burstPosition = -1;
 
-    /** The millisecond of the last write call, and the number of calls in it. */
+    /** The time of the last write call. {@link #calls} counts the calls in that millisecond. */
     private long callMillis;
 
     private int calls;
 
     /**
-     * Returns whether a record is part of a burst. Otherwise it is counted as a write call.
+     * Returns whether a record is part of a burst. If not, counts its write call toward the rate
+     * limit.
      *
      * @param endPosition the log position at which the record will end
      * @param durablePosition the log position up to which the log is durable

@@ -14,19 +14,25 @@ import org.jspecify.annotations.Nullable;
  * The writer of the write-ahead log. It appends records to the active segment, rolls to new
  * segments, fsyncs them and tracks the durable position.
  *
- * <p>There are two ways to append a record:
+ * <p>A caller first <em>starts</em> a record with {@link #startOperation} or {@link #startBatch},
+ * and then appends it in one of two ways:
  *
  * <ul>
  *   <li><em>Buffered</em>: the record is copied into the page cache, where it survives a process
- *       crash. A burst of records goes through the mapping, and others with write calls; see {@link
- *       BurstDetector}.
+ *       crash. A burst of records goes through the mapping, and other records use write calls; see
+ *       {@link BurstDetector}.
  *   <li><em>Staged</em>: the record is collected in a buffer, which {@link #writeStaged} writes to
  *       the file. Synced writes use this path. An mmap write followed by an fsync is much slower,
- *       because each fsync write-protects the page and writes back its whole folio.
+ *       because each fsync write-protects the page and writes back its whole folio (the kernel's
+ *       unit of cached pages).
  * </ul>
  *
  * <p>Invariant: records reach the file in sequence number order. Nothing is buffered while a record
  * is staged, so a process crash never leaves a hole.
+ *
+ * <p>Each record stores the durable position, and so <em>witnesses</em> that the log was synced up
+ * to there. Recovery needs a witness to tell corruption from a torn tail. A <em>mark</em> is a
+ * record without operations that serves only as a witness.
  *
  * <p>Appends and rolls require the store's write lock. {@link #fsync} may be called by one engine
  * thread at a time, with or without that lock.
@@ -56,7 +62,7 @@ public final class Log {
     private final BurstDetector bursts = new BurstDetector();
     private final SyncWatch syncWatch = new SyncWatch();
 
-    /** Most bytes of staged records, excluding the zero terminator after the last one. */
+    /** The maximum total size of staged records, excluding the zero terminator after the last. */
     private final long stageBytes;
 
     /** The staging buffer; null while nothing is staged. */
@@ -227,7 +233,7 @@ public final class Log {
      *
      * @param segment the active segment
      * @param usedBytes the end offset of its last record
-     * @param checksum the checksum of that record
+     * @param checksum the checksum of the segment's last record
      * @param operationsPosition the end position of the last record with operations
      */
     public record End(
@@ -307,7 +313,9 @@ public final class Log {
         }
         active.writeSynced(stagedFrom, buffer, stagedBytes);
         endStage();
-        isDurableTo(active.endPosition()); // first, or the record would look unsynced
+        // Advance the durable position before the end position, so that the record never appears
+        // unsynced to other threads.
+        isDurableTo(active.endPosition());
         END_POSITION.setRelease(this, active.endPosition());
         return true;
     }
@@ -352,7 +360,7 @@ public final class Log {
         return wanted;
     }
 
-    /** Returns the anchor of the next segment, if the active one is sealed now. */
+    /** Returns the anchor (number and start) that the next segment gets if the log rolls now. */
     public LogAnchor next() {
         return new LogAnchor(
                 active.header().number() + 1,
@@ -407,7 +415,7 @@ public final class Log {
                                 : Math.max(nowMillis, sealed.lastMillis()),
                         blank.capacity());
         Segment started = Segment.start(blank, header);
-        // Order matters: if force() sees the new segment, it must also find the sealed one.
+        // Order matters: if fsync() sees the new segment, it must also find the sealed one.
         sealedUnsynced.add(sealed);
         active = started;
         nextSequence = next.firstSequence();
@@ -436,7 +444,10 @@ public final class Log {
         isDurableTo(target);
     }
 
-    /** Takes the maximum, since an fsync may finish after a later {@link #writeSynced}. */
+    /**
+     * Advances the durable position, and wakes the log's readers. The position never moves back,
+     * although an fsync may finish after a later {@link #writeSynced}.
+     */
     private void isDurableTo(long position) {
         synchronized (this) {
             durablePosition = Math.max(durablePosition, position);
@@ -445,8 +456,8 @@ public final class Log {
     }
 
     /**
-     * Fsyncs a sealed segment unless it is already durable. A failure is as fatal as one of {@link
-     * #fsync}.
+     * Fsyncs a sealed segment unless it is already durable. After a failure the log must not be
+     * written to again, as with {@link #fsync}.
      */
     public void fsyncSealed(Segment sealed) throws IOException {
         synchronized (sealedUnsynced) {

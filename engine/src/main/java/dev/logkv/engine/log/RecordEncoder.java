@@ -24,10 +24,12 @@ public final class RecordEncoder {
     private static final long OFFSET_STEP = 0x9E3779B97F4A7C15L;
     private static final long MIX = 0xD6E8FEB86659FD93L;
 
-    /** Initial size of the array, which grows for longer records. */
+    /** The initial size of the encoding buffer, which grows for longer records. */
     private static final int BYTES_FIRST = 2 << 10;
 
-    /** Large enough for the header and key of any operation, and for most entire records. */
+    /**
+     * The encoding buffer. It has room for any operation's header and key, and for most records.
+     */
     private byte[] bytes = new byte[BYTES_FIRST];
 
     private final CRC32C crc = new CRC32C();
@@ -61,7 +63,7 @@ public final class RecordEncoder {
     }
 
     private void makeRoom(long payloadBytes) {
-        // The record's header and its terminator have the same length.
+        // Leave room for the header and for the zero terminator, which has the same length.
         long needed = Math.min(2 * RecordFormat.HEADER_BYTES + payloadBytes, CHUNK_BYTES_MAX);
         if (needed > bytes.length) {
             bytes = new byte[(int) Math.clamp(2L * bytes.length, needed, CHUNK_BYTES_MAX)];
@@ -73,7 +75,9 @@ public final class RecordEncoder {
         return (long) encodedBytes + bodyBytes;
     }
 
-    /** Returns whether the whole record fits the array, and so can be staged. */
+    /**
+     * Returns whether the whole record fits into the encoding buffer. Only then can it be staged.
+     */
     boolean fitsOneChunk() {
         return recordBytes() <= CHUNK_BYTES_MAX;
     }
@@ -112,10 +116,10 @@ public final class RecordEncoder {
     }
 
     /**
-     * Like {@link #copyTo}, but leaves the record and a zero terminator in a private array. Both
-     * must fit into one chunk.
+     * Like {@link #copyTo}, but leaves the record and a zero terminator in the encoding buffer.
+     * Both must fit into one chunk.
      *
-     * @return that array, which is valid until the next record is started
+     * @return the encoding buffer, which is valid until the next record is started
      */
     byte[] encode(long seed, long offset, int sequenceDelta, int timeDelta, int durableDistance) {
         int end = encodedBytes + encodeFirstChunk(sequenceDelta, timeDelta, durableDistance);

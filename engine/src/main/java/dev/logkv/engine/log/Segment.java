@@ -50,7 +50,7 @@ public final class Segment {
     private final PrefaultGuard prefaultGuard;
     private final LogVerifier verifier;
 
-    /** End of the range claimed from {@link #prefaultGuard}. */
+    /** The offset up to which the writer may write without asking {@link #prefaultGuard} again. */
     private long takenBytes;
 
     /** Offset of the next record. Written under the write lock; statistics read it at any time. */
@@ -84,7 +84,9 @@ public final class Segment {
     /** Whether all of this segment's data is durable, here or in tables. Guarded by this. */
     private boolean isAllDurable;
 
-    /** The used bytes at this object's last fsync. Guarded by this. */
+    /**
+     * The value of {@link #usedBytes} at the last fsync, or 0 before the first. Guarded by this.
+     */
     private long syncedBytes;
 
     /** The first fsync failure. Guarded by this. */
@@ -206,7 +208,10 @@ public final class Segment {
         return createdMillis + lastTimeDelta;
     }
 
-    /** Returns whether the next record's durable distance field can represent the position. */
+    /**
+     * Returns whether a durable position is close enough for the next record to store. A record
+     * header stores it as a 32-bit distance back from the record.
+     */
     boolean isInReach(long durablePosition) {
         return endPosition() - durablePosition < RecordFormat.DELTA_MAX;
     }
@@ -257,8 +262,8 @@ public final class Segment {
         boolean isMapped = target == bytes;
         if (isMapped) {
             // Dirty every page first, which makes the file system reserve its space. A full disk
-            // then fails the append before any of the record is written. The first byte is zero,
-            // and the others are beyond the end of the log.
+            // then fails the append before any of the record is written. Writing zeros is harmless:
+            // the first byte is already zero, and the other bytes are beyond the end of the log.
             long page = offset;
             do {
                 bytes.set(Layouts.U8, page, (byte) 0);
@@ -301,8 +306,8 @@ public final class Segment {
             }
             MappedReads.settle();
         } catch (IOException | InternalError failure) {
-            // Either a write call has failed, or a mapped page was written back in between and
-            // there is no space to dirty it again.
+            // Erase the partial record. Either a write call has failed, or the kernel has written
+            // back a mapped page since it was dirtied, and has no space to dirty it again.
             if (isMapped || target == null) {
                 MappedStores.clear(bytes, offset, offset + length + markBytes);
                 checkCleared(bytes.get(Layouts.U32, offset + RecordFormat.LENGTH));
@@ -372,7 +377,7 @@ public final class Segment {
         return prefaultGuard.touch(file, bytes, from, to);
     }
 
-    /** See {@link Log#tryRoom}. */
+    /** Probes the pages of the next record with write calls; see {@link Log#tryRoom}. */
     void tryRoom(long recordBytes) throws IOException {
         long end = usedBytes + recordBytes;
         MappedStores.tryPages(file, usedBytes, end + endMarkBytes(end));
@@ -401,9 +406,11 @@ public final class Segment {
             }
             hasStrayBytes |= !Zeros.isZero(left, 0, count);
         }
-        file.fsync(bytes.asSlice(end, to - end)); // later fsyncs cover only the used bytes
+        // Sync the zeros now, because later fsyncs cover only the used bytes.
+        file.fsync(bytes.asSlice(end, to - end));
         synchronized (this) {
-            syncedBytes = Math.min(syncedBytes, end); // a concurrent fsync may have seen more
+            // A concurrent fsync may have counted the rolled-back bytes as synced.
+            syncedBytes = Math.min(syncedBytes, end);
         }
         lastChecksum = checksum;
         USED_BYTES.setRelease(this, end);
@@ -504,9 +511,10 @@ public final class Segment {
                 file.fsync(bytes.asSlice(syncedBytes, unsyncedEnd(used) - syncedBytes));
                 syncedBytes = used;
             } catch (Throwable failure) {
-                fsyncFailure = failure; // first: the test below may fail too
+                // Record the failure first, because examining its cause may throw too.
+                fsyncFailure = failure;
                 if (OutOfMemory.caused(failure)) {
-                    fsyncFailure = null; // the kernel has reported nothing
+                    fsyncFailure = null; // not a write-back error, so a retry is safe
                 }
                 throw failure;
             }

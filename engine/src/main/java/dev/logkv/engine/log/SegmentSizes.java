@@ -11,7 +11,9 @@ package dev.logkv.engine.log;
  */
 public final class SegmentSizes {
 
-    /** Size of the first segment, and of the one in an idle, compacted or closed store. */
+    /**
+     * The size of a store's first segment. Idle, compacted and closed stores return to this size.
+     */
     public static final long FIRST_BYTES = 256 << 10;
 
     /** Size of the second segment; each later one is twice as large as its predecessor. */
@@ -23,27 +25,26 @@ public final class SegmentSizes {
     /** A segment takes at most 1/64 of the space available to the store. */
     private static final int PART_OF_ROOM = 64;
 
-    /** A segment is oversized if at least its capacity divided by this is unused. */
+    /** A segment is oversized if at least 1/4 of its capacity is unused. */
     private static final int UNUSED_PART = 4;
 
     /** A segment is no larger than what the writer appends in this time. */
     private static final long FILL_SECONDS = 60;
 
     /**
-     * A flush is worthwhile once the log has the store's size divided by this. With smaller
-     * flushes, the limits on the number of runs would cause additional compactions of the whole
-     * store.
+     * A flush is worthwhile once the log reaches 1/512 of the store's size. With smaller flushes,
+     * the limits on the number of runs would cause additional compactions of the whole store.
      */
     private static final int PART_OF_STORE = 512;
 
-    /** A small store's flush waits for no more than the longest segment divided by this. */
+    /** A small store with few writes collects at most 1/8 of the longest segment before a flush. */
     private static final int PART_OF_LONGEST = 8;
 
     private SegmentSizes() {}
 
     /**
-     * Returns how many bytes the log of a quiet store collects before it is flushed. That is at
-     * most half of the longest segment, so that a large idle store is flushed too.
+     * Returns how many bytes the log of a store with few writes collects before it is flushed. The
+     * result is at most half of the longest segment, so that a large idle store is flushed too.
      *
      * @param bytesMax the length of the longest segment
      */
@@ -53,8 +54,8 @@ public final class SegmentSizes {
     }
 
     /**
-     * Returns the largest segment for a write rate. At a low rate, it is full by the time that a
-     * {@linkplain #quietFlush flush is due}.
+     * Returns the maximum segment size for a write rate. At a low rate, the segment is full by the
+     * time that a {@linkplain #quietFlush flush is due}.
      */
     public static long forRate(long bytesPerSecond, long storeBytes) {
         long bytes = Math.max(bytesPerSecond * FILL_SECONDS, storeBytes / PART_OF_STORE);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SyncWatch {
 
-    /** Null while no reader has asked for a latch. Guarded by this. */
+    /** The latch for the next fsync, or null if no reader has asked for it. Guarded by this. */
     private @Nullable CountDownLatch next;
 
     /** Returns a latch that opens at the next call of {@link #wakeReaders}. */

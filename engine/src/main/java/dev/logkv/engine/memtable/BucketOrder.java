@@ -8,9 +8,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key order of one bucket in a memtable. The writer only records which spans of consecutive
- * entries belong to the bucket. A scan, or a task on its behalf, sorts the entries that have
- * arrived since, and inserts them into a copy-on-write tree.
+ * The key order of one bucket in a memtable, which is computed lazily so that writes do not pay for
+ * sorting. Entries are numbered in log order, and the writer only records which <i>spans</i> of
+ * consecutive numbers belong to the bucket. A scan, or a task on its behalf, sorts the entries that
+ * have arrived since the last sort, and inserts them into a copy-on-write tree.
  *
  * <p>One thread writes, and any number scan. Only scans that have something to sort take the lock.
  */
@@ -23,31 +24,37 @@ final class BucketOrder {
      * The sorted part of the bucket.
      *
      * @param end the tree contains the bucket's entries before this entry number
-     * @param nextSpan the index in {@link #bounds} of the first span that may have later entries
-     * @param entries the number of those entries
+     * @param nextSpan the index in {@link #bounds} of the first span that may have unsorted entries
+     * @param entries the number of the bucket's entries before {@code end}
      * @param bytes the heap that the tree takes
      */
     private record Tree(@Nullable KeyNode root, int end, int nextSpan, int entries, long bytes) {}
 
     private static final Tree EMPTY = new Tree(null, 0, 0, 0, 0);
 
-    /** Inserting an entry costs about as much as sorting this many into a new tree. */
+    /** The cost of inserting an entry into the tree, relative to sorting it into a new tree. */
     private static final int INSERTION_COST = 4;
 
     final int bucket;
 
-    /** The memtable's heap usage, to which this adds its own. */
+    /** The memtable's counter of heap bytes, to which this object adds its own usage. */
     private final AtomicLong bytes;
 
     /** The start and end of each span. The last span has no end while the writer extends it. */
     private volatile int[] bounds = new int[2];
 
-    /** Stored after the bound, and loaded before {@link #bounds}. */
+    /**
+     * The number of valid elements in {@link #bounds}. The writer updates it after the array, and
+     * readers load it before the array, so they see every bound that it counts.
+     */
     private final AtomicInteger boundCount = new AtomicInteger();
 
     private volatile Tree tree = EMPTY;
 
-    /** Whether a verifying reader has sorted, whose work others must keep. Guarded by this. */
+    /**
+     * True once a reader that verifies checksums has sorted. Readers that do not verify must then
+     * extend the tree instead of rebuilding it from unverified keys. Guarded by this.
+     */
     private boolean hasVerified;
 
     BucketOrder(int bucket, AtomicLong bytes) {
@@ -56,7 +63,9 @@ final class BucketOrder {
         bytes.addAndGet(OBJECT_BYTES);
     }
 
-    /** Starts a span at an entry number, or ends the open span before it. Writer only. */
+    /**
+     * Starts a span at entry {@code number}, or ends the open span before that entry. Writer only.
+     */
     void addBound(int number) {
         int count = boundCount.getPlain();
         assert count == 0 || bounds[count - 1] <= number : "spans must be in log order";
@@ -69,7 +78,8 @@ final class BucketOrder {
     }
 
     /**
-     * Returns a tree with at least the entries before a number, or null if there are none.
+     * Returns a tree with at least the bucket's entries numbered below {@code end}, or null if
+     * there are none.
      *
      * @param end at most the number of published entries
      */
@@ -79,7 +89,7 @@ final class BucketOrder {
         return isComplete ? known.root() : sortUpTo(end, entries);
     }
 
-    /** Returns how many of the bucket's entries before a number are not in the tree. */
+    /** Returns how many of the bucket's entries below {@code end} are not in the tree. */
     int unsorted(int end) {
         Tree known = tree;
         int count = boundCount.getAcquire();
@@ -123,7 +133,8 @@ final class BucketOrder {
             entries.verifyKeysOnce(numbers);
             TreeUpdate update = new TreeUpdate(entries, numbers);
             root = update.applyTo(root);
-            MappedReads.settle(); // an order made from unreadable keys must not be kept
+            // Throw if a read from the mapping has failed, before a wrong order is published.
+            MappedReads.settle();
             treeBytes += update.addedBytes();
         }
         tree = new Tree(root, end, span, known.entries() + added, treeBytes);

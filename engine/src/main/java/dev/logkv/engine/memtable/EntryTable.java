@@ -22,7 +22,7 @@ final class EntryTable {
      */
     static final int BATCH = 16;
 
-    /** A longer operation is verified in place. */
+    /** The longest operation that {@link #readWithValue} copies. Longer ones are read in place. */
     private static final int COPIED_BYTES_MAX = 64 << 10;
 
     private final @Nullable LogVerifier verifier;
@@ -30,10 +30,12 @@ final class EntryTable {
     private final MemorySegment entries;
     private final Operation probe = new Operation();
 
-    /** The keys of the reader's bucket are verified from this entry on. */
+    /** The entry number from which on {@link #verifyKeysOnce} has already verified the keys. */
     private int verifiedFrom = Integer.MAX_VALUE;
 
     /**
+     * Creates a reader's table over a log segment and its entry array.
+     *
      * @param verifier verifies each operation that is read; null to trust the log
      */
     EntryTable(MemorySegment log, MemorySegment entries, @Nullable LogVerifier verifier) {
@@ -50,15 +52,17 @@ final class EntryTable {
         return log;
     }
 
-    /** Positions {@code view} at the operation of an entry, for its key, and returns it. */
+    /**
+     * Positions {@code view} at an entry's operation, and returns it. Use it to read only the key.
+     */
     Operation read(int number, Operation view) {
         verify(number, false);
         return view.at(log, offsetOf(number));
     }
 
     /**
-     * Like {@link #read}, for a reader that may use the value much later. With a verifier, it gets
-     * a copy, which cannot change after its verification.
+     * Like {@link #read}, for a reader that may use the value much later. With a verifier, a short
+     * operation is returned as a copy, which cannot change after its verification.
      */
     void readWithValue(int number, Operation view) {
         verify(number, true);
@@ -80,7 +84,8 @@ final class EntryTable {
     /**
      * Verifies some keys now, in log order, instead of each time that a sort reads them.
      *
-     * @param numbers ascending; the caller reads no other entry after the first of them
+     * @param numbers entry numbers in ascending order, which must include every entry from {@code
+     *     numbers[0]} on that the caller will read
      */
     void verifyKeysOnce(int[] numbers) {
         for (int i = 0; verifier != null && i < numbers.length; i++) {

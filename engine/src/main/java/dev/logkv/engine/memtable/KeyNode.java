@@ -13,40 +13,50 @@ import org.jspecify.annotations.Nullable;
  * A copy-on-write node of a B+tree over the keys of one bucket in a memtable.
  *
  * <p>A leaf has one slot per key, with the number of the key's newest entry. An inner node has one
- * slot per child, with an entry on the child's first key. The keys stay in the log. To spare most
- * reads there, a node stores the prefix that its keys share, and each slot the four bytes after it.
- * Its first search reads those from the log, so that building a tree reads no key. Thread-safe.
+ * slot per child, with the number of an entry that has the child's first key. The keys stay in the
+ * log. To avoid most reads of the log, a node stores the prefix that its keys share, and each slot
+ * stores the four key bytes after the prefix. The node's first search loads these bytes from the
+ * log, so that building a tree reads no key. Thread-safe.
  *
- * <p>An inner node's first child also receives all smaller keys, so its slot is no lower bound.
+ * <p>An inner node's first child also receives all smaller keys, so its slot is not a lower bound.
  */
 final class KeyNode {
 
     static final int SLOTS_MAX = 32;
 
-    /** Longer common prefixes are cut, which bounds a node's size. */
+    /** The maximum length of the stored common prefix, which bounds a node's size. */
     private static final int PREFIX_BYTES_MAX = 1024;
 
     /** Approximate heap bytes of a node without slots, and its parent's reference. */
     private static final int OBJECT_BYTES = 96;
 
     /**
-     * A leaf's first seeks compare five keys in the log each, instead of reading all for its slots.
+     * How many seeks in a leaf use a plain binary search of the keys in the log. A plain search
+     * reads about five keys, whereas filling the slots with key bytes reads all keys.
      */
     private static final int PLAIN_SEARCHES_MAX = 2;
 
-    /** The number of such seeks so far. A lost update is harmless. */
+    /** The number of plain binary searches of this leaf so far. A lost update is harmless. */
     private byte plainSearches;
 
-    /** Null until the slots have their key bytes. Racing threads store the same values. */
+    /**
+     * The common prefix of this node's keys, or null until the slots have their key bytes. Racing
+     * threads store the same values.
+     */
     private volatile byte @Nullable [] prefix;
 
-    /** Whether those bytes were verified. A reader that misses the update reads them again. */
+    /**
+     * Whether the prefix and the slots were filled from keys with verified checksums. A verifying
+     * reader that sees a stale false only reads the keys again.
+     */
     private boolean isVerified;
 
-    /** Four key bytes in the high half, the entry number in the low half. */
+    /**
+     * The slots in key order: four key bytes in the high half, the entry number in the low half.
+     */
     final long[] slots;
 
-    /** Null in a leaf. */
+    /** The child for each slot, or null if this node is a leaf. */
     private final KeyNode @Nullable [] children;
 
     /** The greatest entry number in this subtree. */
@@ -75,6 +85,9 @@ final class KeyNode {
         return new KeyNode(slots, children, newest, keys);
     }
 
+    /**
+     * Reads the keys from the log, fills the slots with key bytes, and returns the common prefix.
+     */
     private byte[] readKeys(EntryTable entries) {
         entries.touch(slots, 0, slots.length);
         MemorySegment log = entries.log();
@@ -95,7 +108,8 @@ final class KeyNode {
                     slot(Keys.prefix(log, offsets[i] + common, lengths[i] - common), number(i));
         }
         byte[] shared = Bytes.copy(log, offsets[0], common);
-        MappedReads.settle(); // bytes of unreadable keys must not be kept
+        // Throw if a read from the mapping has failed, before wrong key bytes are stored.
+        MappedReads.settle();
         System.arraycopy(completed, 0, slots, 0, slots.length);
         prefix = shared;
         isVerified = entries.verifies();
@@ -137,7 +151,9 @@ final class KeyNode {
         return (int) slots[index];
     }
 
-    /** Call it only after a {@link #search}. */
+    /**
+     * Returns whether a key starts with this node's prefix. Call it only after a {@link #search}.
+     */
     boolean sharesPrefix(byte[] key) {
         return compareToPrefix(key, Objects.requireNonNull(prefix)) == 0;
     }
@@ -184,7 +200,7 @@ final class KeyNode {
         return ~low;
     }
 
-    /** Returns how many keys of this leaf are before a key. */
+    /** Returns how many keys of this leaf are less than the given key. */
     int countBefore(byte[] key, EntryTable entries) {
         if (prefix != null || plainSearches++ >= PLAIN_SEARCHES_MAX) {
             int index = search(key, entries);

@@ -52,7 +52,8 @@ import org.jspecify.annotations.Nullable;
  *       {@code sequenceMax} was published before it started, and the writer indexes up to that
  *       number, replacing the array if needed, before it publishes. So the reader misses nothing
  *       that it may see.
- *   <li>A cursor loads {@link #entries} after its tree, for the same reason.
+ *   <li>A cursor loads {@link #entries} after its tree, so the array contains every entry that the
+ *       tree refers to.
  *   <li>A range deletion is added before its entry is counted, and thus before its sequence number
  *       is published. A reader sees all range deletions up to its {@code sequenceMax}.
  *   <li>Memory is allocated before an operation changes anything. If allocation fails, everything
@@ -91,7 +92,9 @@ public final class Memtable implements AutoCloseable {
     private long keys;
     private int lastBucket = BucketOrders.NO_BUCKET;
 
-    /** Written by the writer, and read once this memtable is sealed. */
+    /**
+     * The log bytes of live operations with large values. Read only once this memtable is sealed.
+     */
     private long longBytes;
 
     /** Creates an empty memtable that counts no value as large. */
@@ -164,10 +167,15 @@ public final class Memtable implements AutoCloseable {
             }
             at = operation.end();
         }
-        MappedReads.settle(); // the keys of earlier operations were read, too
+        // Throw if a read from the mapping has failed. Indexing also reads the keys of earlier
+        // operations, whose pages may have to come from disk.
+        MappedReads.settle();
     }
 
-    /** Prefetches what indexing the next operations of a batch reads, and returns their end. */
+    /**
+     * Prefetches the slots and entries that are needed to index the next few operations of a batch.
+     * Returns the log offset after those operations.
+     */
     private long touchFrom(long from, long to) {
         long at = from;
         int count = 0;
@@ -197,7 +205,11 @@ public final class Memtable implements AutoCloseable {
         return findSequence(hash, bucket, key, sequenceMax, null);
     }
 
-    /** Also verifies each operation before its key is compared, if there is a verifier. */
+    /**
+     * Like {@link #findSequence(long, int, byte[], long)}, with optional checksum verification.
+     *
+     * @param verifier verifies each operation before its key is compared; null to trust the log
+     */
     public long findSequence(
             long hash, int bucket, byte[] key, long sequenceMax, @Nullable LogVerifier verifier) {
         long number = findNumber(hash, bucket, key, sequenceMax, verifier);
@@ -256,7 +268,9 @@ public final class Memtable implements AutoCloseable {
         ReadSink.take(sum);
     }
 
-    /** Returns the link to the newest entry with a tag, or 0 if there is none. */
+    /**
+     * Returns the link (entry number plus 1) to the newest entry with a tag, or 0 if there is none.
+     */
     private static long newestLink(MemorySegment slots, long slotCount, long tag) {
         long position = MemtableLayout.home(tag, slotCount);
         while (true) {
@@ -314,7 +328,10 @@ public final class Memtable implements AutoCloseable {
     }
 
     /**
-     * Also verifies each operation that is sorted, compared or returned, if there is a verifier.
+     * Like {@link #scan(KeyRange, long)}, with optional checksum verification.
+     *
+     * @param verifier verifies each operation that is sorted, compared or returned; null to trust
+     *     the log
      */
     public @Nullable SkippingCursor scan(
             KeyRange range, long sequenceMax, @Nullable LogVerifier verifier) {
@@ -326,11 +343,11 @@ public final class Memtable implements AutoCloseable {
     }
 
     /**
-     * Sorts the entries of one bucket ahead of its next scan, if more than a number are unsorted.
-     * Otherwise like {@link #scan}.
+     * Sorts one bucket that has more than {@code unsortedMax} unsorted entries, so that its next
+     * scan need not. Like {@link #scan}, this is thread-safe and never blocks the writer.
      *
-     * @param isWanted tests whether a bucket may be sorted
-     * @return false if there is no such bucket
+     * @param isWanted tests whether the bucket with a given id may be sorted
+     * @return false if no bucket needed sorting
      */
     public boolean sortAhead(
             IntPredicate isWanted,
@@ -347,7 +364,7 @@ public final class Memtable implements AutoCloseable {
         return false;
     }
 
-    /** Estimates the entries in a key range, which is cut off at the end of its first bucket. */
+    /** Estimates the number of keys in a range. Only the bucket of {@code from} is counted. */
     public double estimateKeys(BucketKey from, BucketKey to, @Nullable LogVerifier verifier) {
         KeyNode root = tree(from.bucket(), count.getAcquire(), verifier);
         byte[] end = to.bucket() == from.bucket() ? to.key() : null;
@@ -410,7 +427,7 @@ public final class Memtable implements AutoCloseable {
         memory.close();
     }
 
-    /** Returns how many entries a reader sees. */
+    /** Returns how many entries are visible to a reader at {@code sequenceMax}. */
     private int numberEnd(long sequenceMax) {
         return 1 + Math.clamp(sequenceMax - firstSequence, -1, count.getAcquire() - 1);
     }

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Scans a key range of a memtable's B+tree. It returns one operation per key: the newest that the
- * reader sees, or one that is too new if the reader sees none. Not thread-safe.
+ * reader sees, or, if the reader sees none, a newer operation that the caller must skip. Not
+ * thread-safe.
  */
 final class TreeCursor implements SkippingCursor, Stretch {
 
@@ -20,12 +21,12 @@ final class TreeCursor implements SkippingCursor, Stretch {
     private final boolean reversed;
     private final int step;
 
-    /** The bounds at which the scan starts and stops; null where the range is open. */
+    /** The bound at which the scan starts, or null if the range is open at that end. */
     private final byte @Nullable [] start;
 
     private final byte @Nullable [] stop;
 
-    /** The nodes from the root to the current leaf, and the position in each. */
+    /** The nodes from the root to the current leaf. {@link #indexes} has the position in each. */
     private final KeyNode[] path;
 
     private final int[] indexes;
@@ -35,17 +36,19 @@ final class TreeCursor implements SkippingCursor, Stretch {
     private boolean isStarted;
     private boolean isEnded;
 
-    /** The first index of the leaf that is outside the range or the leaf. */
+    /** The first index, in scan direction, that is past the range or past the current leaf. */
     private int leafStop;
 
     private int number;
 
-    /** The length of the last read-ahead batch, and how many of its entries are left. */
+    /** The number of entries in the last prefetch. {@link #batchLeft} of them are still unread. */
     private int batch = 1;
 
     private int batchLeft = 1;
 
     /**
+     * Creates a cursor that is positioned before the first key of the range.
+     *
      * @param numberEnd entries from this number on are too new for the reader
      */
     TreeCursor(
@@ -119,7 +122,10 @@ final class TreeCursor implements SkippingCursor, Stretch {
         return show();
     }
 
-    /** Moves to a bound in the subtree at a level, or to its first key if there is no bound. */
+    /**
+     * Moves to {@code bound} within the subtree at {@code path[fromLevel]}, or to the subtree's
+     * first key in scan direction if the bound is null.
+     */
     private void descend(int fromLevel, byte @Nullable [] bound) {
         for (int level = fromLevel; level <= leafLevel; level++) {
             KeyNode node = path[level];
@@ -132,11 +138,12 @@ final class TreeCursor implements SkippingCursor, Stretch {
     }
 
     /**
-     * Moves to the first key in the subtree at a level that has a newer entry than a number, or
-     * else to a bound. The position may end up just outside its leaf.
+     * Advances within the subtree at {@code path[level]} to the first key whose entry number
+     * exceeds {@code numberMax}, or to {@code bound} if the bound comes first. The position may end
+     * up just outside its leaf.
      *
      * @param isCurrent whether the subtree contains the current position, where the search starts
-     * @param bound null if it is beyond the subtree
+     * @param bound the key at which to stop, or null if that key is beyond the subtree
      * @return false if the subtree has no such position
      */
     private boolean find(int level, boolean isCurrent, byte @Nullable [] bound, int numberMax) {
@@ -163,7 +170,10 @@ final class TreeCursor implements SkippingCursor, Stretch {
         return find(level + 1, isCurrent, bound, numberMax);
     }
 
-    /** Returns the child that contains a bound, or the first key of a leaf that has reached it. */
+    /**
+     * Returns the index of a bound in a node. In an inner node, that is the child that contains the
+     * bound. In a leaf, it is the first key that a scan starting at the bound would return.
+     */
     private int indexOf(byte[] bound, KeyNode node) {
         return node.isLeaf()
                 ? node.countBefore(bound, entries) - (reversed ? 1 : 0)
@@ -183,7 +193,10 @@ final class TreeCursor implements SkippingCursor, Stretch {
         leafStop = stop == null ? endIndex(leaf) : indexOf(stop, leaf);
     }
 
-    /** Reads the entry at the current position, or the next one if that is outside its leaf. */
+    /**
+     * Reads the entry at the current position, moving on to the next leaf if the current leaf is
+     * exhausted. Returns false at the end of the range.
+     */
     private boolean show() {
         while ((leafStop - indexes[leafLevel]) * step <= 0) {
             if (leafStop != endIndex(path[leafLevel]) || !nextLeaf()) {
@@ -221,7 +234,10 @@ final class TreeCursor implements SkippingCursor, Stretch {
         return false;
     }
 
-    /** Batches start short, because many cursors are closed after a few entries. */
+    /**
+     * Prefetches the next entries of a leaf into the CPU cache. The batches start short and double,
+     * because many cursors are closed after a few entries.
+     */
     private void readAhead(KeyNode leaf, int index) {
         batch = Math.min(2 * batch, EntryTable.BATCH);
         int count = Math.min(batch, (leafStop - index) * step);

@@ -14,23 +14,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class TreeUpdate {
 
-    /** The upper fence of the last node of each level. */
+    /** The fence (exclusive upper bound) of the last node of each level, which is unbounded. */
     private static final int NO_FENCE = -1;
 
     /**
-     * Entries are read in bulk, because a first scan runs unoptimized code, whose accesses are
-     * slow.
+     * How many entries are copied from native memory at a time. A first scan runs before the JIT
+     * has optimized this code, when each separate access is slow.
      */
     private static final int COPIED_ENTRIES = 64;
 
     private final EntryTable entries;
 
-    /** Entry numbers in key order, one per key, all newer than the tree. */
+    /** The entry numbers to insert, in key order: one per key, and all newer than the tree's. */
     private final int[] batch;
 
     private final int batchSize;
 
-    /** The next entry of the batch, and its key. */
+    /**
+     * The index in {@link #batch} of the next entry to insert. {@link #key} is that entry's key.
+     */
     private int next;
 
     private byte[] key = {};
@@ -38,7 +40,9 @@ final class TreeUpdate {
     private long addedBytes;
 
     /**
-     * @param numbers ascending entry numbers; overwritten here
+     * Prepares an update: keeps the newest entry of each key, and sorts the entries by key.
+     *
+     * @param numbers the entry numbers to insert, ascending; the array is overwritten
      */
     TreeUpdate(EntryTable entries, int[] numbers) {
         this.entries = entries;
@@ -68,9 +72,10 @@ final class TreeUpdate {
     }
 
     /**
-     * Reads as many of the batch's entries as one copy covers, starting at an index, and marks
-     * their previous versions as replaced. Returns the index of the first entry that it has not
-     * read.
+     * Marks the previous versions of some entries as replaced. Starts at {@code numbers[from]}, and
+     * handles the entries that one bulk read into {@code copy} covers.
+     *
+     * @return the index in {@code numbers} at which to continue
      */
     private int markReplaced(int[] numbers, int from, long[] copy, BitSet replaced) {
         int start = numbers[from];
@@ -106,10 +111,11 @@ final class TreeUpdate {
     }
 
     /**
-     * Inserts the next entry, and those after it that are before a fence.
+     * Inserts the batch's next entry into a subtree, and all further entries that belong there.
      *
-     * @param fence an entry on the first key after the node
-     * @return the nodes that replace it
+     * @param fence the number of an entry with the first key after the subtree, or {@link
+     *     #NO_FENCE}
+     * @return the nodes that replace {@code node}
      */
     private KeyNode[] insert(KeyNode node, int fence) {
         addedBytes -= node.bytes();

@@ -49,7 +49,10 @@ public final class ReadSet {
         return keys.isEmpty() && ranges.isEmpty();
     }
 
-    /** Returns this set's keys and ranges, plus each whole bucket in which another set has more. */
+    /**
+     * Returns a copy of this set that also covers every whole bucket in which {@code other} has
+     * read something outside this set.
+     */
     public ReadSet widenedBy(ReadSet other) {
         ReadSet wide = new ReadSet();
         wide.keys.addAll(keys);
@@ -58,7 +61,8 @@ public final class ReadSet {
         for (Map.Entry<BucketKey, BucketKey> range : other.ranges.all()) {
             if (!ranges.containsAll(range.getKey(), range.getValue())) {
                 wide.addBucketOf(range.getKey());
-                wide.add(range.getKey(), range.getValue()); // a joined range can span buckets
+                // Add the range itself too, because a merged range can extend into later buckets.
+                wide.add(range.getKey(), range.getValue());
             }
         }
         return wide;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A reader must load the view first and the sequence number second. It then sees the view's
  * operations up to that number, which is the store's state at some instant between the two loads.
- * If the view was replaced in between, it is the instant of the replacement.
+ * If the view was replaced in between, the reader sees the state at the replacement.
  *
  * <p>The opposite order is wrong. A compaction may drop versions that were overwritten at or before
  * the sequence number that is visible when it starts, and a reader with a lower number would miss
@@ -50,7 +50,9 @@ public final class ReadState {
 
     private volatile Consumer<View> onUpdate = ignored -> {};
 
-    /** The state that owns the view if this one is frozen by {@link #stayingAt}; otherwise null. */
+    /**
+     * The live state from which {@link #stayingAt} made this frozen state; null in a live state.
+     */
     private final @Nullable ReadState origin;
 
     /**

@@ -10,36 +10,49 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The background task that sorts the memtables' new entries in the buckets that are being scanned,
- * so that the next scan has few left to sort. It stops for a bucket when the scans have stopped,
- * because a flush does not use that order. Thread-safe.
+ * so that the next scan has few left to sort. It stops sorting a bucket soon after the bucket's
+ * last scan, because only scans use the sorted order; a flush does not. Thread-safe.
  */
 public final class ScanSorter implements Task {
 
-    /** Smaller batches would copy most of a memtable's tree more often. */
+    /**
+     * The number of unsorted entries in a bucket above which this task sorts them. Each sort copies
+     * most of the bucket's tree, so smaller batches would cost more.
+     */
     static final int UNSORTED_MAX = 1 << 14;
 
-    /** Each scan has its bucket sorted ahead during this many more of the store's operations. */
+    /** Each scan extends the background sorting of its bucket by this many writes to the store. */
     static final int CREDIT_PER_SCAN = 1 << 15;
 
-    /** The most operations that are sorted ahead after the last scan. */
+    /** The most writes for which background sorting continues after a bucket's last scan. */
     static final int CREDIT_MAX = 1 << 19;
 
-    /** Buckets whose ids differ by a multiple of this count as one. Ids are never reused. */
+    /**
+     * The length of {@link #sortsUntil}. Bucket ids are never reused and so grow without bound;
+     * buckets whose ids are equal modulo this length share a slot.
+     */
     private static final int SLOTS = 1 << 8;
 
     private final ReadState state;
     private final Signal signal;
 
-    /** The sequence number up to which each bucket is sorted ahead. Races only delay a sort. */
+    /**
+     * For each bucket, the sequence number at which background sorting stops. Not synchronized,
+     * because a race only delays a sort.
+     */
     private final long[] sortsUntil = new long[SLOTS];
 
-    /** The highest of those numbers. */
+    /** The highest sequence number in {@link #sortsUntil}. */
     private final AtomicLong lastUntil = new AtomicLong();
 
-    /** Whether a scan has verified its reads, and so relies on an order of verified keys. */
+    /**
+     * Whether any scan has verified checksums. If so, this task verifies the keys that it sorts.
+     */
     private volatile boolean verifies;
 
     /**
+     * Creates the task.
+     *
      * @param signal wakes this task
      */
     public ScanSorter(ReadState state, Signal signal) {
@@ -47,7 +60,10 @@ public final class ScanSorter implements Task {
         this.signal = signal;
     }
 
-    /** Notes a scan before it sorts, so that this task helps with the first one. */
+    /**
+     * Starts or extends the background sorting of a bucket. A scan calls this before it sorts, so
+     * that the task can share the work of even the first scan.
+     */
     void beforeScan(int bucket, boolean isVerifying) {
         if (isVerifying && !verifies) {
             verifies = true;
@@ -55,7 +71,8 @@ public final class ScanSorter implements Task {
         long visible = state.visibleSequence();
         long known = sortsUntil[bucket & (SLOTS - 1)];
         long until = Math.max(known, visible) + CREDIT_PER_SCAN;
-        // Every store scans its catalog. At the maximum, concurrent scans write no shared memory.
+        // Ignore the catalog, which every store scans. Also skip the update once the credit is at
+        // its maximum, so that concurrent scans write no shared memory.
         if (until <= visible + CREDIT_MAX && bucket != CatalogLayout.CATALOG_ID) {
             sortsUntil[bucket & (SLOTS - 1)] = until;
             lastUntil.set(Math.max(until, lastUntil.get()));
@@ -72,7 +89,10 @@ public final class ScanSorter implements Task {
         }
     }
 
-    /** {@inheritDoc} It starts with the oldest memtable, because a scan starts with the newest. */
+    /**
+     * Sorts one bucket of one memtable. Starts with the oldest memtable, because a concurrent scan
+     * starts with the newest.
+     */
     @Override
     public long run() {
         View view = state.pin();
@@ -88,7 +108,8 @@ public final class ScanSorter implements Task {
                 }
             }
         } catch (LogKVException.Corruption | IndexOutOfBoundsException | InternalError ignored) {
-            var unused = MappedReads.takeFault(); // a scan or the flush reports it
+            // Discard the failure. A scan or the flush will read the same data, and report it.
+            var unused = MappedReads.takeFault();
         } finally {
             state.unpin(view);
         }

@@ -15,9 +15,9 @@ public final class Snapshots {
 
     private final ReadState state;
 
-    // Guarded by this.
+    // The fields below are guarded by this.
 
-    /** The ends of the linked list of open snapshots, in creation order. */
+    /** The head of the linked list of open snapshots, which is in creation order. */
     private @Nullable Held oldest;
 
     private @Nullable Held newest;
@@ -39,7 +39,7 @@ public final class Snapshots {
         private final long sequence;
         private final long millis;
 
-        // Guarded by the enclosing {@code Snapshots}.
+        // Guarded by the enclosing Snapshots.
         private final long asked;
         private @Nullable Held older;
         private @Nullable Held newer;
@@ -57,9 +57,9 @@ public final class Snapshots {
         }
 
         /**
-         * Returns the start time of a transaction, which does not see entries that had expired by
-         * then. The clock is read just before the sequence number, so those entries had also
-         * expired when that number was taken.
+         * Returns the start time of the snapshot's transaction. The transaction does not see
+         * entries that had expired by then. The clock is read just before the sequence number, so
+         * those entries had also expired when the snapshot was taken.
          */
         public long millis() {
             return millis;
@@ -82,7 +82,8 @@ public final class Snapshots {
     /**
      * Takes a snapshot for a transaction.
      *
-     * @param sequenceMin may exceed the visible sequence number, to include pending synced writes
+     * @param sequenceMin the lowest sequence number for the snapshot; it may exceed the visible
+     *     sequence number, to include pending synced writes
      */
     public synchronized Held take(InstantSource clock, long sequenceMin) {
         return hold(clock.millis(), sequenceMin);
@@ -99,7 +100,7 @@ public final class Snapshots {
         return held;
     }
 
-    /** Releases a snapshot. Call it only once for each. */
+    /** Releases a snapshot. Call it only once per snapshot. */
     public void release(Held held) {
         Runnable tell;
         synchronized (this) {
@@ -133,7 +134,9 @@ public final class Snapshots {
         long visible = state.visibleSequence();
         LongStream.Builder all = LongStream.builder().add(visible);
         for (Held held = oldest; held != null; held = held.newer) {
-            all.add(Math.min(held.sequence, visible)); // later operations are not in its input
+            // Cap a snapshot that includes pending synced writes. They are not visible yet, and so
+            // not in the input of the flush or compaction.
+            all.add(Math.min(held.sequence, visible));
         }
         return all.build().sorted().distinct().toArray();
     }

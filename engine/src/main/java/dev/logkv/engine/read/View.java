@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * {@code SuperVersion}. Only its pin count and its cache change.
  *
  * <p>A long-lived reader, such as a cursor or a zero-copy read, pins the view so that nothing in it
- * is released. {@link PointReads} are counted instead.
+ * is released. A point read does not pin the view; {@link PointReads} tracks it instead.
  */
 public final class View {
 
@@ -37,12 +37,16 @@ public final class View {
     /** The value segments that the tables point to. */
     final ValueSegments values;
 
-    /** Shared with the store's earlier and later views. */
+    /**
+     * The key ranges that scans can skip for lack of live keys. Shared by all views of the store.
+     */
     final SkipHints hints;
 
     final ScanCache scanCache = new ScanCache();
 
-    /** Null in a writable store. */
+    /**
+     * Detects that another process has recycled a segment during a read. Null in a writable store.
+     */
     final @Nullable RecycleGuard guard;
 
     /** The reference count: one per pin, plus one while this is the store's current view. */
@@ -111,12 +115,12 @@ public final class View {
                 hints);
     }
 
-    /** Returns the internal array, which must not be modified. */
+    /** Returns the memtables, newest first. The caller must not modify the array. */
     public Memtable[] memtables() {
         return memtables;
     }
 
-    /** Returns the internal array, which must not be modified. */
+    /** Returns the log segments, newest first. The caller must not modify the array. */
     public Segment[] segments() {
         return segments;
     }
@@ -187,7 +191,7 @@ public final class View {
         return segments[segments.length - 1];
     }
 
-    /** Returns the successor of the oldest segment, which must be sealed. */
+    /** Returns the second-oldest segment. Requires {@link #hasSealed}. */
     public Segment segmentAfterOldest() {
         return segments[segments.length - 2];
     }
@@ -217,7 +221,10 @@ public final class View {
         return any;
     }
 
-    /** Returns the greatest sequence number so far. After a bulk load it is in a table. */
+    /**
+     * Returns the greatest sequence number in this view. After a bulk load, it belongs to a table
+     * instead of the active memtable.
+     */
     long lastSequence() {
         long last = active().lastSequence();
         for (TableRun run : runs) {

@@ -95,7 +95,7 @@ final class SegmentSet {
         }
     }
 
-    /** Closes a segment whose edit was not installed. */
+    /** Undoes {@link #add} after the version edit has failed. */
     void remove(VersionChange.AddSegment added) {
         ValueSegment segment = open.remove(added.id());
         if (segment != null) {

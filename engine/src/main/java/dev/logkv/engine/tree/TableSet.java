@@ -60,9 +60,9 @@ public final class TableSet implements OpenFiles {
     private final Map<Long, OpenTable> open = new HashMap<>();
 
     /**
-     * By table number, the last flushed sequence number when the table was first published. It
-     * bounds the original sequence numbers of the table's operations, including those stored as 0.
-     * Guarded by this.
+     * For each table number, the last flushed sequence number when the table was first published.
+     * Compaction may store an operation's sequence number as 0; this value is an upper bound for
+     * the original numbers of all operations in the table. Guarded by this.
      */
     private final Map<Long, Long> flushedWhenShown = new HashMap<>();
 
@@ -155,7 +155,8 @@ public final class TableSet implements OpenFiles {
             try {
                 readUpTo(end, table);
             } catch (LogKVException.Corruption cause) {
-                CorruptTable.examine(table); // corrects a flipped bit outside the blocks
+                // Examining the table can correct a flipped bit outside its blocks, so retry.
+                CorruptTable.examine(table);
                 readUpTo(end, table);
                 corruptFiles.suspect(cause);
             }
@@ -203,7 +204,9 @@ public final class TableSet implements OpenFiles {
         return residency;
     }
 
-    /** Returns whether the last {@link #updateResidency} found that they do not fit. */
+    /**
+     * Returns whether the files exceeded the available memory at the last {@link #updateResidency}.
+     */
     boolean isMemoryScarce() {
         return residency.isScarce();
     }
@@ -213,12 +216,15 @@ public final class TableSet implements OpenFiles {
         return manifest.editBytes();
     }
 
-    /** Returns the disk space for a usual edit that starts a new manifest. Does not block. */
+    /**
+     * Returns the disk space that a typical edit needs at worst, when it must start a new manifest
+     * file. Does not block.
+     */
     long editBytesMax() {
         return manifest.rollBytesMin();
     }
 
-    /** Returns the disk space that an edit takes if it is available. Does not block. */
+    /** Returns the size of a new manifest file on a disk with ample space. Does not block. */
     long rollBytes() {
         return manifest.rollBytes();
     }

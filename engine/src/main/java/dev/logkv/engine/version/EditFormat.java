@@ -16,7 +16,7 @@ import java.util.UUID;
  */
 final class EditFormat {
 
-    // On disk: never renumber.
+    // The tags of the kinds of change. On disk: never renumber.
     private static final int ADD_RUN = 1;
     private static final int REMOVE_RUN = 2;
     private static final int MERGE_INTO = 3;
@@ -27,7 +27,7 @@ final class EditFormat {
     private static final int ADD_SEGMENT = 8;
     private static final int BRANCH = 9;
 
-    // Whether an added table is cut. On disk: never renumber.
+    // Whether compaction has cut off the front of an added table. On disk: never renumber.
     private static final int WHOLE = 0;
     private static final int CUT = 1;
 

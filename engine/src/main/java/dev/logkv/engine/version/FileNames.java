@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * open, and created a second store in the same directory.
  *
  * <p>The store ids in the file headers determine which files belong together. The store to keep is
- * the only one with a manifest, or else the only one of those that contains data. If several
- * contain data, only the user can decide, and nothing is changed. Files of other stores and
+ * the only one with a manifest, or, if several have a manifest, the only one that contains data. If
+ * several contain data, only the user can decide, and nothing is changed. Files of other stores and
  * unneeded duplicates get a suffix that no store looks for. No file that could contain data is
  * deleted.
  *

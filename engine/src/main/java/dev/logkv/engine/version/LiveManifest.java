@@ -16,8 +16,8 @@ import java.util.List;
 public final class LiveManifest {
 
     /**
-     * Attempts to read the manifest. A read may race with the append of an edit, but rarely twice
-     * in a row.
+     * The maximum number of attempts to read the manifest. A read may race with the append of an
+     * edit, but rarely twice in a row.
      */
     private static final int ATTEMPTS = 5;
 

@@ -17,7 +17,9 @@ public final class LogReach {
 
     private final Directory directory;
 
-    /** Number of the newest segment that had a file; it may have been only preallocated. */
+    /**
+     * The number of the newest segment file when the reader started. The file may still be blank.
+     */
     private final long newest;
 
     private LogReach(Directory directory, long newest) {

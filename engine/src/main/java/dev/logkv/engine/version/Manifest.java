@@ -28,17 +28,17 @@ import org.jspecify.annotations.Nullable;
  * which determines which earlier edits took effect. The next edit also starts a new file if a
  * checkpoint or other copy shares the current one through a hard link.
  *
- * <p>A recovered manifest starts in that same state. Its name may not be durable. Its last bytes
- * may have come from the page cache after another process failed to sync them, and a power loss
- * would remove them. So do not delete files, even those that the recovered version no longer lists,
- * until {@link #install} or {@link #roll} has succeeded once, or {@link #keep} has succeeded and
- * {@link #isAlone} is true.
+ * <p>A recovered manifest is treated like one that has failed. Its name may not be durable. Its
+ * last bytes may have come from the page cache after another process failed to sync them, and a
+ * power loss would remove them. So do not delete files, even those that the recovered version no
+ * longer lists, until {@link #install} or {@link #roll} has succeeded once, or {@link #keep} has
+ * succeeded and {@link #isAlone} is true.
  */
 public final class Manifest implements AutoCloseable {
 
     /**
-     * Space for edits in each file: enough for a few hundred in a store with few tables. It is
-     * small because idle stores allocate it too; rolling takes a few milliseconds.
+     * The base space for edits in each file: enough for a few hundred edits in a store with few
+     * tables. It is small because idle stores allocate it too, and starting a new file is cheap.
      */
     private static final long ROOM_BYTES = 64 << 10;
 
@@ -53,7 +53,7 @@ public final class Manifest implements AutoCloseable {
 
     private volatile Version version;
 
-    // Guarded by this.
+    // The fields below are guarded by this.
 
     /** The number of the last file that was recovered or started. */
     private long lastFile;
@@ -205,7 +205,9 @@ public final class Manifest implements AutoCloseable {
         return nextNumber.getAndIncrement();
     }
 
-    /** Ensures that all later numbers are greater than one that was found in use. */
+    /**
+     * Ensures that {@link #newNumber} returns only numbers above the given one, which is in use.
+     */
     public void skipTo(long number) {
         nextNumber.accumulateAndGet(number + 1, Math::max);
     }
@@ -229,7 +231,9 @@ public final class Manifest implements AutoCloseable {
         } else {
             begin(next);
         }
-        version = next; // nothing may fail here: the caller would delete the edit's files
+        // The edit is durable, so nothing may throw from here on: the caller would delete the files
+        // that the edit has added.
+        version = next;
         return next;
     }
 
@@ -261,7 +265,7 @@ public final class Manifest implements AutoCloseable {
      */
     public synchronized void rollBegun() throws IOException {
         checkOpen();
-        // Otherwise a crash could keep the manifest but lose the first segment's name.
+        // Sync the directory first, or a crash could keep the manifest but lose the first segment.
         directory.sync();
         Version begun = version.withBegunLog();
         begin(begun);
@@ -322,7 +326,7 @@ public final class Manifest implements AutoCloseable {
         ManifestFile before = file;
         if (before != null
                 && directory.freeBytes() < ManifestFile.length(ManifestRecord.of(first), 0)) {
-            // Nothing was written, so the current file keeps its room for smaller edits.
+            // Fail before closing the current file, which may still have room for smaller edits.
             throw FullDevice.error("a new manifest in " + directory.path());
         }
         file = null;
@@ -347,7 +351,8 @@ public final class Manifest implements AutoCloseable {
             begun = ManifestFile.create(directory, storeId, lastFile, hashSeed, first, roomBytes);
         } catch (Throwable failure) {
             String name =
-                    ManifestFiles.name(lastFile); // the file takes effect only under this name
+                    // The new file can take effect only if it was renamed to its final name.
+                    ManifestFiles.name(lastFile);
             Cleanup.after(
                     failure, () -> isUndecided = wasUndecided || directory.list().contains(name));
             throw failure;

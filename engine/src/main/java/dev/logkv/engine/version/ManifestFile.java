@@ -19,7 +19,7 @@ final class ManifestFile implements AutoCloseable {
 
     private static final int BLOCK_BYTES = 4096;
 
-    /** The space for edits grows by this multiple of the size of the file's initial version. */
+    /** The extra space for edits in a file, as a multiple of the size of its initial version. */
     private static final int GROWTH = 3;
 
     /**
@@ -27,7 +27,7 @@ final class ManifestFile implements AutoCloseable {
      */
     private static final long EDIT_BYTES_MAX = 64 << 20;
 
-    /** The space for edits is at most the free disk space divided by this. */
+    /** The space for edits takes at most 1/16 of the free disk space. */
     private static final int FREE_SPACE_PART = 16;
 
     private final StoreFile file;

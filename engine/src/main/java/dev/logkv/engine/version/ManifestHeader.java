@@ -23,7 +23,10 @@ record ManifestHeader(UUID storeId, long number, long hashSeed, long capacity) {
     /** The newest format version that this release reads. */
     static final short VERSION = 2;
 
-    /** The format version of a manifest without a branch, so that earlier releases can read it. */
+    /**
+     * The format version that is written unless the manifest records a {@linkplain Version#branch()
+     * branch}. Earlier releases can read this version.
+     */
     private static final short VERSION_WITHOUT_BRANCH = 1;
 
     private static final int HASH_SEED = 40;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The information that repair can recover from a corrupt manifest, using all intact records before
  * and after the corruption. It is not a complete version, but for most tables it shows whether they
- * are live, already compacted away, or cut.
+ * are live, already compacted away, or partly compacted (cut).
  */
 public final class ManifestSalvage {
 
@@ -58,7 +58,8 @@ public final class ManifestSalvage {
         } catch (LogKVException.Corruption tooLong) {
             return found;
         }
-        // Record checksums depend on no other header field.
+        // The stored header may be corrupt, so make one up. Record checksums depend only on its
+        // store id and file number.
         ManifestHeader header = new ManifestHeader(storeId, number, 0, bytes.length);
         ManifestScanner scanner = new ManifestScanner(name, bytes, header);
         while (scanner.nextAnywhere()) {

@@ -119,7 +119,9 @@ final class ManifestScanner {
         return offset;
     }
 
-    /** Returns where the current record ends; after the last, where the records end. */
+    /**
+     * Returns the end offset of the current record, or of the last record once the scan has ended.
+     */
     int end() {
         return end;
     }

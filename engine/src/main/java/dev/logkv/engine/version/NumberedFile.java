@@ -33,7 +33,7 @@ public record NumberedFile(
     private static final Pattern NAME = Pattern.compile("(\\p{Nd}{12})(" + KINDS + ")");
     private static final Pattern UNREADABLE = Pattern.compile("\ufffd{12,}" + KINDS);
 
-    /** Longer than the header of any kind of file. */
+    /** The number of bytes to read for a header: more than the header of any kind of file. */
     private static final int HEADER_BYTES_MAX = 4096;
 
     /** Returns whether a name has the form of a store file's name, with any digits. */

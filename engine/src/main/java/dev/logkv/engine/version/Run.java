@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id id of the run; within a level, the run with the higher id is newer
  * @param level 0 for flushed tables, up to {@link Version#BOTTOM}
- * @param into id of the run that this one is being compacted into, or 0
+ * @param into id of the run that this run is being compacted into, or 0
  * @param tables the tables, ordered by first key; may be empty while this run is the target of a
  *     compaction
  */
@@ -73,12 +73,14 @@ public record Run(long id, int level, long into, List<TableMeta> tables) {
         return low;
     }
 
-    /** Returns the estimated bytes of its table files that are not cut off. */
+    /**
+     * Returns the estimated bytes of this run's tables, without the parts already compacted away.
+     */
     public long liveBytes() {
         return tables.stream().mapToLong(TableMeta::liveBytes).sum();
     }
 
-    /** Returns the bytes in value segments that its tables point to. */
+    /** Returns the bytes in value segments that this run's tables point to. */
     public long valueBytes() {
         return tables.stream()
                 .flatMap(table -> table.references().stream())

@@ -6,23 +6,31 @@ import java.util.random.RandomGenerator;
 
 /**
  * Creates and decodes the store ids of repaired stores and the branch ids of checkpoints and
- * restored stores. Backups use them to determine the origin of such a store. Format:
- * docs/format/backup.md.
+ * restored stores. A branch id distinguishes an independent copy of a store from the original.
+ * Backups use both ids to determine a store's origin. Format: docs/format/backup.md.
  */
 public final class StoreIds {
 
-    /** The top 32 bits of the lower half of a restored store's branch. On disk: never change. */
+    /**
+     * The tag that marks the branch id of a restored store, in the top 32 bits of the id's lower
+     * half. On disk: never change.
+     */
     private static final long RESTORED = 0x52535452L;
 
-    /** Random bits below the time, in the upper half of that branch. On disk: never change. */
+    /**
+     * The number of random bits below the restore time, in the upper half of a restored store's
+     * branch id. On disk: never change.
+     */
     private static final int TIME_SHIFT = 16;
 
-    /** 2^64 divided by the golden ratio. On disk: never change. */
+    /** The multiplier of {@link #hash}: 2^64 divided by the golden ratio. On disk: never change. */
     private static final long SEQUENCE_MIX = 0x9e3779b97f4a7c15L;
 
     private StoreIds() {}
 
-    /** Returns the id of a repaired store: never that of the original, but related to it. */
+    /**
+     * Returns an id for a repaired store, with the original's upper half and another lower half.
+     */
     public static UUID repaired(UUID original, UUID random) {
         long lower = random.getLeastSignificantBits();
         return new UUID(
@@ -51,7 +59,10 @@ public final class StoreIds {
         return (int) branch.getLeastSignificantBits() == hash(nextSequence);
     }
 
-    /** Mixes all bits, because a bulk load advances a sequence number by a multiple of 2^32. */
+    /**
+     * Hashes a sequence number to 32 bits. Truncating would not do, because a bulk load advances
+     * the sequence number by a multiple of 2^32.
+     */
     private static int hash(long sequence) {
         return (int) ((sequence * SEQUENCE_MIX) >>> Integer.SIZE);
     }
@@ -62,14 +73,14 @@ public final class StoreIds {
                 == (other.getLeastSignificantBits() >>> Integer.SIZE);
     }
 
-    /** Returns a new branch that records when its store was restored. */
+    /** Returns a new branch id that records when its store was restored. */
     public static UUID restoredBranch(long nowMillis, RandomGenerator random) {
         return new UUID(
                 (nowMillis << TIME_SHIFT) | random.nextInt(1 << TIME_SHIFT),
                 (RESTORED << Integer.SIZE) | Integer.toUnsignedLong(random.nextInt()));
     }
 
-    /** Returns when a store was restored, if its branch records that. */
+    /** Returns when a store was restored, or empty if the branch id is not from a restore. */
     public static OptionalLong restoredMillis(UUID branch) {
         return (branch.getLeastSignificantBits() >>> Integer.SIZE) == RESTORED
                 ? OptionalLong.of(branch.getMostSignificantBits() >> TIME_SHIFT)

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param hashSeed seed of the key hash in all tables
  * @param version the version after all edits
  * @param end the offset at which the edits end
- * @param torn why the edits end there if a torn tail follows, or null
+ * @param torn a description of the incomplete record that follows the edits, or null if there is
+ *     none
  */
 public record StoredManifest(
         long number,

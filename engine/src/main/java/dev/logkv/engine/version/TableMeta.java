@@ -33,7 +33,7 @@ public record TableMeta(
         return new TableMeta(number, properties, null, 0, List.of());
     }
 
-    /** Returns this table, cut at a later key. */
+    /** Returns a copy of this metadata in which the entries before {@code from} are cut off. */
     public TableMeta cut(BucketKey from, long entries, List<ValueReference> references) {
         return new TableMeta(number, properties, from, entries, references);
     }

@@ -7,13 +7,15 @@ import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 
 /**
- * The file with the token of a store's indexes. It is named like an unfinished manifest, which
- * every release without indexes deletes when it opens the store for writing. As long as the file
- * exists, no such release has written. Format: docs/format/typed-buckets.md. Engine threads only.
+ * The file with a store's index token: a random number that marks the secondary indexes which have
+ * seen every write. The file is named like an unfinished manifest, which every release without
+ * indexes deletes when it opens the store for writing. As long as the file exists, no release has
+ * written to the store without updating the indexes. Format: docs/format/typed-buckets.md. Engine
+ * threads only.
  */
 public final class TokenFile {
 
-    /** No manifest has this number. On disk: never rename. */
+    /** The file's name, with the number 0, which no real manifest has. On disk: never rename. */
     public static final String NAME = "000000000000.manifest.tmp";
 
     private TokenFile() {}

@@ -59,8 +59,8 @@ public record Version(
     }
 
     /**
-     * Returns this version, marked as having a started log. The mark is a next number of at least
-     * 2, so number 1 is skipped.
+     * Returns this version, marked as having a started log. A {@code nextNumber} of at least 2
+     * serves as the mark, so number 1 is skipped.
      */
     Version withBegunLog() {
         return new Version(log, Math.max(2, nextNumber), runs, segments, branch);
@@ -105,7 +105,7 @@ public record Version(
         return runs.subList(index + 1, runs.size());
     }
 
-    /** Returns the estimated bytes of table files that are not cut off. */
+    /** Returns the estimated bytes of all table files, without the parts already compacted away. */
     public long liveBytes() {
         return runs.stream().mapToLong(Run::liveBytes).sum();
     }

@@ -175,8 +175,8 @@ final class VersionBuilder {
     }
 
     /**
-     * Checks that a table's cut references do not exceed its references, and that it has enough
-     * entries for the remaining ones.
+     * Checks a table's counts of value-log references. The cut-off part must not have more
+     * references than the whole table, and the remaining part no more references than entries.
      */
     private static void checkReferences(TableMeta table) {
         long count = 0;
@@ -320,7 +320,8 @@ final class VersionBuilder {
         return run;
     }
 
-    @SuppressWarnings("AnnotateFormatMethod") // see misfit
+    // The engine does not depend on the library that defines the FormatMethod annotation.
+    @SuppressWarnings("AnnotateFormatMethod")
     private static void require(boolean fits, String format, Object... values) {
         if (!fits) {
             throw misfit(format, values);
@@ -328,7 +329,7 @@ final class VersionBuilder {
     }
 
     @SuppressWarnings(
-            "AnnotateFormatMethod") // the engine does not depend on the annotation's library
+            "AnnotateFormatMethod") // the engine does not depend on Error Prone's annotations
     private static IllegalStateException misfit(String format, Object... values) {
         return new IllegalStateException(
                 "invalid version edit: " + String.format(Locale.ROOT, format, values));

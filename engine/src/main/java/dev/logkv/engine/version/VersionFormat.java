@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes and decodes a complete version: the next number, followed by the changes that build the
- * version from the empty one. Used in the first record of a manifest and in backups. Format:
- * docs/format/manifest.md.
+ * Encodes and decodes a complete version: the next unused table or run number, followed by the
+ * changes that build the version from the empty one. Used in the first record of a manifest and in
+ * backups. Format: docs/format/manifest.md.
  */
 public final class VersionFormat {
 
@@ -25,7 +25,10 @@ public final class VersionFormat {
         EditFormat.write(new Edit(changesTo(version)), out);
     }
 
-    /** Returns the changes from the empty version to this one. They add the oldest run first. */
+    /**
+     * Returns the changes from the empty version to the given version. They add the oldest run
+     * first.
+     */
     private static List<VersionChange> changesTo(Version version) {
         List<VersionChange> changes = new ArrayList<>();
         changes.add(new VersionChange.MoveLog(version.log()));

@@ -10,21 +10,25 @@ import dev.logkv.engine.task.Signal;
 import java.io.IOException;
 
 /**
- * The memtable that receives writes, kept in agreement with the log and the published sequence
- * number. Callers hold the write lock.
+ * Keeps three things in agreement: the log, the memtable that receives writes, and the published
+ * sequence number. Callers hold the write lock.
  *
- * <p>A write changes these three one after another, and an error can strike in between, when no
- * heap or stack is left to handle it. So the writer declares them <i>in doubt</i> first, with the
- * steps that complete its change to the log, and clears that last. Whichever thread finds the doubt
- * rolls forward: it repeats those steps, indexes what the log then contains, and publishes it. That
- * can be interrupted and repeated any number of times. Only a failure other than a shortage makes
- * the store read-only.
+ * <p>A write changes the three one after another. An {@link OutOfMemoryError} or {@link
+ * StackOverflowError} can strike in between, when no heap or stack is left to handle it. So the
+ * writer first marks the state as <i>in doubt</i> and records the steps that complete its change to
+ * the log. It clears the flag after it has published the write.
+ *
+ * <p>A thread that finds the state in doubt rolls forward: it repeats the recorded steps, indexes
+ * what the log then contains, and publishes the last sequence number. Rolling forward can be
+ * interrupted and repeated any number of times. It makes the store read-only only if it fails for a
+ * reason other than a lack of memory or stack.
  */
 public final class ActiveMemtable {
 
     private static final String INTERRUPTED = "an error interrupted a write to the log";
 
-    @SuppressWarnings("UnnecessaryLambda") // linked in advance, since linking needs memory
+    // A constant, so that the lambda is linked in advance. Linking needs free memory.
+    @SuppressWarnings("UnnecessaryLambda")
     private static final Runnable NOTHING = () -> {};
 
     private final Log log;
@@ -38,13 +42,13 @@ public final class ActiveMemtable {
     private Memtable memtable;
     private boolean isInDoubt;
 
-    /** The idempotent steps that complete the change in doubt. */
+    /** The idempotent steps that complete the current change if an error interrupts it. */
     private Runnable completion = NOTHING;
 
     /**
      * Takes over the view's active memtable.
      *
-     * @param sync wakes the task that resolves a doubt if no caller does
+     * @param sync wakes the task that completes an interrupted change if no caller does
      */
     public ActiveMemtable(
             Log log,
@@ -64,7 +68,10 @@ public final class ActiveMemtable {
         this.memtable = state.view().active();
     }
 
-    /** Closes what is missing from the view if an error has interrupted a change. */
+    /**
+     * Closes the active segment and any unclaimed rebuilt memtable. If an error has interrupted a
+     * change, the view may not contain them, so closing the view's contents would miss them.
+     */
     void close() throws IOException {
         rebuilder.close();
         log.active().close();
@@ -74,13 +81,13 @@ public final class ActiveMemtable {
         return memtable;
     }
 
-    /** Switches to the memtable of a new segment, which the view already has. */
+    /** Switches to the memtable of a new segment. The current view must already contain it. */
     void set(Memtable next) {
         assert state.view().active() == next : "the view must get the memtable first";
         memtable = next;
     }
 
-    /** Throws if the store is closed or read-only, after resolving any doubt. */
+    /** Completes any interrupted change, and then throws if the store is closed or read-only. */
     void checkWritable() {
         if (isInDoubt) {
             health.checkOpen(); // first: a closed store must not attempt recovery
@@ -89,14 +96,17 @@ public final class ActiveMemtable {
         health.checkWritable();
     }
 
-    /** Appends the log's started record without an fsync, indexes it and publishes it. */
+    /**
+     * Appends the record that the caller has started in the {@link Log}, without an fsync. Then
+     * indexes the record and makes it visible to readers.
+     */
     void appendBuffered(int operations, long now) {
         isInDoubt = true;
         try {
             index(appendToLog(operations, now), log.active().usedBytes());
             state.publish(log.nextSequence() - 1);
         } catch (StackOverflowError e) {
-            throw e; // no method call: the stack is exhausted
+            throw e; // skip interrupted(): no stack is left for a call
         } catch (Throwable t) {
             interrupted();
             throw t;
@@ -132,7 +142,10 @@ public final class ActiveMemtable {
         return memtable.lastSequence();
     }
 
-    /** Makes a change to the log or the view. It must be idempotent, since it may be repeated. */
+    /**
+     * Runs steps that change the log or the view. The steps must be idempotent, because they are
+     * repeated if an error interrupts them.
+     */
     void change(Runnable steps) {
         beginChange(steps);
         try {
@@ -165,7 +178,10 @@ public final class ActiveMemtable {
         completion = NOTHING;
     }
 
-    /** Has the doubt, if there is one, resolved before the next read. Does not allocate. */
+    /**
+     * Reports that an error has interrupted the current change, if there is one, so that the next
+     * reader or the sync task completes the change. Does not allocate.
+     */
     void interrupted() {
         if (isInDoubt) {
             health.setUnsettled(true);
@@ -179,8 +195,8 @@ public final class ActiveMemtable {
     }
 
     /**
-     * Completes an interrupted change, or else makes the store read-only. Throws if memory or stack
-     * is still short, and leaves the doubt to the next thread.
+     * Completes an interrupted change, or makes the store read-only if that fails. If memory or
+     * stack is still short, this method throws instead, and the next caller tries again.
      */
     void resolveDoubt() {
         if (!isInDoubt || health.isClosed()) {
@@ -201,7 +217,10 @@ public final class ActiveMemtable {
         }
     }
 
-    /** The interrupted write takes effect if its record is complete in the log. */
+    /**
+     * Completes the interrupted change, and brings the memtable and the published sequence number
+     * up to the end of the log. An interrupted write takes effect if its record is complete.
+     */
     private void rollForward() {
         completion.run();
         completion = NOTHING;
@@ -222,11 +241,14 @@ public final class ActiveMemtable {
     private void rebuild(Throwable cause) {
         Memtable failed = memtable;
         Memtable rebuilt = rebuilder.rebuild(log.active(), failed, cause);
-        reclaimer.retire(failed); // first: it is not released while the view has it
+        // Retire the old memtable first, so that an error cannot leak it. The reclaimer does not
+        // release a memtable while a view contains it.
+        reclaimer.retire(failed);
         try {
             state.update(view -> view.replacing(failed, rebuilt));
         } finally {
-            memtable = state.view().active(); // follow the view, even after a failure
+            // Use the same memtable as the view, whether or not the update has succeeded.
+            memtable = state.view().active();
             if (memtable == rebuilt) {
                 rebuilder.taken();
             }

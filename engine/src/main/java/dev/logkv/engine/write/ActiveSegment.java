@@ -27,7 +27,7 @@ import java.util.Arrays;
  */
 public final class ActiveSegment {
 
-    /** A memtable counts as full above the memory budget divided by this number. */
+    /** A memtable counts as full once it uses more than 1/8 of the memory budget. */
     private static final long MEMTABLES_IN_BUDGET = 8;
 
     /** Replaces {@link #MEMTABLES_IN_BUDGET} while a budget shared by several stores runs short. */
@@ -36,7 +36,7 @@ public final class ActiveSegment {
     /** The longest segment that counts as small, as in a store with little data. */
     private static final long SMALL_BYTES_MAX = 1 << 20;
 
-    /** Bytes written between segment checks. */
+    /** The number of log bytes written between two calls of {@link #check}. */
     private static final long CHECK_BYTES = 16 << 10;
 
     private final WriteLock lock;
@@ -58,7 +58,7 @@ public final class ActiveSegment {
     private final Signal ahead;
     private final ScanSorter sorter;
 
-    /** The segment offset at which the next check is due. */
+    /** The segment offset at which the next {@link #check} is due. */
     private long checkAt;
 
     /** Whether the memtable is full, so that the next record must go into a new segment. */
@@ -70,17 +70,26 @@ public final class ActiveSegment {
     /** Whether the sync task is asleep until the next write. */
     private boolean isSyncIdle;
 
+    /** The segment offset at which to request the next segment. */
     private long prepareAt;
+
+    /** The segment offset at which a writer must next pass the throttle. */
     private long paceAt;
+
+    /** The segment offset at which to wake the page prefaulter and the scan sorter. */
     private long aheadAt;
+
+    /** The store's count of synced writes when a segment was last requested. */
     private long syncedWritesBefore;
+
+    /** The store's count of synced writes when the log last reached {@link #aheadAt}. */
     private long syncedWritesAhead;
 
-    /** Written under the write lock; read without it for metrics. */
+    /** The duration of the longest roll. Written under the write lock; metrics read it unlocked. */
     private volatile long rollStallNanosMax;
 
     /**
-     * Takes over the log's active segment .
+     * Takes over the log's active segment.
      *
      * @param lock the write lock
      * @param sync wakes the sync task at the first write after {@link #enterIdle}
@@ -140,7 +149,10 @@ public final class ActiveSegment {
         return memoryBudget / MEMTABLES_IN_BUDGET;
     }
 
-    /** Returns whether the log's started record fits into the segment and its memtable. */
+    /**
+     * Returns whether the record that the caller has started in the {@link Log} fits into the
+     * segment, and the memtable is not full.
+     */
     boolean hasRoom(long now) {
         return log.hasRoom(now) && !isMemtableFull;
     }
@@ -173,7 +185,9 @@ public final class ActiveSegment {
         if (isSyncIdle
                 || isCompactionIdle
                 || used >= Math.min(prepareAt, Math.min(paceAt, aheadAt))) {
-            StackHeadroom.check(); // a half-delivered wake-up would never run its task
+            // Check the stack before waking a task. After an overflow in the middle of the wake-up,
+            // the task would never run.
+            StackHeadroom.check();
         }
         if (isCompactionIdle) {
             compaction.send();
@@ -243,9 +257,9 @@ public final class ActiveSegment {
     }
 
     /**
-     * Like {@link #seal}, but always continues in a new file, which is short. Neither it nor a
-     * later segment contains bytes of an earlier one. A writer that fills it quickly returns to
-     * full-size segments with the next roll.
+     * Like {@link #seal}, but always continues in a new file, which is short. No earlier segment's
+     * file is recycled afterwards, so no stale bytes remain in the log. A writer that quickly fills
+     * the short segment returns to full-size segments with the next roll.
      */
     public long sealAndShrink() {
         lock.lock();
@@ -254,7 +268,7 @@ public final class ActiveSegment {
             try {
                 roll(Purpose.IDLE, clock.millis());
             } catch (LogKVException.OutOfSpace e) {
-                roll(Purpose.FLUSH, clock.millis()); // may use the reserved space
+                roll(Purpose.FLUSH, clock.millis()); // a flush may use reserved disk space
             }
             return log.active().header().number();
         } finally {
@@ -266,10 +280,10 @@ public final class ActiveSegment {
     public enum Attempt {
         DONE,
 
-        /** The write lock is held, or the next segment is being prepared. */
+        /** Try again soon: the write lock is held, or the next segment is being prepared. */
         SOON,
 
-        /** There is nothing to seal or no space for another segment, or writes have ended. */
+        /** There is nothing to seal, no space for another segment, or the store takes no writes. */
         IMPOSSIBLE
     }
 
@@ -328,8 +342,8 @@ public final class ActiveSegment {
 
     /**
      * Returns whether a closing store should flush its log, to free an oversized segment. A small
-     * segment with entries is not worth a table, so frequent closes do not create many. Call it
-     * after the last write.
+     * segment with entries is not flushed, because frequent closes would then create many tiny
+     * tables. Call it after the last write.
      */
     public boolean isWorthShrinking() {
         return Arrays.stream(state.view().segments())
@@ -379,7 +393,7 @@ public final class ActiveSegment {
      * later flush would place them in a newer sorted run.
      *
      * @param sequence the sequence number of all loaded entries
-     * @return false if the log must be flushed first, or has reached that sequence number
+     * @return false if the log must be flushed first, or has already used {@code sequence}
      */
     public boolean install(long sequence, Installation load) throws IOException {
         lock.lock();
@@ -390,7 +404,8 @@ public final class ActiveSegment {
                     || log.nextSequence() > sequence) {
                 return false;
             }
-            appender.fsync(); // log readers must get past the end of this segment
+            // Log readers see only durable records, so sync to let them reach this segment's end.
+            appender.fsync();
             SegmentSupply.Ready next = supply.take(SegmentHeader.BYTES, Purpose.FLUSH);
             LogAnchor anchor = log.nextAfterLoad(sequence + 1);
             installAndRoll(load, new Roll(next, anchor, clock.millis()));
@@ -428,9 +443,10 @@ public final class ActiveSegment {
     }
 
     /**
-     * Rolls to a segment that fits the log's started record.
+     * Rolls to a segment with room for the record that the caller has started in the {@link Log}.
      *
-     * @param spaceKind the kind of operation that decides which reserve of the disk it may use
+     * @param spaceKind the operation kind that decides which reserved disk space the segment may
+     *     use
      */
     void rollFor(byte spaceKind, long now) {
         roll(
@@ -471,8 +487,9 @@ public final class ActiveSegment {
     }
 
     /**
-     * Continues the log, the view and this object in the next segment. It can be repeated after a
-     * failure, and must be: the segment's header, which may be written, fixes the end of this one.
+     * Switches the log, the view and the active memtable to the next segment. The steps are
+     * idempotent. After a failure they must be repeated: the new segment's header may already be
+     * written, and it records where the old segment ends.
      */
     private final class Roll implements Runnable {
 
@@ -520,8 +537,8 @@ public final class ActiveSegment {
     }
 
     /**
-     * Early enough for the next segment to be ready in time, late enough that a small store never
-     * prepares one.
+     * Returns the offset in a segment at which its successor is requested: early enough for the
+     * successor to be ready in time, but late enough that a small store never prepares one.
      */
     private static long prepareAt(Segment segment) {
         return (long) (segment.capacity() * SegmentSupply.AHEAD_FROM);

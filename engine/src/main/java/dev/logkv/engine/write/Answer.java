@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a request to a background task. Unlike a future, it can be completed with a failure
- * while the heap is full, so its caller is never left waiting. The first outcome counts.
- * Thread-safe.
+ * while the heap is full, so its caller is never left waiting. Only the first result or failure is
+ * kept. Thread-safe.
  */
 public final class Answer<T extends @Nullable Object> {
 
@@ -41,7 +41,7 @@ public final class Answer<T extends @Nullable Object> {
         return done.complete(true);
     }
 
-    /** Returns a future that completes normally with any outcome. */
+    /** Returns a future that completes normally once a result or a failure has been set. */
     public CompletableFuture<Boolean> done() {
         return done;
     }
@@ -52,13 +52,16 @@ public final class Answer<T extends @Nullable Object> {
         return get();
     }
 
-    /** Waits for a thread that is already running, and then calls {@link #get}. */
+    /** Waits for the outcome from a thread that is already running, and then calls {@link #get}. */
     public T await(Scheduler scheduler) {
         scheduler.await(done);
         return get();
     }
 
-    /** Returns the result, or throws the failure like {@link Faults#rethrow}. It must be done. */
+    /**
+     * Returns the result, or throws the failure like {@link Faults#rethrow}. The outcome must
+     * already be set.
+     */
     @SuppressWarnings("NullAway") // without a failure, the result is what the task has set
     public synchronized T get() {
         assert isDecided;

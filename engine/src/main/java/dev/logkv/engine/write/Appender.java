@@ -24,22 +24,22 @@ import java.util.concurrent.atomic.AtomicLong;
  * The disk is healthy in that case, and the write can be rolled back:
  *
  * <ul>
- *   <li>A buffered record is never complete in the file unless all its pages have space, and its
- *       parts are erased.
+ *   <li>A buffered record is never complete in the file unless all its pages have space. A partial
+ *       record is erased.
  *   <li>A group of synced writes may be partly in the file. It is erased and the erasure is fsynced
  *       before any writer gets the error. Otherwise a power loss could bring back a rejected write.
  * </ul>
  *
- * <p>Neither was indexed or visible, so the log ends where it did, and the next write tries again.
- * Only another process that reads the files may have seen a group, so no group is rolled back while
- * there is such a reader.
+ * <p>In both cases the write was not yet indexed or visible, so the log ends where it did, and the
+ * next write tries again. Only another process that reads the files may have seen a group, so no
+ * group is rolled back while there is such a reader.
  *
  * <p>A failed fsync always poisons the log, even if the cause is a full disk. The kernel reports a
  * writeback error once and then marks the pages clean, and they may contain buffered writes that
  * were acknowledged and read. Writes that were acknowledged as durable were fsynced earlier and are
  * safe. Any other failure, and any write that cannot be rolled back, also poisons the log. The
- * exception is a {@linkplain OutOfMemory shortage}, which is rethrown: the caller leaves the log
- * {@linkplain ActiveMemtable in doubt}.
+ * exception is a {@linkplain OutOfMemory shortage of memory}, which is rethrown, so that {@link
+ * ActiveMemtable} completes the interrupted write later.
  *
  * <p>Callers hold the write lock, except for {@link #fsync} and {@link #fsyncSealed}.
  */
@@ -97,7 +97,8 @@ public final class Appender {
     }
 
     /**
-     * Stages the started record as part of a group, which {@link #fsyncStaged} ends.
+     * Adds the record that the caller has started in the {@link Log} to the staging buffer of the
+     * current group. {@link #fsyncStaged} ends the group.
      *
      * @return the segment offset of the record's first operation
      * @throws LogKVException.OutOfSpace if the disk is full; the whole group is rolled back
@@ -112,8 +113,8 @@ public final class Appender {
     }
 
     /**
-     * Writes the staged records without an fsync, so that they can be read. They are not rolled
-     * back any more. Throws like {@link #stage}.
+     * Writes the staged records without an fsync, so that they can be read. A later rollback keeps
+     * these records. Throws like {@link #stage}.
      */
     void writeStaged() {
         try {
@@ -134,7 +135,7 @@ public final class Appender {
                         return true;
                     });
         } catch (LogKVException.OutOfSpace rolledBack) {
-            // Its writers were told that the outcome is unknown.
+            // Nothing to report: the group's writers were already told that the outcome is unknown.
         } catch (Exception e) {
             throw Faults.rethrow(e);
         }
@@ -155,8 +156,9 @@ public final class Appender {
     }
 
     /**
-     * Lets the active segment take buffered records with write calls. A segment that is never
-     * fsynced does not need them. Engine threads only.
+     * Lets the active segment append buffered records with write calls as well as through its
+     * mapping. Write calls make the next fsync cheaper, so a segment that is never fsynced does not
+     * need them. Engine threads only.
      */
     void prepareCalls() {
         try {
@@ -324,9 +326,9 @@ public final class Appender {
     }
 
     /**
-     * Appends a mark that records the log's durable position, unless a record already does. Without
-     * such a witness, recovery would mistake corruption of fsynced data for a torn tail. The mark
-     * is omitted if the disk is full.
+     * Appends a mark, an empty record that stores the log's durable position, unless another record
+     * already stores that position. Without this evidence, recovery would mistake corruption of
+     * fsynced data for a torn tail. The mark is omitted if the disk is full.
      *
      * @return whether a mark was appended
      */

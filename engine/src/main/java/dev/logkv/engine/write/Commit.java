@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Commit implements Mutation {
 
-    /** Up to this many new operations are checked under the lock only, not in two passes. */
+    /** {@link #checkAhead} leaves up to this many new operations to the check under the lock. */
     private static final long FEW = 64;
 
     private final Several batch;
@@ -40,7 +40,8 @@ public final class Commit implements Mutation {
      * Creates the commit of one transaction.
      *
      * @param written supplies the keys that the batch changes
-     * @param sequence the transaction's snapshot, which must stay registered until this is written
+     * @param sequence the transaction's snapshot, which must stay registered until the commit is
+     *     written
      */
     public Commit(
             Several batch,
@@ -101,10 +102,10 @@ public final class Commit implements Mutation {
     }
 
     /**
-     * Describes the attempt that this commit ends.
+     * Records how the transaction ran, for group commit.
      *
-     * @param accepted the invitation under which it ran, or null
-     * @param isRetried whether it was quick, and is followed by another at once if it conflicts
+     * @param accepted the invitation under which the transaction ran, or null
+     * @param isRetried whether the transaction was quick, and runs again at once after a conflict
      */
     public void setAttempt(@Nullable Invitation accepted, boolean isRetried) {
         this.accepted = accepted;
@@ -119,7 +120,9 @@ public final class Commit implements Mutation {
         return accepted;
     }
 
-    /** Invites the next attempt. Call it before this commit fails. */
+    /**
+     * Stores an {@link Invitation} for the transaction's retry. Call it before this commit fails.
+     */
     void invite(Invitation invitation) {
         received = invitation;
     }

@@ -21,8 +21,8 @@ import java.util.Queue;
  *
  * <p>An update or a transaction may depend on an earlier write of its group. The group so far is
  * then written and indexed, but neither fsynced nor published, and the update reads at its
- * unpublished sequence number. From then on, every write is answered only after the fsync, even if
- * it changes nothing or is rejected, since its result may rest on data that the fsync loses.
+ * unpublished sequence number. From then on, every write returns only after the fsync, even if it
+ * changes nothing or is rejected, since its result may rest on data that a failed fsync would lose.
  * Transactions that conflict get an {@link Invitation} to run again.
  */
 public final class DurableWrites {
@@ -30,15 +30,19 @@ public final class DurableWrites {
     /** Result of {@link #writeAlone} if writers are contending or stalled. Nothing was written. */
     static final long NOT_ALONE = -1;
 
-    /** Result of {@link #writeAlone} if one synchronous write cannot do it. Nothing was written. */
+    /**
+     * Result of {@link #writeAlone} if a single synchronous write call cannot make the mutation
+     * durable. Nothing was written.
+     */
     static final long NOT_POSSIBLE = -2;
 
     /**
-     * A scan steps over the deletions of its group one by one, so a chain of updates is limited.
+     * The most writes in a group that may depend on earlier writes of that group. The limit exists
+     * because a scan must step over the group's deletions one by one.
      */
     private static final int DEPENDENTS_MAX = 256;
 
-    /** How long a group stays open for transactions that run again. */
+    /** How long a group delays its fsync so that transactions can retry after a conflict. */
     private static final long INVITING_MILLIS = 10;
 
     private final WriteLock lock;
@@ -56,7 +60,9 @@ public final class DurableWrites {
     // Guarded by the write lock.
     private final StagedGroup staged = new StagedGroup();
 
-    /** The transactions of this group that have conflicted, and can be invited. */
+    /**
+     * The commits of the current group that have conflicted, and wait for an {@link Invitation}.
+     */
     private final Queue<PendingWrite> losers = Queues.failureAtomic();
 
     /** How many times the staged writes were made readable since the last fsync. */
@@ -169,7 +175,9 @@ public final class DurableWrites {
             } finally {
                 finish();
                 for (PendingWrite loser; (loser = losers.poll()) != null; ) {
-                    loser.acknowledge(); // only now, or its next attempt would read the same state
+                    // Report the conflict only after the group is visible. Otherwise the
+                    // transaction's retry would read the same stale state.
+                    loser.acknowledge();
                 }
             }
             if (!health.isReadOnly()) {
@@ -278,7 +286,10 @@ public final class DurableWrites {
         }
     }
 
-    /** Writes and indexes the staged writes, or ends the group if it is long. Never throws. */
+    /**
+     * Writes and indexes the staged writes, so that later writes of the group can read them. After
+     * {@link #DEPENDENTS_MAX} calls, commits the group instead. Never throws.
+     */
     private void makeReadable() {
         if (++dependents > DEPENDENTS_MAX) {
             finish();
@@ -295,7 +306,9 @@ public final class DurableWrites {
     /** Makes the staged writes durable, and only then visible. Never throws. */
     private void finish() {
         dependents = 0;
-        while (!staged.isEmpty()) { // a full disk leaves the readable writes for a second pass
+        // A full disk rolls back only the writes that were not readable yet. A second iteration
+        // then commits the rest.
+        while (!staged.isEmpty()) {
             try {
                 checkNotReadOnly();
                 appender.fsyncStaged();
@@ -311,7 +324,7 @@ public final class DurableWrites {
         }
     }
 
-    /** Fails the writes that a full disk has rolled back, or all of them after another failure. */
+    /** Fails staged writes: only the rolled-back writes if the disk is full, and otherwise all. */
     private void abort(Throwable failure) {
         if (failure instanceof LogKVException.OutOfSpace) {
             staged.failUnreadable(failure);
@@ -319,7 +332,8 @@ public final class DurableWrites {
                 memtable.endChange();
             }
         } else {
-            memtable.interrupted(); // first: a writer may read as soon as it has failed
+            // Flag the interruption first, because a writer may read as soon as its write fails.
+            memtable.interrupted();
             staged.fail(failure);
         }
     }

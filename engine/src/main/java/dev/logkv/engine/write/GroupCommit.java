@@ -20,15 +20,20 @@ import org.jspecify.annotations.Nullable;
  * being fsynced, the next one accumulates. Between groups, the task fsyncs buffered writes at the
  * configured interval. Requests may come from any thread.
  *
+ * <p>Every log record stores the durable position, and so is a <i>witness</i> of the previous
+ * fsync, which lets recovery tell corruption from a torn tail. If no record follows an fsync, this
+ * task appends an empty record, called a <i>mark</i>. A <i>hold</i> retains the log for a change
+ * feed or a backup.
+ *
  * <p>While the store is open, this task issues the log's write and fsync calls, with three
- * exceptions: a flush may fsync a segment that values or a hold keep alive, the {@link Reclaimer}
- * fsyncs one for a hold created after the flush, and an uncontended synced writer writes on its own
- * thread. A slow buffered writer also makes its own write calls. Callers never use a file channel,
- * so an interrupt cannot close one.
+ * exceptions: a flush may fsync a segment that is kept for its large values or for a hold, the
+ * {@link Reclaimer} fsyncs a segment for a hold created after the flush, and an uncontended synced
+ * writer writes on its own thread. A slow buffered writer also makes its own write calls. Callers
+ * never use a file channel, so an interrupt cannot close one.
  */
 public final class GroupCommit implements Task {
 
-    /** How long a group of synced writes may remain without a witness in the log. */
+    /** How long after a synced write the task appends a mark, if no other record has followed. */
     private static final long WITNESS_DELAY_MILLIS = 1_000;
 
     private static final long NO_LONE_WRITE = -1;
@@ -60,9 +65,14 @@ public final class GroupCommit implements Task {
     private Requests taken = new Requests();
 
     private boolean closed;
+
+    /** How many more synced writes skip the single-writer fast path. Guarded by this. */
     private int togetherLeft;
 
-    /** The time of the last fast-path write, or {@link #NO_LONE_WRITE} if a mark follows it. */
+    /**
+     * The time of the last write on the single-writer fast path, or {@link #NO_LONE_WRITE} if that
+     * write needs no mark any more.
+     */
     private final AtomicLong aloneMillis = new AtomicLong(NO_LONE_WRITE);
 
     // Accessed only by the sync task.
@@ -168,7 +178,11 @@ public final class GroupCommit implements Task {
         return await(submit(mutation));
     }
 
-    /** Waits for a write. It gives up only on one that is still queued, and so never written. */
+    /**
+     * Waits for a write, and returns its last sequence number. If the wait fails for lack of memory
+     * or threads, a write that is still queued is withdrawn and fails. A write that the task has
+     * already taken may reach the log, so the wait for it continues.
+     */
     private long await(PendingWrite write) {
         try {
             signal.await(write.answer().done());
@@ -205,7 +219,7 @@ public final class GroupCommit implements Task {
                 && !Thread.currentThread().isVirtual();
     }
 
-    /** Suspends the fast path, which under contention makes the other writers' groups smaller. */
+    /** Suspends the single-writer fast path. Under contention, it would make the groups smaller. */
     private synchronized void noteCompany() {
         togetherLeft = WRITES_TOGETHER;
     }
@@ -294,7 +308,10 @@ public final class GroupCommit implements Task {
         return full;
     }
 
-    /** Answers the taken requests that have no answer yet. */
+    /**
+     * Ends a run: fails the unanswered requests if there is a failure, and otherwise releases the
+     * callers of {@link #sync}.
+     */
     private synchronized void end(@Nullable Throwable failure) {
         if (failure != null) {
             taken.fail(failure);
@@ -308,7 +325,7 @@ public final class GroupCommit implements Task {
     private void commit(List<PendingWrite> group) {
         durableWrites.commit(group);
         lastSyncMillis = scheduler.millis();
-        // The next group will be this one's witness. A mark is needed only if none follows.
+        // The next group's records will witness this fsync. Schedule a mark in case none follow.
         witnessDueMillis = lastSyncMillis + WITNESS_DELAY_MILLIS;
     }
 
@@ -328,7 +345,8 @@ public final class GroupCommit implements Task {
 
     private void leaveWitness() {
         witnessDueMillis = Long.MAX_VALUE;
-        aloneMillis.set(NO_LONE_WRITE); // before the mark: a later fast-path write sets it again
+        // Reset before appending the mark, so that a later fast-path write gets its own mark.
+        aloneMillis.set(NO_LONE_WRITE);
         if (!health.isReadOnly()) {
             writePath.leaveWitness();
         }
@@ -357,7 +375,8 @@ public final class GroupCommit implements Task {
 
     private long untilNextRun() {
         if (health.isReadOnly() && !owesSync()) {
-            return Scheduler.UNTIL_WOKEN; // an overdue fsync would stay due forever
+            // A read-only store does not fsync, so a timer for an overdue fsync would spin.
+            return Scheduler.UNTIL_WOKEN;
         }
         long due = Math.min(syncDueMillis(), witnessDueMillis);
         return isAsleep || due == Long.MAX_VALUE

@@ -7,14 +7,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets a transaction that has conflicted run again on top of the pending group of synced writes,
  * and join that group. Otherwise only one of the transactions on a contended key would commit per
- * fsync. The sync task waits briefly for the commit; one that comes later is queued as usual.
+ * fsync. The sync task waits briefly for the commit; a late commit is queued as usual.
  *
- * <p>The transaction reads writes that are not durable yet, so nothing that it finds may leave
- * {@code transact} before they are visible. Thread-safe.
+ * <p>The transaction reads writes that are not durable yet, so {@code transact} must not return the
+ * transaction's result or exception before those writes are visible. Thread-safe.
  */
 public final class Invitation {
 
-    /** Enough to wake a thread and run a quick transaction. All writers wait meanwhile. */
+    /**
+     * How long the sync task waits for the commit: enough to wake a thread and run a quick
+     * transaction. All writers are blocked meanwhile.
+     */
     private static final long WAIT_MILLIS = 2;
 
     private final long sequence;
@@ -28,12 +31,14 @@ public final class Invitation {
         this.sequence = sequence;
     }
 
-    /** Returns the sequence number of the group's last operation, at which to read. */
+    /**
+     * Returns the sequence number at which the transaction reads: the last in the pending group.
+     */
     public long sequence() {
         return sequence;
     }
 
-    /** Hands a commit to the sync task; returns false if that no longer waits. */
+    /** Hands a commit to the sync task. Returns false if the task has stopped waiting. */
     synchronized boolean accept(PendingWrite write) {
         if (hasExpired || answered.isDone()) {
             return false;
@@ -42,12 +47,12 @@ public final class Invitation {
         return answered.complete(true);
     }
 
-    /** Ends the sync task's wait, unless a commit has. */
+    /** Tells the sync task that no commit will come. Does nothing after {@link #accept}. */
     public void decline() {
         answered.complete(false);
     }
 
-    /** Waits briefly, and returns the commit, or null if none came. For the sync task. */
+    /** Waits briefly, and returns the commit, or null if none came. Called by the sync task. */
     @Nullable PendingWrite await(Scheduler scheduler) {
         scheduler.await(answered, WAIT_MILLIS);
         synchronized (this) {

@@ -37,7 +37,7 @@ public final class MemtableRebuilder implements Task {
     private @Nullable Request request;
     private @Nullable Throwable abandoned;
 
-    /** The result of the request, until it is {@link #taken}. */
+    /** The rebuilt memtable, which this task owns until the writer calls {@link #taken}. */
     private @Nullable Memtable untaken;
 
     /**
@@ -57,7 +57,8 @@ public final class MemtableRebuilder implements Task {
 
     /**
      * Returns a new memtable over all records of a segment. Blocks until the task has built it. If
-     * this call or the caller fails before {@link #taken}, the next call continues the request.
+     * this call or the caller fails before {@link #taken}, the next call gets the result of the
+     * same rebuild.
      *
      * @throws LogKVException.Io if the rebuild fails repeatedly
      */

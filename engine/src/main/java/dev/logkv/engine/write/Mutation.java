@@ -13,7 +13,7 @@ import java.util.Set;
 @SuppressWarnings({
     "ArrayRecordComponent",
     "MutablePublicArray"
-}) // never compared; only carried to the log
+}) // the arrays are only passed to the log, and never compared
 public sealed interface Mutation permits Mutation.Single, Mutation.Several, Update, Take, Commit {
 
     /** The empty value of an operation that has none, such as a delete. */
@@ -24,14 +24,14 @@ public sealed interface Mutation permits Mutation.Single, Mutation.Several, Upda
      * or that a key has the expected value. Runs under the write lock, right before the record is
      * started. If it throws, nothing is written and the writer gets the exception.
      *
-     * @param sequence the newest state: {@link ReadPath#LATEST}, or a sequence number of the
-     *     pending group of synced writes
+     * @param sequence the sequence number at which to read: {@link ReadPath#LATEST}, or a sequence
+     *     number of the pending group of synced writes
      */
     void check(long sequence);
 
     /**
-     * Returns whether {@link #check} must see the effects of the staged writes. They are then
-     * written and indexed first, without becoming visible.
+     * Returns whether {@link #check} must see the effects of the earlier writes in the same group
+     * commit. Those writes are then written and indexed first, without becoming visible.
      */
     default boolean dependsOn(StagedGroup staged) {
         return false;
@@ -47,13 +47,17 @@ public sealed interface Mutation permits Mutation.Single, Mutation.Several, Upda
     void addKeys(WrittenKeys written);
 
     /**
-     * Returns the operation kind that decides which reserved space this may use on a full disk: put
-     * if it has a put, otherwise range deletion if it has one, otherwise delete. The puts of a
-     * batch that {@linkplain dev.logkv.Batch#useDeletionReserve uses the reserve} do not count.
+     * Returns the operation kind that decides which reserved space this mutation may use on a full
+     * disk. The result is the first of these kinds that the mutation contains: put, range deletion,
+     * delete. The puts of a batch that {@linkplain dev.logkv.Batch#useDeletionReserve uses the
+     * deletion reserve} do not count.
      */
     byte spaceKind();
 
-    /** See {@link dev.logkv.Batch#deferThrottling}. */
+    /**
+     * Returns whether the writer waits out throttling delays itself, instead of pausing inside the
+     * write; see {@link dev.logkv.Batch#deferThrottling}.
+     */
     default boolean defersThrottling() {
         return false;
     }
@@ -77,7 +81,10 @@ public sealed interface Mutation permits Mutation.Single, Mutation.Several, Upda
             Precondition precondition)
             implements Mutation {
 
-        /** Creates an unconditional write. If it races with a bucket drop, it precedes the drop. */
+        /**
+         * Creates an unconditional write. If its bucket is dropped concurrently, the write counts
+         * as having happened before the drop.
+         */
         public Single(byte kind, int bucket, byte[] key, byte[] value, long expiryMillis) {
             this(kind, bucket, key, value, expiryMillis, kind, () -> {});
         }

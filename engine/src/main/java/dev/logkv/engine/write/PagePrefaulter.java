@@ -15,37 +15,41 @@ import dev.logkv.engine.task.Scheduler;
  */
 public final class PagePrefaulter {
 
-    /** Log bytes written between runs. */
+    /** The number of log bytes written between two calls of {@link #run}. */
     static final long STEP_BYTES = 1 << 20;
 
-    /** The least distance, which lasts until the next run. */
+    /** The minimum distance to prefault ahead of the writer: enough to last until the next run. */
     private static final long AHEAD_BYTES_MIN = 2 * STEP_BYTES;
 
     /** The prefault distance, as the time that the writer needs to cover it. */
     private static final long AHEAD_MILLIS = 150;
 
-    /** A slower writer is not worth writing its pages twice. */
+    /** The minimum write rate for prefaulting. Below it, the gain is not worth the extra writes. */
     private static final long BYTES_PER_MILLI_MIN = 256;
 
     private final Log log;
     private final SegmentSupply supply;
     private final Scheduler scheduler;
 
-    /** The end of the log at the last run, and the time of that run. */
+    /** The log's end position at the last run. */
     private long position;
 
+    /** The time of the last run. */
     private long millis;
 
-    /** The log's durable position at the last run. */
+    /** The log's durable position when an fsync last restarted the prefaulting. */
     private long durable;
 
     private boolean isStarted;
     private long segment;
 
-    /** The offset up to which that segment is prefaulted. An fsync resets it for a fast writer. */
+    /**
+     * The offset up to which the active segment is prefaulted. For a fast writer, it is reset after
+     * each fsync.
+     */
     private long done;
 
-    /** The same offset for the next segment. */
+    /** The offset up to which the next, still blank segment is prefaulted. */
     private long doneNext;
 
     public PagePrefaulter(Log log, SegmentSupply supply, Scheduler scheduler) {
@@ -63,7 +67,8 @@ public final class PagePrefaulter {
     /** Measures the write rate and prefaults the pages that the writer will reach soon. */
     public void run() {
         if (!isStarted) {
-            isStarted = true; // a task first runs when the store opens, and no writer has asked
+            // Skip the first run, which the opening of the store triggers, not a writer.
+            isStarted = true;
             return;
         }
         Segment active = log.active();
@@ -78,7 +83,8 @@ public final class PagePrefaulter {
             done = doneNext;
             doneNext = 0;
         }
-        // A slow writer would have its pages zeroed, and written to disk, several times.
+        // An fsync write-protects the prefaulted pages, so start over, but only for a fast writer.
+        // A slow writer's pages would be zeroed and written to disk several times.
         if (durable != log.durablePosition() && ahead > AHEAD_BYTES_MIN) {
             durable = log.durablePosition();
             done = 0;

@@ -34,12 +34,14 @@ public final class PendingWrite {
         this.lastSequence = lastSequence;
     }
 
-    /** Returns whether it has a record in the log. */
+    /** Returns whether this write has a record in the log. */
     boolean isAppended() {
         return to > 0;
     }
 
-    /** Records why it has written nothing, which its writer learns when the group ends. */
+    /**
+     * Records why this write was rejected. The writer gets the exception at {@link #acknowledge}.
+     */
     void reject(Throwable reason) {
         rejection = reason;
     }
@@ -56,7 +58,10 @@ public final class PendingWrite {
         return lastSequence;
     }
 
-    /** Releases the writer: the write, and all that it has read, is durable and visible. */
+    /**
+     * Releases the writer, with success or with the recorded rejection. Call it once the write, and
+     * all data that the write has read, is durable and visible.
+     */
     void acknowledge() {
         if (rejection == null) {
             answer.complete(true);
@@ -70,7 +75,7 @@ public final class PendingWrite {
         answer.fail(reason);
     }
 
-    /** Returns the answer, which is a result once the write is durable and visible. */
+    /** Returns the outcome that the writer waits for. Success means durable and visible. */
     public Answer<Boolean> answer() {
         return answer;
     }

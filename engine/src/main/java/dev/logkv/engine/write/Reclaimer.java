@@ -37,8 +37,8 @@ public final class Reclaimer implements Task {
     private sealed interface Retired {
 
         /**
-         * A memtable, and its segment if that is no longer part of the log. A view may still
-         * contain the segment with a different, rebuilt memtable.
+         * A retired memtable, together with its segment if the segment is no longer part of the
+         * log. A view may still contain the segment with a different, rebuilt memtable.
          *
          * @param stays whether tables point to values in the segment
          */
@@ -64,14 +64,17 @@ public final class Reclaimer implements Task {
     private final ReentrantLock releasing = new ReentrantLock();
 
     /**
-     * Objects that are in no view and wait for the point reads of {@link #ticket} to end. Guarded
-     * by {@link #releasing}.
+     * Objects that are in no view and wait for the end of the point reads that began before {@link
+     * #ticket} was taken. Guarded by {@link #releasing}.
      */
     private List<Retired> ending = List.of();
 
     private long ticket;
 
-    /** Guarded by this. A set, because a retry after an error retires the same objects again. */
+    /**
+     * The objects that await release. It is a set because a retry after an error retires the same
+     * objects again. Guarded by this.
+     */
     private final Set<Retired> retired = new LinkedHashSet<>();
 
     /**
@@ -186,7 +189,8 @@ public final class Reclaimer implements Task {
             }
         }
         spaceWait.freed();
-        return isBusy ? RETRY_MILLIS : releaseUnreachable(); // objects retired since
+        // Unless a mapping is busy, continue with the objects that were retired meanwhile.
+        return isBusy ? RETRY_MILLIS : releaseUnreachable();
     }
 
     private synchronized List<Retired> waiting() {
@@ -221,7 +225,9 @@ public final class Reclaimer implements Task {
                 for (Segment segment : former.segment()) {
                     fsyncIfHeld(segment);
                     log.release(segment);
-                    segment.closeFile(); // an fsync of it may start at any time
+                    // Disable fsyncs before unmapping, since another thread may be about to start
+                    // one.
+                    segment.closeFile();
                     if (!former.stays()) {
                         segment.close();
                         finish(segment.header().number(), segment.name(), segment.capacity());
@@ -256,14 +262,18 @@ public final class Reclaimer implements Task {
         }
     }
 
-    /** Fsyncs a segment for a hold that was created after the flush. */
+    /**
+     * Fsyncs a flushed segment if a hold retains the log for a change feed or a backup. The flush
+     * may have skipped the fsync if the hold did not exist yet.
+     */
     private void fsyncIfHeld(Segment segment) {
         try {
             if (finished.isHeldNow()) {
                 log.fsyncSealed(segment);
             }
         } catch (IOException e) {
-            // The data is in tables. After a power loss, the hold's consumer would see corruption.
+            // Ignored, because the store's data is safe in tables. At worst, the hold's consumer
+            // finds the segment corrupt after a power loss.
         }
     }
 
@@ -283,7 +293,10 @@ public final class Reclaimer implements Task {
         cleanup.finish();
     }
 
-    /** Returns the size in bytes of the obsolete files that readers or holds still keep. */
+    /**
+     * Returns the size in bytes of the obsolete files that are kept for readers, change feeds or
+     * backups.
+     */
     public long waitingBytes() {
         long bytes = finished.heldBytes();
         for (Retired candidate : waiting()) {

@@ -43,10 +43,12 @@ final class SegmentMaker {
         BlankSegment make() throws IOException;
     }
 
+    /** The factor by which a memtable's capacity exceeds the expected number of entries. */
     private static final double EXPECTED_MORE = 17.0 / 16;
 
     /**
-     * A segment more than this many times as long as its predecessor was made for a large record.
+     * The largest typical ratio of a segment's length to its predecessor's. A longer segment was
+     * made for one large record.
      */
     private static final int GROWTH_MAX = 4;
 
@@ -68,7 +70,8 @@ final class SegmentMaker {
 
     /**
      * Returns whether a segment's length is typical, and so a basis for sizing later segments. A
-     * tiny predecessor, as after a restore or on a full disk, counts as a first segment.
+     * tiny predecessor, as after a restore or on a full disk, is treated as having {@link
+     * SegmentSizes#FIRST_BYTES}.
      */
     static boolean isUsual(long capacity, long previousBytes) {
         return capacity <= GROWTH_MAX * Math.max(previousBytes, SegmentSizes.FIRST_BYTES);
@@ -108,7 +111,7 @@ final class SegmentMaker {
     /** Returns a segment length at which the segment fills up before its memtable does. */
     private long fullSegmentBytes(Usual usual) throws IOException {
         long indexed = (long) (entriesMax(usual) / EXPECTED_MORE * usual.bytesPerEntry());
-        // Lengths are powers of two, as elsewhere, so that files can be recycled.
+        // Round down to a power of two, so that recycled files usually have the right length.
         long longest = Math.max(Long.highestOneBit(indexed), space.leastSegmentBytes());
         return forRate(Math.min(space.fullSegmentBytes(usual.bytes()), longest), usual);
     }
@@ -178,7 +181,8 @@ final class SegmentMaker {
 
     private long expectedEntries(long capacity, Usual usual) {
         if (!isUsual(capacity, usual.bytes()) || allocator.debt() >= 1) {
-            return 0; // one large record has few entries, or memory is short
+            // Use the smallest memtable: the segment is for one large record, or memory is short.
+            return 0;
         }
         // Add some slack, so that a small change in the workload does not make the memtable grow.
         long entries = (long) (capacity / usual.bytesPerEntry() * EXPECTED_MORE);

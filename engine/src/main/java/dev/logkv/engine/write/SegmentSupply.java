@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>At most one segment is prepared ahead, and only at a writer's request, so a store that is only
  * read prepares none. A writer waits if the segment is not ready or is too short for its record. If
- * the free-space floor does not allow a new segment, the write is rejected, and the next request
- * checks the floor again. The state is guarded by this object's monitor.
+ * a new segment would leave too little free disk space, the write is rejected, and the next request
+ * checks the space again. The state is guarded by this object's monitor.
  */
 public final class SegmentSupply implements Task {
 
@@ -58,7 +58,7 @@ public final class SegmentSupply implements Task {
 
         /**
          * For an idle, compacted or closing store: a short segment with a small memtable is enough.
-         * It is a new file, and no earlier one is recycled after it.
+         * The segment gets a new file, and the files of earlier segments are no longer recycled.
          */
         IDLE,
 
@@ -101,7 +101,7 @@ public final class SegmentSupply implements Task {
     /** The next segment is prepared once this fraction of the active one is used. */
     static final double AHEAD_FROM = 1.0 / 8;
 
-    /** The assumed entry size for the first memtables: small records, but not the smallest. */
+    /** The log bytes per entry that are assumed until measured. It suits fairly small records. */
     private static final double BYTES_PER_ENTRY = 256;
 
     private final SegmentFactory factory;
@@ -120,12 +120,14 @@ public final class SegmentSupply implements Task {
     private Sealing sealing = Sealing.POSSIBLE;
     private boolean filled;
 
-    /** Whether the ready segment is for an idle store, and so no basis for sizing later ones. */
+    /**
+     * Whether the prepared segment is for an idle store. If so, later sizing ignores its length.
+     */
     private boolean isForIdle;
 
     private long nextNumber;
 
-    /** The length of the active segment, or of an earlier one if the active one is atypical. */
+    /** The length from which the next segment is sized: that of the latest typical segment. */
     private long activeBytes;
 
     /** The average number of log bytes per entry. */
@@ -203,9 +205,9 @@ public final class SegmentSupply implements Task {
     }
 
     /**
-     * Returns the next segment, waiting for it if necessary. The supply keeps it until {@link
-     * #used} is called, so the next writer finds it if an error interrupts this one. The caller
-     * holds the write lock.
+     * Returns the next segment, waiting for it if necessary. The supply owns the segment until
+     * {@link #used} is called, so that the next writer finds it if an error interrupts the caller.
+     * The caller holds the write lock.
      *
      * @param capacity the minimum length in bytes, including the header
      * @throws LogKVException.OutOfSpace if there is not enough disk space
@@ -232,7 +234,8 @@ public final class SegmentSupply implements Task {
             if (asked == own) {
                 return isOfWriter(purpose) ? awaitAsWriter(own) : own.await(signal);
             }
-            // A failed writer left this request. It may replace the ready segment, so wait for it.
+            // The pending request is from a writer that has failed. Serving that request may
+            // replace the prepared segment, so wait until it is done, and then try again.
             signal.await(asked.done());
         }
     }
@@ -341,6 +344,7 @@ public final class SegmentSupply implements Task {
         return Scheduler.UNTIL_WOKEN;
     }
 
+    /** Answers a request with the prepared segment if it fits, and otherwise with a new segment. */
     private void meet(Demand wanted) throws IOException {
         Ready prepared;
         long number;
@@ -394,9 +398,9 @@ public final class SegmentSupply implements Task {
     }
 
     /**
-     * Deletes the prepared segment so that one of another length with the same name can replace it.
-     * The reference is cleared first: if creating that one fails, the log must not continue in the
-     * deleted file.
+     * Deletes the prepared segment so that a segment with the same name and another length can
+     * replace it. The reference is cleared first: if creating the replacement fails, the log must
+     * not continue in the deleted file.
      */
     private void delete(Ready unfit) throws IOException {
         synchronized (this) {
@@ -443,14 +447,15 @@ public final class SegmentSupply implements Task {
         try {
             made = maker.makeAhead(number, usual);
         } catch (LogKVException.OutOfSpace e) {
-            // No writer needs it yet. The first that does will retry and get the error.
+            // Do not report the full disk yet. The first writer that needs the segment will retry
+            // and get the error.
             made = toSeal ? maker.makeToSeal(number) : null;
         }
         synchronized (this) {
             if (toSeal) {
                 sealing = made == null ? Sealing.WITHOUT_SPACE : Sealing.POSSIBLE;
             }
-            aheadWanted = false; // only now, so that a failed run is repeated
+            aheadWanted = false; // cleared last, so that a failed run is repeated
             assert ready == null : "at most one segment is prepared ahead";
             ready = made;
         }

@@ -31,7 +31,10 @@ public final class SpaceWait {
     /** The retry delay when the last measurement already shows enough space. */
     private static final long AGAIN_MILLIS = 5;
 
-    /** How long a shortage counts once its writer has given up. Smaller writes may go on. */
+    /**
+     * How long after a rejection {@link #wantedBytes} still reports the shortage if no writer is
+     * waiting. Shortages expire because smaller writes may succeed without more space.
+     */
     private static final long SHORTAGE_MILLIS = 10_000;
 
     private final Scheduler scheduler;
@@ -45,16 +48,18 @@ public final class SpaceWait {
     private long refusals;
     private long refusedMillis;
 
-    /** How many times space has been reclaimed, now and as of the last rejection. */
+    /** How many times space has been reclaimed. */
     private long freed;
 
+    /** The value of {@link #freed} at the last rejection. */
     private long freedBefore;
+
     private @Nullable CompletableFuture<Boolean> waiting;
     private boolean told;
     private boolean hasEnded;
 
     /**
-     * Creates the wait for one store.
+     * Creates the instance for one store.
      *
      * @param compaction wakes the compaction task to reclaim space
      * @param timeout the longest wait of one write
@@ -105,7 +110,8 @@ public final class SpaceWait {
      * reclaimed or the timeout expires. The caller holds no lock.
      *
      * <p>Only rejections by the store's own space check are retried. If the file system rejects a
-     * write although it reports free space, as btrfs may, it is unknown what would help.
+     * write although it reports free space, as btrfs may, the store cannot tell how much space to
+     * reclaim.
      *
      * @return the result of the write
      * @throws LogKVException.OutOfSpace the last rejection
@@ -151,7 +157,8 @@ public final class SpaceWait {
             wait = waiting;
         }
         compaction.send();
-        if (wantedBytes() == 0) { // enough is free by now: files were deleted elsewhere
+        // If files were deleted elsewhere and enough space is free by now, retry shortly.
+        if (wantedBytes() == 0) {
             return !scheduler.await(wait, AGAIN_MILLIS) || wait.join();
         }
         return scheduler.await(wait, millisMax) && wait.join();

@@ -7,7 +7,7 @@ package dev.logkv.engine.write;
  */
 final class StackHeadroom {
 
-    /** This many nested calls take more stack than any write does. */
+    /** The recursion depth of the check, which takes more stack than any write does. */
     private static final int CALLS = 1_000;
 
     private StackHeadroom() {}

@@ -4,9 +4,13 @@ import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The synced writes of one group commit that are not yet durable or visible, and those that have
- * written nothing but may have read them. Answering them does not allocate. Not thread-safe; only
- * the committing thread uses it.
+ * The synced writes of one group commit that are not yet durable or visible. The group also
+ * contains requests that wrote nothing but may have read those writes, and so must wait for the
+ * same fsync.
+ *
+ * <p>A write is <i>readable</i> once it is in the file and the memtable. Later writes of the group
+ * then see it, but other readers do not. Acknowledging or failing writes does not allocate. Not
+ * thread-safe; only the committing thread uses it.
  */
 final class StagedGroup {
 
@@ -15,7 +19,10 @@ final class StagedGroup {
     /** The number of leading writes that are in the file and the memtable, and so can be read. */
     private int readable;
 
-    /** The keys of the writes from {@link #readable} up to {@link #counted}; null if none. */
+    /**
+     * The keys that the writes from index {@link #readable} up to {@link #counted} change. Null
+     * until {@link #keys()} collects them.
+     */
     private @Nullable WrittenKeys keys;
 
     private int counted;
@@ -33,12 +40,14 @@ final class StagedGroup {
         return writes.isEmpty();
     }
 
-    /** Returns whether later writes may have read some of the group. */
+    /**
+     * Returns whether any write of the group is readable, so that later writes may depend on it.
+     */
     boolean hasReadable() {
         return readable > 0;
     }
 
-    /** Returns the keys that the writes change which cannot be read yet. */
+    /** Returns the keys that are changed by the writes that are not readable yet. */
     WrittenKeys keys() {
         WrittenKeys all = keys == null ? new WrittenKeys() : keys;
         keys = all;
@@ -62,7 +71,7 @@ final class StagedGroup {
         forgetKeys();
     }
 
-    /** Returns the number of writes that have a record. */
+    /** Returns the number of writes that have appended a log record. */
     int appended() {
         int count = 0;
         for (int i = 0; i < writes.size(); i++) {
@@ -71,7 +80,7 @@ final class StagedGroup {
         return count;
     }
 
-    /** Answers all writes, once they are durable and visible, and empties this group. */
+    /** Releases all writers, and empties this group. The writes must be durable and visible. */
     void acknowledge() {
         assert readable == writes.size() : "acknowledging writes that are not indexed";
         for (int i = 0; i < writes.size(); i++) {
@@ -82,7 +91,9 @@ final class StagedGroup {
         forgetKeys();
     }
 
-    /** Fails and removes the writes that cannot be read, because they were rolled back. */
+    /**
+     * Fails and removes the writes that are not readable yet, after the log has rolled them back.
+     */
     void failUnreadable(Throwable reason) {
         while (writes.size() > readable) {
             PendingWrite write = writes.removeLast();

@@ -18,36 +18,43 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives priority to starved transactions, which have repeatedly lost conflicts. Such a transaction
- * takes a <i>turn</i> and announces its read set. Other writes that may change that set wait for
- * the end of the turn before they take the write lock. Thread-safe.
+ * Gives priority to starved transactions, which have repeatedly lost conflicts. A starved
+ * transaction takes a <i>turn</i>, a period of priority, and announces its read set. Other writes
+ * that may change that set wait for the end of the turn before they take the write lock.
+ * Thread-safe.
  *
  * <p>Transactions that conflict with each other get their turns in order of arrival. The turns of
- * unrelated transactions overlap. A turn times out after a multiple of the time that its function
- * has needed before, so a slow function can finish, and one that hangs releases the writers.
+ * unrelated transactions overlap. A turn times out after a multiple of the time that the
+ * transaction's earlier attempts took, so a slow transaction can finish, but a hung transaction
+ * does not block writers forever.
  *
- * <p>A write waits only for the turns that had begun when it arrived, so a line of transactions
- * cannot starve it. It may therefore be written during a later turn, and spoil one attempt there.
- * The guard affects only progress: every commit is still checked for conflicts.
+ * <p>A write waits only for the turns that had begun when it arrived, so a queue of transactions
+ * cannot starve it. It may therefore be written during a later turn, and make one attempt of that
+ * turn conflict. The guard affects only progress: every commit is still checked for conflicts.
  */
 public final class StarvationGuard {
 
-    /** The timeout of a turn for a function that takes no time. */
+    /** The base timeout of a turn, to which the time for the transaction's attempts is added. */
     private static final long TURN_MILLIS_MIN = 100;
 
     /** The longest timeout of a turn. */
     private static final long TURN_MILLIS_MAX = 60_000;
 
-    /** How many attempts fit into a turn. Some may be spoiled, or slower than the earlier ones. */
+    /**
+     * The number of attempts that a turn's timeout allows for. An attempt may still conflict, or be
+     * slower than the earlier attempts.
+     */
     private static final int TURN_ATTEMPTS = 4;
 
-    /** The most that waits for synced commits add to a turn: several fsyncs on a slow disk. */
+    /** The most that a turn is extended for synced commits: several fsyncs on a slow disk. */
     private static final long SYNC_MILLIS_MAX = 5_000;
 
-    /** A turn begins with a pause of one attempt's duration divided by this. */
+    /**
+     * A turn begins with a pause of up to 1/8 of an attempt, so that writes in flight can finish.
+     */
     private static final int SETTLE_DIVISOR = 8;
 
-    /** The longest such pause: enough to wake a writer and fsync its write. */
+    /** The longest pause at the start of a turn: enough to wake a writer and fsync its write. */
     private static final long SETTLE_MILLIS_MAX = 50;
 
     /** The polling interval while a synced commit prolongs a turn. */
@@ -59,16 +66,16 @@ public final class StarvationGuard {
     private final Measures measures;
     private final Health health;
 
-    /** The waiting and begun turns, by ticket. */
+    /** The queue of all waiting and running turns, keyed by order of arrival. */
     private final NavigableMap<Long, Turn> line = new ConcurrentSkipListMap<>();
 
-    /** The begun turns, oldest first. Replaced under the monitor, and read without allocating. */
+    /** The running turns, oldest first. Replaced under the monitor, and read without allocating. */
     private volatile Turn[] begun = {};
 
     /** Set while the calling thread runs {@link #bypass}. */
     private final ThreadLocal<@Nullable Boolean> isBypassing = new ThreadLocal<>();
 
-    /** Guarded by this. */
+    /** The arrival number of the next turn. Guarded by this. */
     private long nextTicket;
 
     /** How long the latest finished turn took. */
@@ -85,18 +92,21 @@ public final class StarvationGuard {
 
         private final Thread owner = Thread.currentThread();
 
-        /** The position in the line. */
+        /** This turn's arrival number, which is its key in the queue of turns. */
         private final long ticket = nextTicket++;
 
         private final WrittenKeys writes;
 
         private long beganMillis;
 
-        // When the turn times out, and how far synced commits can postpone that.
+        // The turn times out at endMillis, which synced commits can postpone up to lastMillis.
         private volatile long endMillis = Long.MAX_VALUE;
         private volatile long lastMillis = Long.MAX_VALUE;
 
-        /** When the pending synced commit began. Its wait for the disk does not use up the turn. */
+        /**
+         * When the owner's pending synced commit began, or {@code NOT_SYNCING}. The wait for the
+         * disk does not count toward the turn's timeout.
+         */
         private volatile long syncBeganMillis = NOT_SYNCING;
 
         private final CompletableFuture<@Nullable Void> served = new CompletableFuture<>();
@@ -142,14 +152,16 @@ public final class StarvationGuard {
                 line.remove(ticket);
                 publish(this);
             } catch (OutOfMemoryError e) {
-                // An ended turn delays no writer, and a committed transaction must not throw.
+                // Ignored, because a committed transaction must not throw. The turn may stay in the
+                // queue, but it has ended, and so delays no writer.
             }
         }
 
         /**
-         * Starts the clock, holds back new writers, and pauses for the writes that have already
-         * passed the guard. The pause is a fraction of one attempt, or of the previous turn if that
-         * was shorter: attempts that compete for the processors take longer than one with priority.
+         * Starts this turn's timeout, holds back new writers, and pauses for the writes that have
+         * already passed the guard. The pause is a fraction of one attempt, or of the previous turn
+         * if that was shorter: attempts that compete for the processors take longer than an attempt
+         * with priority.
          */
         private void start(long attemptMillis) {
             long millis = TURN_MILLIS_MIN + TURN_ATTEMPTS * attemptMillis;
@@ -166,14 +178,18 @@ public final class StarvationGuard {
             return writes.mayChange(other.reads) || other.writes.mayChange(reads);
         }
 
-        /** Waits for the end of this turn, whose owner may need a carrier to get there. */
+        /**
+         * Waits until this turn ends or times out. The owner may be a virtual thread, so {@link
+         * SpareCarriers} ensures that it gets a carrier thread meanwhile.
+         */
         private void await() {
             if (isOver()) {
                 return;
             }
             try (Stall ignored = measures.stall(Cause.PRECEDENCE);
                     var unused = SpareCarriers.watch()) {
-                scheduler.await(served); // a long line does not poll
+                // Block until the turn begins, so that the waiters of a long queue do not all poll.
+                scheduler.await(served);
                 long left;
                 do {
                     left = Math.min(endMillis - scheduler.millis(), Scheduler.WATCH_MILLIS);
@@ -183,9 +199,9 @@ public final class StarvationGuard {
     }
 
     /**
-     * Repeats an attempt that reads and changes a range, until it succeeds. Each turn follows an
-     * attempt without priority, which gives its length. A turn has two attempts, because a write
-     * that has passed the guard may spoil one.
+     * Repeats an attempt that reads and changes a key range, until it succeeds. Each turn is
+     * preceded by an attempt without priority, whose duration sets the turn's timeout. A turn has
+     * two attempts, because a write that has already passed the guard may make the first fail.
      */
     public void retry(BucketKey from, BucketKey to, BooleanSupplier attempt) {
         ReadSet reads = new ReadSet();
@@ -211,7 +227,9 @@ public final class StarvationGuard {
      * @param attemptMillis the duration of the slowest attempt so far
      */
     public Turn begin(ReadSet reads, WrittenKeys writes, long attemptMillis) {
-        StackHeadroom.check(); // a turn that neither begins nor closes would block the line
+        // Check the stack first. An overflow could leave a queued turn that neither begins nor
+        // closes, and so blocks later turns.
+        StackHeadroom.check();
         Turn own = null;
         try {
             synchronized (this) {
@@ -234,7 +252,7 @@ public final class StarvationGuard {
         }
     }
 
-    /** Adds a turn to the begun turns, and removes all that have ended. */
+    /** Adds a turn to {@link #begun}, and removes all turns that have ended. */
     private synchronized void publish(Turn changed) {
         List<Turn> turns = new ArrayList<>(Arrays.asList(begun));
         turns.add(changed);
@@ -243,8 +261,8 @@ public final class StarvationGuard {
     }
 
     /**
-     * Runs a write that waits for no turn, because its thread holds a lock that a turn's owner may
-     * need.
+     * Runs a write without waiting for any turn. Use it if the calling thread holds a lock that a
+     * turn's owner may need.
      */
     public void bypass(Runnable write) {
         isBypassing.set(true);

@@ -23,7 +23,7 @@ public final class Take implements Mutation {
     private final Range range;
     private final Predicate<Entry> condition;
 
-    // The result of the last {@link #check}.
+    // The entry that the last check() chose to remove, or null.
     private @Nullable Entry taken;
 
     /**
@@ -51,7 +51,7 @@ public final class Take implements Mutation {
         return taken;
     }
 
-    /** {@inheritDoc} Then finds the entry. */
+    /** Checks the precondition, and then finds the entry to remove. */
     @Override
     public void check(long sequence) {
         precondition.check();

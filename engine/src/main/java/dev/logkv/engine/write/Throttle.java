@@ -24,9 +24,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The writer that completes each {@value #PACE_BYTES} bytes of the log pauses before its write
  * returns, with no lock held. For flushes and compactions, the pause is proportional to the square
- * of the largest of three debts, which measure the backlog of flushes, sorted runs and space. A
- * small debt thus costs little, and the write and compaction rates converge. With a steeper start,
- * writers would oscillate between fast and slow, and leave the processors idle in the slow phases.
+ * of the largest of three <i>debts</i>. A debt is a ratio that is 0 while background work keeps up,
+ * and grows with its backlog: of unflushed memtables, of sorted runs, or of unreclaimed disk space.
+ * A small debt thus costs little, and the write and compaction rates converge. If small debts
+ * caused longer pauses, writers would oscillate between fast and slow, and leave the processors
+ * idle in the slow phases.
  *
  * <p>Writers stall when another memtable would not fit the memory budget, until one is flushed.
  * They also stall briefly while a bulk load is installed.
@@ -49,8 +51,8 @@ public final class Throttle {
     private static final long LAG_NANOS = 200_000_000;
 
     /**
-     * A higher debt causes no longer pause. Including wake-up latency, this keeps a write under 20
-     * ms, unless a large one pays for space debt.
+     * The debt at which pauses stop growing. The cap keeps a write under 20 ms, including wake-up
+     * latency. Only a large write that is throttled for space debt can pause longer.
      */
     public static final double DEBT_MAX = Math.sqrt(2);
 
@@ -60,15 +62,12 @@ public final class Throttle {
      */
     private static final long CHARGED_BYTES_MAX = 1 << 20;
 
-    /**
-     * Memtables cause no debt up to the memory budget divided by this, and a debt of 1 at twice
-     * that.
-     */
+    /** Memtables cause no debt up to 1/4 of the memory budget, and a debt of 1 at half of it. */
     private static final int MEMORY_FREE_PART = 4;
 
     /**
-     * Sealed segments cause no debt up to this many times the longest segment, and a debt of 1 at
-     * twice that. They count because recovery must replay them and their files cannot be recycled.
+     * The number of full-size sealed segments that cause no debt. Twice as many cause a debt of 1.
+     * Sealed segments count because recovery must replay them and their files cannot be recycled.
      */
     private static final int SEALED_FREE = 4;
 
@@ -84,7 +83,7 @@ public final class Throttle {
     private final Measures measures;
     private final Signal flush;
 
-    /** The view that the last {@link #update} used, or null if that has failed. */
+    /** The view that the last {@link #update} used, or null if the update has failed. */
     private volatile @Nullable View updatedFor;
 
     /** Whether stalls are permanently disabled. Guarded by this. */
@@ -99,12 +98,15 @@ public final class Throttle {
     /** Completes when the stall ends; null if there is none. */
     private volatile @Nullable CompletableFuture<@Nullable Void> stopped;
 
-    /** The last stall that a writer was told of, and since when. Guarded by this. */
+    /** The last stall that was reported to a writer that defers throttling. Guarded by this. */
     private @Nullable CompletableFuture<@Nullable Void> withheld;
 
+    /** When the stall in {@link #withheld} was first reported. Guarded by this. */
     private long withheldMillis;
 
-    /** The deferred pauses that are too short to be reported yet. Guarded by this. */
+    /**
+     * Deferred pause time below one millisecond, carried over to the next pause. Guarded by this.
+     */
     private long deferredNanos;
 
     /** When the deferred pauses end, on the scheduler's clock. */
@@ -168,7 +170,7 @@ public final class Throttle {
         }
     }
 
-    /** Makes up for an {@link #update} that an error has prevented. */
+    /** Calls {@link #update} if an error has prevented the update for the current view. */
     public void catchUp() {
         if (updatedFor != state.view()) {
             update();
@@ -238,7 +240,10 @@ public final class Throttle {
         }
     }
 
-    /** Implements {@link dev.logkv.LogKV#writeDelay}. */
+    /**
+     * Returns how long a writer that defers throttling should wait before its next write; see
+     * {@link dev.logkv.LogKV#writeDelay}.
+     */
     public long delayMillis() {
         if (stopped != null) {
             catchUp();
@@ -251,7 +256,10 @@ public final class Throttle {
         return Math.max(resumeMillis, now) - now;
     }
 
-    /** Measures a stall from the first call on. Returns the time left until its timeout. */
+    /**
+     * Returns the milliseconds until a stall times out for writers that defer throttling. The first
+     * call for a stall starts its timeout and its measurement.
+     */
     @SuppressWarnings("ReferenceEquality") // each stall has its own future
     private synchronized long withhold(CompletableFuture<@Nullable Void> wait) {
         if (wait != withheld) {
@@ -319,8 +327,8 @@ public final class Throttle {
     }
 
     /**
-     * Pauses the writer for the debt or for the next segment's lag, whichever costs more. Pausing
-     * for the lag avoids one long stall at the end of the segment. Call it every {@value
+     * Pauses the writer for the debt or for the next segment's lag, whichever pause is longer.
+     * Pausing for the lag avoids one long stall at the end of the segment. Call it every {@value
      * #PACE_BYTES} bytes, with no lock held.
      *
      * @param lag see {@link SegmentSupply#lag}

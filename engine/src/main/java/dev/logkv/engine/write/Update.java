@@ -28,7 +28,7 @@ public final class Update implements Mutation {
         byte @Nullable [] apply(byte @Nullable [] present);
     }
 
-    /** Decides when the next value expires. Runs under the write lock. */
+    /** Decides when the new value expires. Runs under the write lock. */
     @FunctionalInterface
     public interface ExpiryRule {
 
@@ -47,7 +47,7 @@ public final class Update implements Mutation {
     private final Rule rule;
     private final @Nullable ExpiryRule expiryRule;
 
-    // The results of the last {@link #check}.
+    // The results of the last check(): the old value, the new value and its expiry.
     private byte @Nullable [] present;
     private byte @Nullable [] next;
     private long expiryMillis = Operation.NEVER;
@@ -78,7 +78,7 @@ public final class Update implements Mutation {
         return present;
     }
 
-    /** {@inheritDoc} Then computes the new value. */
+    /** Checks the precondition, reads the current value, and computes the new value. */
     @Override
     public void check(long sequence) {
         precondition.check();

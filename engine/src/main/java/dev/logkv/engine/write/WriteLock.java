@@ -12,23 +12,26 @@ import org.jspecify.annotations.Nullable;
  * StackOverflowError}. A {@code ReentrantLock} would stay locked forever: it can throw the error
  * after acquiring (JEP 270), and {@code unlock} is itself a call. So a caller either checks its
  * {@link StackHeadroom} first, as {@link #lock} does, or catches the error and clears {@link
- * #owner}, which needs no stack. That wakes no waiter, so waiters also poll.
+ * #owner}, which needs no stack. Clearing the field wakes no waiter, so waiters also poll.
  */
 public final class WriteLock {
 
     /** The longest that waiters take to notice a release that did not wake them. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** A release wakes only the first waiter. If that is virtual, it may not get a carrier soon. */
+    /**
+     * The initial polling interval of a thread that is queued behind a virtual thread. A release
+     * wakes only the first waiter, and a virtual thread may not get a carrier thread soon.
+     */
     private static final long FIRST_POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
     private static final AtomicReferenceFieldUpdater<WriteLock, @Nullable Thread> OWNER =
             AtomicReferenceFieldUpdater.newUpdater(WriteLock.class, Thread.class, "owner");
 
-    /** Null while the lock is free. The owner may clear it to give up all its holds. */
+    /** The lock holder, or null. The holder may clear this field to release the lock completely. */
     volatile @Nullable Thread owner;
 
-    /** Accessed only by the owner. */
+    /** The reentrant hold count. Accessed only by the lock holder. */
     private int holds;
 
     private final Waiters waiters = new Waiters();

@@ -21,18 +21,18 @@ import java.time.InstantSource;
  * checksummed, copied into the active log segment, indexed in the memtable and published to
  * readers. Thread-safe.
  *
- * <p>A buffered write does all this on the caller's thread. {@link DurableWrites} usually queue
- * outside the lock in {@link GroupCommit}, whose task commits the whole queue in one acquisition of
- * the lock, with one write call and one fsync. A buffered write that arrives meanwhile waits for
- * that fsync. In return, no record ever follows one that is not yet in the file, and no synced
- * write is visible while a failed fsync could still lose it. A pipeline that lets buffered writes
- * overtake the group would not help: sequence numbers become visible in order, so their
- * acknowledgement would still have to wait.
+ * <p>A buffered write does all this on the caller's thread. {@linkplain DurableWrites Synced
+ * writes} usually queue outside the lock in {@link GroupCommit}, whose task commits the whole queue
+ * in one acquisition of the lock, with one write call and one fsync. A buffered write that arrives
+ * meanwhile waits for that fsync. In return, no record ever follows one that is not yet in the
+ * file, and no synced write is visible while a failed fsync could still lose it. A pipeline that
+ * lets buffered writes overtake the group would not help: sequence numbers become visible in order,
+ * so their acknowledgement would still have to wait.
  *
  * <p>A failure before the append fails only that write, and so does a shortage of memory at any
- * point. A failed log write or fsync poisons the log and makes the store read-only, unless the disk
- * was full and the write could be rolled back; see {@link Appender}. After a failed memtable
- * insert, the memtable is rebuilt from the log while the writer waits; see {@link ActiveMemtable}.
+ * point. A failed log write or fsync makes the store read-only, unless the disk was full and the
+ * write could be rolled back; see {@link Appender}. After a failed memtable insert, the memtable is
+ * rebuilt from the log while the writer waits; see {@link ActiveMemtable}.
  */
 public final class WritePath {
 
@@ -85,7 +85,7 @@ public final class WritePath {
         this.puts = measures.puts();
     }
 
-    /** Appends one operation, buffered. Does not allocate. */
+    /** Appends one operation without an fsync. Does not allocate. */
     public void write(byte kind, int bucket, byte[] key, byte[] value, long expiryMillis) {
         int measured = puts.next();
         long began = measured == 0 ? 0 : System.nanoTime();
@@ -125,7 +125,7 @@ public final class WritePath {
             }
         } catch (VirtualMachineError e) {
             if (lock.owner == writer) {
-                lock.owner = null; // without a call, which could overflow the stack again
+                lock.owner = null; // unlock without a call, which could overflow the stack again
             }
             throw e;
         }
@@ -133,7 +133,7 @@ public final class WritePath {
     }
 
     /**
-     * Appends a mutation, buffered.
+     * Appends a mutation without an fsync.
      *
      * @return the sequence number of its last operation
      */
@@ -179,7 +179,7 @@ public final class WritePath {
             }
         } catch (VirtualMachineError e) {
             if (lock.owner == writer) {
-                lock.owner = null; // without a call, which could overflow the stack again
+                lock.owner = null; // unlock without a call, which could overflow the stack again
             }
             throw e;
         }
@@ -199,7 +199,8 @@ public final class WritePath {
             Thread.onSpinWait();
         }
         if (!lock.tryLock()) {
-            StackHeadroom.check(); // the first stall initializes classes
+            // The first stall initializes classes, which a stack overflow would leave unusable.
+            StackHeadroom.check();
             try (Stall ignored = measures.stall(Cause.LOCK)) {
                 lock.lock();
             }
@@ -207,7 +208,7 @@ public final class WritePath {
     }
 
     /**
-     * Waits for the write or group in progress, and completes one that an error has interrupted.
+     * Waits for the write or group in progress, and completes any write that an error interrupted.
      */
     public void settleDoubt() {
         lock.lock();
@@ -244,8 +245,8 @@ public final class WritePath {
     }
 
     /**
-     * Appends a mark if the last fsync has no witness yet, see {@link Appender#mark}. From now on,
-     * the active segment takes records with write calls, beginning with that mark.
+     * Appends a {@linkplain Appender#mark mark} if no log record proves the last fsync yet. Also
+     * lets the active segment append buffered records with write calls, beginning with the mark.
      */
     void leaveWitness() {
         lock.lock();
@@ -285,13 +286,16 @@ public final class WritePath {
     }
 
     /**
-     * Fsyncs the log and ends it with a durable mark. Call it after the last write.
+     * Fsyncs the log and ends it with a durable {@linkplain Appender#mark mark}. Call it after the
+     * last write.
      *
      * @throws IOException if an fsync fails
      */
     public void endLog() throws IOException {
         if (memtable.isInDoubt()) {
-            log.fsync(); // no mark: its sequence number is unknown; recovery finds the end
+            // After an interrupted write, the next sequence number is unknown, so omit the mark.
+            // Recovery finds the end of the log without it.
+            log.fsync();
             return;
         }
 
@@ -299,10 +303,10 @@ public final class WritePath {
     }
 
     /**
-     * A consistent pair of a view and the end of the log.
+     * A view and the end of the log, captured at the same instant.
      *
-     * @param view the view at that point, pinned
-     * @param log the end of the newest segment at that point
+     * @param view the view, which is pinned
+     * @param log the end of the view's newest segment
      */
     public record End(View view, LogEnd log) {}
 
@@ -332,7 +336,7 @@ public final class WritePath {
         return appender.syncs();
     }
 
-    /** See {@link ActiveMemtable#close}. */
+    /** Closes the active segment and any unclaimed memtable; see {@link ActiveMemtable#close}. */
     public void closeActive() throws IOException {
         memtable.close();
     }
@@ -357,7 +361,7 @@ public final class WritePath {
         return log.durablePosition();
     }
 
-    /** See {@link Log#syncWatch}. */
+    /** Returns the watch on which log readers wait for the next fsync. */
     public SyncWatch syncWatch() {
         return log.syncWatch();
     }

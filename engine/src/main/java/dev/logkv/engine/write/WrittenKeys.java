@@ -67,7 +67,9 @@ public final class WrittenKeys {
     }
 
     private static boolean changes(Mutation.Several batch, ReadSet reads) {
-        try (Arena arena = Arena.ofConfined()) { // Operation's hot paths must see no heap segment
+        // Copy the batch to native memory. Decoding a heap segment would pollute the JIT's type
+        // profile of Operation, and slow down its hot paths.
+        try (Arena arena = Arena.ofConfined()) {
             MemorySegment bytes = arena.allocate(batch.length(), 1);
             MemorySegment.copy(batch.encoded(), 0, bytes, ValueLayout.JAVA_BYTE, 0, batch.length());
             Operation operation = new Operation();

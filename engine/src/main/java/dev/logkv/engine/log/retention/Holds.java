@@ -14,9 +14,10 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes the hold files in a store's directory. Any process may create, move and drop
- * holds, even while another one has the store open. No lock is needed, because the writer rereads
- * them before it releases a file; see {@link FinishedSegments}.
+ * Reads and writes the hold files in a store's directory. A <i>hold</i> keeps the log from a given
+ * position on, for a change feed or a backup. Any process may create, move and drop holds, even
+ * while another process has the store open. No lock is needed, because the writer rereads the holds
+ * before it releases a file; see {@link FinishedSegments}.
  *
  * <p>After creating a hold, the caller must check that its segments were not already deleted,
  * either with {@link #gap} or by opening a {@code BatchReader}. Engine threads only.
@@ -90,12 +91,14 @@ public final class Holds {
     }
 
     /**
-     * Like {@link #put}, but overwrites the existing file unless a copy of the store shares it.
-     * That writes one page to the disk, whereas a new file takes two commits of the file system's
-     * journal. It is atomic, because a hold is shorter than a sector.
+     * Like {@link #put}, but overwrites the existing file unless a copy of the store shares it
+     * through a hard link. Overwriting writes one page to the disk, whereas a new file takes two
+     * commits of the file system's journal. The overwrite is atomic, because a hold is shorter than
+     * a sector.
      *
      * <p>The caller must have stored the file with {@link #put}, so that its name is durable. The
-     * hold must stay in its segment, because the store can see the change before it is durable.
+     * hold's new position must be in the same segment as the old position, because the store can
+     * see the change before it is durable.
      */
     public void overwrite(Hold hold) throws IOException {
         String name = HoldFiles.name(hold.name());
@@ -131,7 +134,8 @@ public final class Holds {
     }
 
     /**
-     * Checks whether a hold has lost operations, because it exceeded a limit or the disk was full.
+     * Checks whether the store has deleted operations that a hold needs, because the hold exceeded
+     * a limit or the disk was full.
      *
      * @return the gap, with the first remaining position after it, or null if nothing is lost
      */
