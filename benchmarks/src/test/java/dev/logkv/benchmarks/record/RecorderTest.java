@@ -84,11 +84,11 @@ class RecorderTest {
         assertThat(console.toString()).containsSubsequence("SKIPPED: needs etcd", "== headline");
         assertThat(report())
                 .contains(
-                        "classic (FAILED with exit code 1), cluster-start (skipped, needs etcd), cluster-rates (skipped, needs etcd)");
+                        "classic (FAILED with exit code 1), quiet (skipped, needs etcd), cluster-start (skipped, needs etcd), cluster-rates (skipped, needs etcd)");
 
         available.put(Requirement.ETCD, "");
         assertThat(record(List.of(), "")).isTrue();
-        assertThat(launched).containsExactly("classic", "cluster-start", "cluster-rates");
+        assertThat(launched).containsExactly("classic", "quiet", "cluster-start", "cluster-rates");
         assertThat(report()).contains("tables of headline").doesNotContain("Incomplete");
     }
 
