@@ -302,11 +302,9 @@ public final class TableSet implements OpenFiles {
             Cleanup.after(failure, () -> delete(made));
             throw failure;
         }
-        shown = false;
         try {
             manifest.install(outcome.edit());
         } catch (Throwable failure) {
-            shown = true;
             closeAgain(outcome);
             if (manifest.isUndecided()) {
                 undecided.addAll(made);
@@ -315,6 +313,7 @@ public final class TableSet implements OpenFiles {
             }
             throw failure;
         }
+        shown = false;
         show(state, reclaimer);
         deleteUndecided();
     }
