@@ -408,12 +408,13 @@ public final class Segment {
         }
         // Sync the zeros now, because later fsyncs cover only the used bytes.
         file.fsync(bytes.asSlice(end, to - end));
-        synchronized (this) {
-            // A concurrent fsync may have counted the rolled-back bytes as synced.
-            syncedBytes = Math.min(syncedBytes, end);
-        }
         lastChecksum = checksum;
-        USED_BYTES.setRelease(this, end);
+        synchronized (this) {
+            // A concurrent fsync may have counted the rolled-back bytes as synced. Both fields
+            // change under the monitor, so that no later fsync counts those bytes again.
+            syncedBytes = Math.min(syncedBytes, end);
+            USED_BYTES.setRelease(this, end);
+        }
     }
 
     private static void checkCleared(int recordBytes) {
