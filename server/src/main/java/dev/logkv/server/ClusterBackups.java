@@ -87,6 +87,8 @@ public interface ClusterBackups {
      * @throws IllegalArgumentException if the target has a store, or the backups do not cover the
      *     time
      * @throws IllegalStateException if a slot has no usable backup
+     * @throws dev.logkv.LogKVException if a backup is corrupt or cannot be read
+     * @throws java.io.UncheckedIOException if the target cannot be written
      */
     List<Backup.Restored> restore(
             Backup repository,

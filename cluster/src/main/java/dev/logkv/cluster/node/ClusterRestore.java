@@ -49,7 +49,10 @@ final class ClusterRestore {
      */
     private static final List<Integer> BEFORE_SPLIT_MILLIS = List.of(1, 100, 3_000, 30_000);
 
-    /** The file with which the engine marks a store whose restore is unfinished. */
+    /**
+     * The file with which the engine marks a store whose restore is unfinished. It repeats {@code
+     * StoredManifest.RESTORING}, which the engine does not export.
+     */
     private static final String RESTORING = "restore.tmp";
 
     private record Part(Backup source, Backup.Restored restored, ReplicaReader.Shard state) {
@@ -278,7 +281,7 @@ final class ClusterRestore {
         if (staleSlots == StaleSlots.REFUSE
                 && split.plus(AGE_MAX).isBefore(ShardSurvey.lastUse(parent.source, time))) {
             throw new IllegalStateException(
-                    "the slots from %s have no backup since their split at %s, so nothing was restored. To accept the loss of their later writes, use 'logkv restore --allow-stale-slots'"
+                    "the slots from %s have no backup since their split at %s, so nothing was restored. To accept the loss of their later writes, use 'logkv restore --allow-stale-slots', or StaleSlots.ALLOW in Java"
                             .formatted(parent.endSlot(), split));
         }
         for (int millis : BEFORE_SPLIT_MILLIS) {
