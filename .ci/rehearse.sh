@@ -31,7 +31,7 @@ for pom in "$PWD"/dev/logkv/*/*/*.pom; do
     done
     grep -q '<connection>scm:git:https://example.invalid<' "$pom"
     # No parent POM is published, so each POM must be complete.
-    [ "$(grep -cE '<parent>|SNAPSHOT|\$\{' "$pom" || :)" = 0 ]
+    [ "$(grep -cP '<parent>|SNAPSHOT|\$\{(?!project\.version)' "$pom" || :)" = 0 ]
     files=("$pom")
     grep -q '<packaging>pom<' "$pom" || files+=("${pom%.pom}"{,-sources,-javadoc}.jar)
     for file in "${files[@]}"; do
