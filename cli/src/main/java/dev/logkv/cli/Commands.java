@@ -87,8 +87,9 @@ public final class Commands implements CommandTree {
         root = new RootCommand(streams, stores, Commands::all);
         failures = new Failures(root);
         model = new CommandLine(root);
-        // Subcommands first: picocli applies the settings below only to those already added.
-        // It applies a model transformer only to a command that is constructed here.
+        // Add the subcommands first, because picocli applies the settings below only to subcommands
+        // that are already added. Each gets its own CommandLine; otherwise picocli would ignore its
+        // model transformer.
         commands.forEach((name, type) -> model.addSubcommand(name, new CommandLine(type)));
         PathConverter.register(model, name -> name);
         model.setExpandAtFiles(false) // a key may begin with '@'

@@ -6,23 +6,32 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Starts the serial collector's full collections early. By itself, it lets garbage fill the whole
- * heap, which takes that memory from the page cache, and then pauses in proportion to the heap's
- * size.
+ * Triggers full garbage collections before the heap is full. Left alone, the serial collector lets
+ * garbage fill the whole heap, which takes memory from the page cache, and then pauses in
+ * proportion to the heap's size.
  */
 final class EarlyCollection implements Runnable {
 
-    /** The old generation may grow by half of its live bytes, or by this much if that is more. */
+    /**
+     * The minimum growth of the old generation that triggers a collection. The threshold is half of
+     * the live bytes if that is larger.
+     */
     private static final long GARBAGE_BYTES_MIN = 96 << 20;
 
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** A backup promotes hundreds of megabytes a second. Its pauses take at most this part. */
+    /**
+     * Limits the triggered collections to 1/20 of the elapsed time. The limit matters during a
+     * backup, which fills the old generation quickly.
+     */
     private static final int PAUSED_PART = 20;
 
     private EarlyCollection() {}
 
-    /** Does nothing with another collector, or in a command that ends within a second. */
+    /**
+     * Starts the thread that watches the heap. The thread has no effect unless the JVM uses the
+     * serial collector and the command runs for more than a second.
+     */
     static void start() {
         Thread thread = new Thread(new EarlyCollection(), "logkv-heap");
         thread.setDaemon(true);
@@ -39,7 +48,11 @@ final class EarlyCollection implements Runnable {
         }
     }
 
-    /** Returns whether a full collection is due, given the bytes that the last one has left. */
+    /**
+     * Returns whether a full collection is due.
+     *
+     * @param liveBytes the old generation's used bytes after the last full collection
+     */
     static boolean isDue(long usedBytes, long liveBytes) {
         return usedBytes - liveBytes > Math.max(GARBAGE_BYTES_MIN, liveBytes / 2);
     }
@@ -57,7 +70,8 @@ final class EarlyCollection implements Runnable {
                     LockSupport.parkNanos(
                             PAUSED_PART * (System.nanoTime() - began) - INTERVAL_NANOS);
                 } else {
-                    liveBytes = Math.min(liveBytes, usedBytes); // the JVM collects too
+                    // The JVM may have run a full collection of its own.
+                    liveBytes = Math.min(liveBytes, usedBytes);
                 }
             } catch (OutOfMemoryError _) {
                 // The JVM has just collected all that it can.

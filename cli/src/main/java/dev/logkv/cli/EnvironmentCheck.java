@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds mistakes in the environment variables of the command. Other names that begin with {@code
+ * Finds mistakes in the environment variables of the command. Unknown names that begin with {@code
  * LOGKV_} are left alone unless they look like a typo: scripts and Kubernetes set their own.
  */
 final class EnvironmentCheck {
@@ -19,7 +19,10 @@ final class EnvironmentCheck {
 
     private EnvironmentCheck() {}
 
-    /** Returns a warning for each mistake. Runs at every start, so it uses no lambdas. */
+    /**
+     * Returns a warning for each mistake. Runs at every start, so it avoids lambdas, which are slow
+     * on first use.
+     */
     static List<String> warnings(Map<String, String> environment) {
         List<String> warnings = new ArrayList<>();
         for (String name : environment.keySet()) {

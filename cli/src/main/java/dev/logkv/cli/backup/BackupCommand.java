@@ -128,8 +128,9 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     /**
-     * Backs up each shard into a repository of its own. A cluster's only shard continues the
-     * backups of the store that founded it.
+     * Backs up each shard of a node into a repository of its own. A cluster with only one shard
+     * uses the top-level repository instead, so that it continues the backups of the store from
+     * which the cluster was created.
      */
     private int backUpNode(Path node, Backup repository) {
         List<Integer> shards =

@@ -12,12 +12,15 @@ import java.util.stream.Collectors;
 /** Messages that several backup commands print. */
 public final class BackupText {
 
-    /** A restore may end this long before its point, with a warning, if the log is lost there. */
+    /**
+     * The most by which a restored state may be older than the requested time, if the backups lack
+     * the log up to that time. Such a restore succeeds with a warning.
+     */
     public static final Duration LOSS_MAX = Duration.ofMinutes(1);
 
     private BackupText() {}
 
-    /** Returns a word as a shell needs it. */
+    /** Quotes a word for a POSIX shell if it contains special characters. */
     static String quoted(Object word) {
         String text = word.toString();
         return text.matches("[\\w@%+=:,./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";

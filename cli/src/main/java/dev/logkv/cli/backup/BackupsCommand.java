@@ -71,7 +71,7 @@ public final class BackupsCommand implements Callable<Integer> {
         if (isCluster) {
             shards = shards.stream().filter(shard -> !skips(repository.shard(shard))).toList();
         }
-        // A script expects one object per shard.
+        // With --json, omit the top-level repository, because scripts expect one object per shard.
         int exitCode =
                 json || (isCluster && skips(repository)) || repository.isEmpty()
                         ? ExitCodes.OK
@@ -125,7 +125,11 @@ public final class BackupsCommand implements Callable<Integer> {
         out.flush();
     }
 
-    /** If the cluster still needs a skipped repository, its slots are reported as missing. */
+    /**
+     * Returns whether a repository must be skipped because it needs another encryption key, and
+     * tells the user if so. If the cluster still needs that repository, its hash slots are later
+     * reported as missing.
+     */
     private boolean skips(Backup backup) {
         boolean lacksKey = ClusterBackups.load().needsAnotherKey(backup);
         if (lacksKey) {

@@ -20,7 +20,7 @@ final class FollowRun {
 
     private final StaleReplica staleness;
 
-    /** Whether the store is followed as the only shard of its cluster. */
+    /** Whether the store is its cluster's only shard, so the backup must cover all keys. */
     private final boolean isWholeCluster;
 
     private final CountDownLatch ended = new CountDownLatch(1);
@@ -42,7 +42,8 @@ final class FollowRun {
         try (var progress =
                 ProgressBar.on(streams, "follow", ProgressBar.UNKNOWN, Humanize::bytes)) {
             progress.printLines(!isQuiet);
-            // A split may be noticed only after the next backup has pruned.
+            // A shard split may be noticed only after the next backup has pruned older backups.
+            // Keep at least two, so that the last backup with all keys survives.
             int kept = isWholeCluster ? Math.max(2, keep) : keep;
             backup.withProgress((done, total) -> making(done, total, progress))
                     .follow(store, every, kept, made -> goesOn(made, progress));
@@ -60,7 +61,8 @@ final class FollowRun {
     }
 
     private boolean goesOn(Backup.Created made, ProgressBar progress) {
-        progress.printLines(false); // only for the first backup, or they would never end
+        // Stop the periodic progress lines after the first backup, or they would go on forever.
+        progress.printLines(false);
         staleness.check();
         staleness.checkSlots(made.number() != told, isWholeCluster);
         boolean isOver = streams.isInterrupted();

@@ -172,7 +172,10 @@ public final class RestoreCommand implements Callable<Integer> {
         }
     }
 
-    /** Skips the shards that the target has, from an interrupted run or another node's backups. */
+    /**
+     * Restores each shard that the target lacks. The target may already have shards from an
+     * interrupted run or from another node's backups.
+     */
     private void restoreShards(Backup repository, List<Integer> shards) {
         List<Integer> kept =
                 shards.stream()
@@ -217,8 +220,8 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     /**
-     * Names other timelines with this sequence number: after a mistaken restore, the user may want
-     * the earlier one.
+     * Tells the user which other timelines contain the sequence number. Each restore starts a new
+     * timeline, so after a mistaken restore the user may want an earlier timeline.
      */
     private void tellOtherLines(Backup.Listing listing, Backup.Restored restored, long sequence) {
         int own =

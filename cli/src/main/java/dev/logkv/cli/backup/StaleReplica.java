@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Warns if a store is a replica that may lack its cluster's recent writes. Not thread-safe. */
 final class StaleReplica {
-    /** Longer than an election, or than the reports of a large cluster take. */
+    /**
+     * How long a replica may be out of date before a warning is printed. This exceeds the duration
+     * of an election, and the delay of status reports in a large cluster.
+     */
     private static final Duration AGE_MAX = Duration.ofSeconds(20);
 
     private final Path store;
@@ -42,11 +45,12 @@ final class StaleReplica {
     }
 
     /**
-     * Warns once each time that a followed replica has fewer slots. It opens the store, and so does
-     * nothing on most calls.
+     * Warns once after each split of the replica's shard, because the backup then covers fewer hash
+     * slots. The check opens the store, so it normally runs at most once per {@link #AGE_MAX}.
      *
-     * @param isNewBackup whether to check in any case
-     * @param needsAllSlots whether to fail instead, before the last complete backup is pruned
+     * @param isNewBackup whether a new backup was made, which forces the check
+     * @param needsAllSlots whether to throw instead of warning, which stops the command before it
+     *     prunes the last backup with all keys
      */
     void checkSlots(boolean isNewBackup, boolean needsAllSlots) {
         if ((!isNewBackup

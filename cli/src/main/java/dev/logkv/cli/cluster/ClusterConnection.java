@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClusterConnection implements AutoCloseable {
 
-    /** Longer than a node takes to give up on a change of the placement. */
+    /**
+     * The reply timeout. It exceeds a node's own timeout for changing the cluster's members or
+     * replica assignments.
+     */
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(20);
 
     private final Function<Endpoint, BlockingClient> connector;
@@ -39,13 +42,18 @@ final class ClusterConnection implements AutoCloseable {
         nodes.add(first);
     }
 
-    /** Checks the arguments and reads the files that they name. The first call connects. */
+    /**
+     * Creates a connection, after checking the arguments and reading the password and TLS files.
+     * The socket is not opened until the first command.
+     */
     static ClusterConnection of(ServerArguments given) throws IOException {
         Endpoint first = Endpoint.parse(given.address);
         return new ClusterConnection(first, connector(given.login, given.streams()));
     }
 
-    /** Reads the files that the arguments name, and returns the means to connect with them. */
+    /**
+     * Reads the password and TLS files, and returns a function that connects to a node with them.
+     */
     static Function<Endpoint, BlockingClient> connector(LoginArguments given, Streams streams)
             throws IOException {
         Login login = Login.of(given.user, PasswordSource.read(given.passwordFile, streams));
@@ -88,7 +96,9 @@ final class ClusterConnection implements AutoCloseable {
                 : loginAdvice(refusal);
     }
 
-    /** Returns what to add to a refusal's message if another login would help, or nothing. */
+    /**
+     * Returns advice to append to an authentication or permission error, or "" for other errors.
+     */
     static String loginAdvice(ErrorReply refusal) {
         if (refusal.isAboutPassword()) {
             return "; check --password-file, --user and " + PasswordSource.VARIABLE;

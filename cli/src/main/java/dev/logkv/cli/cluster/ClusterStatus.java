@@ -31,8 +31,8 @@ public record ClusterStatus(
     private static final int SHORT_ID_DIGITS = 8;
 
     /**
-     * Parses a reply. Unknown lines and fields are ignored, since newer nodes may add some. The
-     * fields that older nodes lack count as healthy.
+     * Parses a reply. Unknown lines and fields are ignored, since newer nodes may add some. Fields
+     * that older nodes do not send default to the values of a healthy node.
      */
     public static ClusterStatus parse(String reply) {
         Map<String, List<Line>> lines =
@@ -74,7 +74,7 @@ public record ClusterStatus(
         return members.stream().filter(member -> member.id().equals(memberId)).findAny();
     }
 
-    /** Returns the address of a member, or the short id of a former one. */
+    /** Returns a member's address, or its shortened id if it has left the cluster. */
     String name(String memberId) {
         return member(memberId)
                 .map(member -> member.address().forClients())
@@ -85,7 +85,7 @@ public record ClusterStatus(
         return memberId.substring(0, Math.min(SHORT_ID_DIGITS, memberId.length()));
     }
 
-    /** Returns whether every shard has a leader, and nothing is about to move. */
+    /** Returns whether every shard has a leader, and has no move or split pending. */
     public boolean isSettled() {
         return shards.stream().allMatch(shard -> shard.isSettled() && shard.leader() != null);
     }
@@ -140,7 +140,7 @@ public record ClusterStatus(
                 BackupState.of(line.text("backup", "")));
     }
 
-    /** A word, followed by {@code key=value} fields. */
+    /** One line of the reply: a word that gives its kind, then {@code key=value} fields. */
     private record Line(String kind, Map<String, String> fields) {
 
         static Line parse(String text) {

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /** Makes a member the preferred leader of a shard, and waits until it leads. */
 record LeaderMove(Watch watch, Streams streams) {
     /**
-     * Returns the exit code.
+     * Moves a shard's leadership to a node, and returns the exit code.
      *
-     * @param shard null for a cluster's only one
+     * @param shard the shard's number; may be null if the cluster has only one shard
      */
     int run(String node, @Nullable Integer shard) {
         int count = watch.status().shards().size();

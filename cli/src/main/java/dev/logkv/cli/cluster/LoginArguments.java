@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options for the password and TLS of a connection to a server, as given. */
+/** The command-line options for authentication and TLS when connecting to a server. */
 public final class LoginArguments {
     /** The names of the options. */
     public static final List<String> NAMES =

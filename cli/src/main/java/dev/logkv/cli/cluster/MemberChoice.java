@@ -13,12 +13,15 @@ import java.util.stream.Collectors;
 
 /** Finds the member that an argument names, by its address or the beginning of its id. */
 final class MemberChoice {
-    /** With fewer, a mistyped port could match an id. */
+    /** The minimum length of an id prefix. A shorter prefix could be a port typed by mistake. */
     private static final int ID_DIGITS_MIN = 6;
 
     private MemberChoice() {}
 
-    /** Runs a command on that member, or says that there is none. Returns the exit code. */
+    /**
+     * Runs a command for the member that {@code node} names, or prints that no member matches.
+     * Returns the exit code.
+     */
     static int apply(
             ClusterStatus status, String node, Streams streams, ToIntFunction<Member> command) {
         List<Member> matches = status.members().stream().filter(matcher(node)).toList();

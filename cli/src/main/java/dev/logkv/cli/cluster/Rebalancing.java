@@ -5,10 +5,10 @@ import dev.logkv.cli.console.KeyText;
 import dev.logkv.cli.console.Streams;
 import org.jspecify.annotations.Nullable;
 
-/** Asks a cluster for one move after another, until it is balanced. */
+/** Asks a cluster to move one replica or leader at a time, until the cluster is balanced. */
 record Rebalancing(Watch watch, Streams streams) {
 
-    /** Returns the exit code. */
+    /** Rebalances the cluster and returns the exit code. */
     int run() {
         try (var reporter =
                 new InterruptReporter(
@@ -25,7 +25,8 @@ record Rebalancing(Watch watch, Streams streams) {
             moves++;
             streams.out().line(KeyText.onOneLine(move));
             streams.out().flush();
-            // Until the asked node learns of the move, its shards still look settled.
+            // Wait until the polled node learns of the move. Before that, its status would suggest
+            // that the move has already finished.
             long version = watch.status().version();
             watch.await(status -> status.version() > version);
         }

@@ -8,11 +8,11 @@ import dev.logkv.server.health.Diagnosis;
 import dev.logkv.server.spi.Topology.Member;
 import java.util.function.Predicate;
 
-/** Removes a member, and waits until it has left. Repeating it only waits. */
+/** Removes a member, and waits until it has left. If the member is already leaving, only waits. */
 record Removal(Watch watch, Streams streams) {
 
     /**
-     * Returns the exit code.
+     * Removes a member and returns the exit code.
      *
      * @param node an address, or the beginning of an id
      * @param force whether fewer than three members may remain
@@ -21,13 +21,13 @@ record Removal(Watch watch, Streams streams) {
         return MemberChoice.apply(watch.status(), node, streams, member -> run(member, force));
     }
 
-    /** Keeps a member that is leaving. Returns the exit code. */
+    /** Cancels a member's unfinished removal and returns the exit code. */
     int cancel(String node) {
         return MemberChoice.apply(watch.status(), node, streams, this::cancel);
     }
 
     private int cancel(Member member) {
-        // Also if it does not seem to be leaving: the asked node may not know that yet.
+        // Send the request even if the member is not shown as leaving: the status may be stale.
         watch.request(_ -> true, _ -> false, "CLUSTER", "CANCELREMOVE", member.id());
         streams.out()
                 .line(

@@ -7,7 +7,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The options that say how to connect to a node, as given. */
+/** The command-line options for connecting to a node: its address, credentials and TLS. */
 final class ServerArguments {
 
     @Spec(Spec.Target.MIXEE)

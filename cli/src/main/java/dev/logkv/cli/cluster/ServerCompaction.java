@@ -71,12 +71,12 @@ public final class ServerCompaction {
         }
     }
 
-    /** Returns the scope of one database. */
+    /** Returns the arguments of {@code KV.COMPACT START} that select one database. */
     public static List<byte[]> database(int index) {
         return words("DB", Integer.toString(index));
     }
 
-    /** Returns the scope of a bucket's range. */
+    /** Returns the arguments of {@code KV.COMPACT START} that select a key range of a bucket. */
     public static List<byte[]> bucket(String name, Range range) {
         List<byte[]> scope = words("BUCKET", name);
         addBound(scope, "FROM", range.from());
@@ -114,7 +114,7 @@ public final class ServerCompaction {
         }
     }
 
-    /** Shows the progress, and returns the first status with another state. */
+    /** Shows progress while the compaction is in the given state, then returns its new status. */
     private Status awaitWhile(String id, String state) {
         try (var progress =
                 ProgressBar.on(streams, "compact", ProgressBar.UNKNOWN, Humanize::bytes)) {

@@ -9,9 +9,9 @@ import dev.logkv.server.spi.Topology.Shard;
 import java.util.Comparator;
 import java.util.function.Predicate;
 
-/** Restarts a shard from its best surviving replica, and waits until it has a leader. */
+/** Restarts a shard from its most up-to-date surviving replica, and waits until it has a leader. */
 record ShardRecovery(Watch watch, Streams streams) {
-    /** Returns the exit code. */
+    /** Recovers a shard and returns the exit code. */
     int run(int shard, boolean isConfirmed) {
         ClusterStatus status = watch.status();
         if (shard < 0 || shard >= status.shards().size()) {

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 
 /** Asks a cluster for one split after another, until it has enough shards. */
 record Splitting(Watch watch, Streams streams) {
-    /** Returns the exit code. */
+    /** Splits shards until the cluster has {@code wanted} shards, and returns the exit code. */
     int run(int wanted, boolean isConfirmed) {
         int count = watch.status().shards().size();
         if (count > wanted) {
@@ -44,7 +44,8 @@ record Splitting(Watch watch, Streams streams) {
             }
             streams.out().line(KeyText.onOneLine(step));
             streams.out().flush();
-            // A new leader forgets the request, which is then repeated.
+            // Wait only briefly for the split to begin. A leader change discards the request, and
+            // the loop then sends it again.
             long version = watch.status().version();
             watch.expect(status -> status.version() > version || !status.isSettled());
         }

@@ -89,7 +89,9 @@ final class StatusText {
         return table;
     }
 
-    /** A node without a replica has measured no disk. */
+    /**
+     * Formats a node's usable disk space, or "-" if it is unknown, as on a node with no replica.
+     */
     private static String room(long headroomBytes) {
         return headroomBytes == Long.MAX_VALUE ? "-" : Humanize.bytes(Math.max(0, headroomBytes));
     }

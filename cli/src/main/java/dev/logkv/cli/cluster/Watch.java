@@ -21,15 +21,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Follows a cluster while it changes: polls its status, reports progress and obstacles on standard
- * error, and gives up when nothing has moved for a while. It outlasts elections and the loss of the
- * asked node. Not thread-safe.
+ * error, and gives up when nothing has moved for a while. Polling continues through elections, and
+ * switches to another node if the polled node fails. Not thread-safe.
  */
 final class Watch {
 
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(3);
     private static final int REPLICAS_SHOWN = 3;
 
-    /** Longer than a node takes to notice a lost leader, so a refusal that lasts is final. */
+    /**
+     * How long a request must keep failing with the same error before the error counts as final.
+     * This exceeds the time that a node takes to notice a lost leader.
+     */
     private static final Duration REFUSAL_TIME = Duration.ofSeconds(3);
 
     private final ClusterConnection cluster;
@@ -37,7 +40,10 @@ final class Watch {
     private final Duration stallTimeout;
     private final Pace pace;
 
-    /** The states since the last request. Only a new one is progress; a restarted copy is not. */
+    /**
+     * The results of {@link #state} seen since the last request. Only an unseen state counts as
+     * progress, so a replica copy that keeps restarting still times out.
+     */
     private final Set<String> states = new HashSet<>();
 
     private final Set<String> saidObstacles = new HashSet<>();
@@ -72,19 +78,23 @@ final class Watch {
         }
     }
 
-    /** Waits for a condition that may never hold, for as long as news takes to reach a node. */
+    /**
+     * Waits until a condition holds, but at most for {@link #REFUSAL_TIME}, which is long enough
+     * for the polled node to learn of a change.
+     */
     void expect(Predicate<ClusterStatus> condition) {
         long start = pace.nanos();
         await(condition.or(_ -> pace.hasPassed(REFUSAL_TIME, start)));
     }
 
     /**
-     * Sends a request until a node accepts it, and returns the reply. After a failure it may have
-     * taken effect, so it is repeated only when and if the status allows that.
+     * Sends a request until a node accepts it, and returns the reply. A failed attempt may still
+     * have taken effect, so both predicates are tested before every attempt.
      *
-     * @param isDue whether the request may be sent
-     * @param isNeedless whether it need not be sent any more, in which case this returns null
-     * @throws CommandFailure if the cluster refuses it
+     * @param isDue tests whether the request may be sent now
+     * @param isNeedless tests whether the request has become unnecessary, in which case this method
+     *     returns null
+     * @throws CommandFailure if the cluster refuses the request
      */
     @Nullable String request(
             Predicate<ClusterStatus> isDue,
@@ -93,7 +103,10 @@ final class Watch {
         return request(isDue, isNeedless, true, command);
     }
 
-    /** Like {@link #request}, for one whose refusal is final also while shard 0 has no leader. */
+    /**
+     * Like {@link #request}, for a command that does not need shard 0 to have a leader. A
+     * persistent error is therefore final even while that shard has no leader.
+     */
     void requestWithoutLeader(Predicate<ClusterStatus> isNeedless, String... command) {
         request(_ -> true, isNeedless, false, command);
     }
@@ -118,7 +131,8 @@ final class Watch {
             } catch (UncheckedIOException _) {
                 refusal = ""; // the next poll asks another node
             } catch (ErrorReply e) {
-                // Shard 0 holds the placement, so its leader decides.
+                // The leader of shard 0 decides on cluster changes, so an error is final only if it
+                // persists within one Raft term of that shard.
                 Shard first = status.shards().getFirst();
                 String latest = first.term() + " " + e.getMessage();
                 if ((first.leader() == null && needsLeader) || !latest.equals(refusal)) {
@@ -174,7 +188,10 @@ final class Watch {
         }
     }
 
-    /** Returns what a move changes in the status, but clients' writes and elections do not. */
+    /**
+     * Returns a summary of the status for detecting progress. It includes the values that change as
+     * replicas move, and omits those that only client writes and elections change.
+     */
     private String state() {
         var state = new StringBuilder().append(status.version());
         for (Shard shard : moving()) {

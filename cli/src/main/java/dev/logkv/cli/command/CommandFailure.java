@@ -24,7 +24,7 @@ public final class CommandFailure extends RuntimeException {
         return new CommandFailure(ExitCodes.UNUSABLE, message);
     }
 
-    /** Returns a failure for a refusal of a server or a cluster, with that one's message. */
+    /** Returns a failure that wraps an error from a server or cluster, and has the same message. */
     public static CommandFailure unusable(IllegalStateException refusal) {
         CommandFailure failure = unusable(String.valueOf(refusal.getMessage()));
         failure.initCause(refusal);

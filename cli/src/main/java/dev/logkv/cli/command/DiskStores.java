@@ -25,7 +25,7 @@ public final class DiskStores implements Stores {
     private final Options.Builder options;
     private final Consumer<String> news;
 
-    /** Null if each store keeps its compression. */
+    /** The compression for new tables, or null to keep each store's current compression. */
     private final @Nullable Compression chosen;
 
     /**
@@ -138,8 +138,9 @@ public final class DiskStores implements Stores {
         } catch (IllegalArgumentException noStore) {
             // The caller reports this, with advice.
         } catch (LogKVException.Io unknown) {
-            // Unwrap an I/O error: the user did not ask to verify. An interrupted repair has no
-            // cause.
+            // Unwrap an I/O error, so that the message does not mention a verification that the
+            // user did not ask for. The exception for an interrupted repair has no cause, and is
+            // rethrown as is.
             throw unknown.getCause() instanceof IOException cause
                     ? new UncheckedIOException(cause)
                     : unknown;
@@ -153,7 +154,10 @@ public final class DiskStores implements Stores {
         }
     }
 
-    /** Returns whether a directory has any file of a store. The engine reports missing ones. */
+    /**
+     * Returns whether a directory has any file of a store. If other files of the store are missing,
+     * the engine reports that on opening.
+     */
     public static boolean holdsStore(Path directory) {
         return fileNames(directory).stream().anyMatch(EngineTools::isStoreFile);
     }
@@ -187,7 +191,10 @@ public final class DiskStores implements Stores {
         }
     }
 
-    /** Only tables record a compression, so later commands would not find it without a flush. */
+    /**
+     * A session that flushes on close, so that later commands see the newly chosen compression. A
+     * store records its compression only in its tables.
+     */
     private record FlushedOnClose(LogKV db) implements Session {
 
         @Override

@@ -6,12 +6,12 @@ import java.net.ServerSocket;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
-/** Finds ports for the nodes that a command starts, which must know theirs in advance. */
+/** Finds free ports for cluster nodes, whose ports must be known before they start. */
 public final class FreePorts {
 
     private FreePorts() {}
 
-    /** Returns ports of an address that are free now. They are bound at once, so they differ. */
+    /** Returns currently free ports. They are distinct, as each stays bound until all are found. */
     public static Queue<Integer> find(InetAddress address, int count) throws IOException {
         if (count == 0) {
             return new ArrayDeque<>();

@@ -14,7 +14,10 @@ import java.util.function.Supplier;
  */
 public final class InterruptReporter implements AutoCloseable {
 
-    /** How long the hook waits. Work that is blocked on input does not notice the interruption. */
+    /**
+     * How long the shutdown hook waits for the work to stop before it prints the report itself.
+     * Work that is blocked on input never notices the interruption.
+     */
     private static final long PATIENCE_MILLIS = 1_000;
 
     private final Streams streams;

@@ -9,15 +9,16 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The layout of a cluster node's directory, which its backups mirror. The names repeat the
- * cluster's, whose classes most commands lack. Format: docs/format/cluster.md.
+ * The layout of a cluster node's directory, which its backups mirror. The directory names are
+ * duplicated from the cluster module, because most commands run without that module. Format:
+ * docs/format/cluster.md.
  */
 public final class NodeLayout {
     private static final String SHARDS = "shards";
 
     private NodeLayout() {}
 
-    /** Returns whether a directory is a node's. */
+    /** Returns whether a directory is the data directory of a cluster node. */
     public static boolean isNode(Path directory) {
         return EngineTools.isNodeDirectory(directory);
     }
@@ -42,7 +43,10 @@ public final class NodeLayout {
         }
     }
 
-    /** Refuses a directory that would be served as empty because its restore was interrupted. */
+    /**
+     * Throws if a restore into the directory was interrupted. The server would otherwise start
+     * there with no data.
+     */
     public static void checkRestoreFinished(Path directory) {
         if (Files.exists(directory.resolve("shards.tmp-restore")) && shards(directory).isEmpty()) {
             throw CommandFailure.unusable(
@@ -77,7 +81,7 @@ public final class NodeLayout {
         }
     }
 
-    /** Returns a shard's part of a node's directory, or of its backups. */
+    /** Returns a shard's subdirectory in a node's data directory or backup directory. */
     public static Path shard(Path directory, int shard) {
         return directory.resolve(SHARDS, Integer.toString(shard));
     }

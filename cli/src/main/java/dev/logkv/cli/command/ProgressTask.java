@@ -37,7 +37,8 @@ public final class ProgressTask {
      * Runs the work and returns its result. Ctrl-C cancels the work at its next report.
      *
      * @param label a one-word name for the progress bar
-     * @param isQuiet whether to omit the lines
+     * @param isQuiet whether to omit the periodic progress lines that are printed without a
+     *     terminal
      */
     public static <T> T of(
             Streams streams, String label, boolean isQuiet, Function<ProgressListener, T> work) {

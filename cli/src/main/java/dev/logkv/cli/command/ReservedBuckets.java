@@ -9,7 +9,8 @@ import java.util.Set;
 
 /**
  * The buckets in which the server keeps Redis keys. Their entries refer to each other, so a direct
- * write would corrupt them. The names repeat the server's, whose classes only {@code serve} has.
+ * write would corrupt them. The bucket names are duplicated from the server module, because most
+ * commands run without that module.
  */
 public final class ReservedBuckets {
 
@@ -26,7 +27,7 @@ public final class ReservedBuckets {
         return NAMES.contains(name);
     }
 
-    /** Returns whether a server has used the store. Until then, the names are ordinary ones. */
+    /** Returns whether a server has used the store. Until then, no bucket name is reserved. */
     public static boolean areUsed(LogKV db) {
         Bucket state = db.findBucket(STATE);
         byte[] marker =
@@ -47,7 +48,8 @@ public final class ReservedBuckets {
     }
 
     /**
-     * Explains why a command has found nothing in a bucket, if the user may have meant Redis keys.
+     * Prints a hint that Redis keys are stored in other buckets, if the bucket in which a command
+     * found nothing is the default bucket of a server's store.
      */
     public static void explainMiss(LogKV db, String bucket, Streams streams) {
         if (mayBeMeant(db, bucket)) {

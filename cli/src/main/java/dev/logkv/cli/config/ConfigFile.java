@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /** Reads a configuration file, and reports all of its bad lines at once. */
 final class ConfigFile {
 
-    /** About ten times a redis.conf with all its comments. */
+    /** The maximum file size: about ten times the size of a fully commented redis.conf. */
     private static final int BYTES_MAX = 1 << 20;
 
     private static final int PROBLEMS_MAX = 20;
@@ -111,7 +111,8 @@ final class ConfigFile {
         Optional<String> meant =
                 Spelling.suggestion(name.replaceFirst("^logkv-", ""), schema.names());
         if (meant.isEmpty() && !hasValue) {
-            return "unknown setting"; // not quoted, since this may be a file with a password or key
+            // Do not echo the line: the user may have passed a password or key file by mistake.
+            return "unknown setting";
         }
         return "unknown setting '%s'; %s"
                 .formatted(
@@ -131,7 +132,9 @@ final class ConfigFile {
         return settings;
     }
 
-    /** Reports all problems at once; the last one is the failure. */
+    /**
+     * Fails if there are problems: prints all but the last, and throws the last as a usage error.
+     */
     static void failIfAny(List<String> problems, Streams streams) {
         if (!problems.isEmpty()) {
             problems.subList(0, problems.size() - 1).forEach(streams::say);

@@ -4,8 +4,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The syntax of a line of the configuration file. No message contains any part of the line, which
- * may be secret.
+ * A parsed line of the configuration file. Error messages never quote the line's value, which may
+ * be secret.
  *
  * @param rest what follows the name, with its quotes and comment
  */
@@ -30,7 +30,7 @@ record ConfigLine(String name, String rest) {
         return new ConfigLine(Schema.name(parts.group(1)), parts.group(2));
     }
 
-    /** Returns a value in the form in which {@link #value} reads it. */
+    /** Quotes and escapes a value if necessary, so that {@link #value} reads it back unchanged. */
     static String quote(String value) {
         return value.matches("[\\w/.][\\w/.:,@-]*")
                 ? value

@@ -24,9 +24,9 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * The effective settings of a command. A flag overrides an argument for {@code redis-server}, which
- * overrides a variable, which overrides the file. Only the value that takes effect is checked, by
- * the parser of the flags.
+ * The effective settings of a command. The sources are, from highest to lowest precedence:
+ * command-line flags, {@code redis-server} arguments, environment variables, and the configuration
+ * file. Only the winning value is validated, by the same parser as the flags.
  */
 public final class Configuration {
 
@@ -34,7 +34,10 @@ public final class Configuration {
     private static final Set<String> AUTHENTICATION =
             Set.of(Schema.PASSWORD, PASSWORD_FILE, "acl-file");
 
-    /** A path that relies on a shell. Taken literally, it would put data into the wrong place. */
+    /**
+     * Matches a {@code ~} or {@code $VARIABLE} in a path, which only a shell would expand. Taken
+     * literally, such a path would put data in the wrong place.
+     */
     private static final Pattern UNEXPANDED = Pattern.compile("^~|\\$[{(A-Za-z_]");
 
     private final CommandLine command;
@@ -49,10 +52,12 @@ public final class Configuration {
     }
 
     /**
-     * Sets those options of a parsed command that it has no flag for.
+     * Fills in the options that were not given on the command line, from the other sources.
      *
-     * @param file null for the one that the environment names, if any
-     * @param redisArguments null unless the command stands in for {@code redis-server}
+     * @param file the configuration file, or null to use the file that {@code LOGKV_CONFIG} names,
+     *     if any
+     * @param redisArguments the arguments for {@code redis-server}, or null unless the command runs
+     *     in its place
      */
     public static Configuration apply(
             CommandLine command,
@@ -81,7 +86,7 @@ public final class Configuration {
         return password;
     }
 
-    /** Returns null unless the command stands in for {@code redis-server}. */
+    /** Returns the translated Redis settings, or null unless running as {@code redis-server}. */
     public @Nullable RedisSettings redis() {
         return redis;
     }
@@ -113,7 +118,8 @@ public final class Configuration {
                 .forEach(
                         (name, setting) -> {
                             Setting line = settings.put(name, setting);
-                            // An image may preset a variable without the user's knowledge.
+                            // Warn if a variable overrides the file: a container image may have set
+                            // it without the user's knowledge.
                             if (line != null
                                     && !line.values().equals(setting.values())
                                     && !flags.containsKey(name)) {
@@ -144,7 +150,8 @@ public final class Configuration {
                 .forEach(
                         (name, argument) -> {
                             boolean isOn = Boolean.TRUE.equals(argument.getValue());
-                            // An inherited switch may precede the command's name.
+                            // A global switch such as --debug may precede the subcommand's name, so
+                            // check its value too.
                             if (!argument.originalStringValues().isEmpty()
                                     || (argument.inherited() && isOn)) {
                                 List<String> values =
@@ -163,7 +170,10 @@ public final class Configuration {
         return flags;
     }
 
-    /** The password and its file are one setting. Within one source, the file takes precedence. */
+    /**
+     * Keeps either {@code password} or {@code password-file}, whichever comes from the source with
+     * higher precedence. If both come from the same source, {@code password-file} wins.
+     */
     private void choosePassword(Streams streams) {
         Setting text = settings.get(Schema.PASSWORD);
         Setting file = settings.get(PASSWORD_FILE);
@@ -176,13 +186,17 @@ public final class Configuration {
                             ? text.origin() + ": the password"
                             : text.origin();
             password = PasswordSource.ofText(subject, text.values().getFirst());
-            if (text.source() == Setting.Source.VARIABLE) { // a file's syntax shows what is meant
+            // Warn only for variables. In a file, quoting makes the intended password explicit.
+            if (text.source() == Setting.Source.VARIABLE) {
                 PasswordSource.warnOfSlip("the password in " + subject, password, streams);
             }
         }
     }
 
-    /** Each use of the parser resets all options, so their values are collected first. */
+    /**
+     * Converts the settings and assigns them to the command's options. Each conversion runs the
+     * parser, which resets all options, so the values are collected first and assigned at the end.
+     */
     private void assign() {
         var values = new IdentityHashMap<ArgSpec, @Nullable Object>();
         command.getCommandSpec()

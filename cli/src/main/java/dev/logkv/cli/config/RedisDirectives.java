@@ -6,12 +6,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What each directive of a redis.conf means to LogKV. None is ignored in silence, since that could
- * lose a guarantee.
+ * What each directive of a redis.conf means to LogKV. No directive is ignored silently, because the
+ * user may rely on its effect.
  */
 final class RedisDirectives {
 
-    /** The settings that differ from a directive only by their name. */
+    /** Maps Redis directives to the LogKV settings that have the same meaning but another name. */
     static final Map<String, String> RENAMED =
             Map.of(
                     "requirepass", Schema.PASSWORD,
@@ -21,7 +21,7 @@ final class RedisDirectives {
                     "unixsocket", "unix-socket",
                     "unixsocketperm", "unix-socket-mode");
 
-    /** The directives that only {@code CONFIG SET} changes. */
+    /** The directives that have no LogKV setting, and are applied with {@code CONFIG SET}. */
     static final Pattern PARAMETERS =
             Pattern.compile(
                     "timeout|lua-time-limit|busy-reply-threshold|slowlog-(log-slower-than|max-len)|latency-monitor-threshold|stream-node-.*|tracking-table-max-keys");
@@ -36,13 +36,16 @@ final class RedisDirectives {
                             + "|io-threads-do-reads|.*-cpulist|ignore-warnings|sanitize-dump-payload|lookahead|prefetch-batch-max-size"
                             + "|extended-redis-compatibility|dual-channel-replication-enabled|hide-user-data-from-log");
 
-    /** The directives that have no effect in Redis without one that {@link #refusal} refuses. */
+    /**
+     * The directives that matter only with Redis's replication or cluster mode. They can be
+     * ignored, because {@link #refusal} rejects the directives that enable those modes.
+     */
     private static final Pattern DEPENDENT =
             Pattern.compile("(master|primary)(auth|user)|cluster-.*");
 
     private RedisDirectives() {}
 
-    /** Returns what takes the place of a directive, as a clause. */
+    /** Returns a hint for error messages that names LogKV's replacement for a directive, if any. */
     static Optional<String> advice(String name) {
         return Optional.ofNullable(
                 switch (name) {
@@ -74,7 +77,7 @@ final class RedisDirectives {
                 });
     }
 
-    /** Returns whether a name is a directive for which the file has nothing. */
+    /** Returns whether a name is a Redis directive with no equivalent in LogKV's settings. */
     static boolean isWithoutSetting(String name) {
         return WITHOUT_SETTING.matcher(name).matches();
     }
@@ -88,7 +91,8 @@ final class RedisDirectives {
     }
 
     /**
-     * Returns what to do instead if a directive, in lower case, asks for what LogKV would not do.
+     * Returns advice for the user if LogKV must refuse a directive with this value, or null
+     * otherwise. Both arguments must be in lower case.
      */
     static @Nullable String refusal(String name, String value) {
         String advice = advice(name).orElse(null);

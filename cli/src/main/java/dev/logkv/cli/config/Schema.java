@@ -13,13 +13,16 @@ import picocli.CommandLine.Model.OptionSpec;
 /** The settings that a command has: its parameters, its options and the password. */
 final class Schema {
 
-    /** Has no flag, because other users can see the arguments of a process. */
+    /**
+     * The name of the password setting. It has no command-line flag, because other users can see
+     * the arguments of a process.
+     */
     static final String PASSWORD = "password";
 
     static final String YES = "yes";
     static final String NO = "no";
 
-    /** Options that say where the settings are, or what to do with them. */
+    /** The options that cannot be set in the configuration file or the environment. */
     private static final Set<String> NO_SETTINGS =
             Set.of("help", "config", "check", "make-cache", "as-redis-server");
 
@@ -41,7 +44,7 @@ final class Schema {
         return written.replaceFirst("^--", "").replace('_', '-').toLowerCase(Locale.ROOT);
     }
 
-    /** Returns all but the password by name, in the order of the help. */
+    /** Returns the picocli argument of each setting except the password, by name, in help order. */
     Map<String, ArgSpec> arguments() {
         return arguments;
     }
@@ -66,7 +69,8 @@ final class Schema {
     }
 
     /**
-     * Splits a list and standardizes a switch. Any other text is left to be checked when it is
+     * Creates a setting from text. Splits the value of a repeatable option into a list, and
+     * normalizes a boolean to {@code yes} or {@code no}. Values are not validated until they are
      * used.
      */
     Setting setting(String name, String text, Setting.Source source, String origin) {

@@ -24,9 +24,9 @@ public final class SettingsReport {
     }
 
     /**
-     * Returns the settings in the format of the file, and then the defaults of the others as
-     * comments. A password has no value there, so that a copy of the lines cannot start an
-     * unprotected server.
+     * Returns the given settings in configuration file format, followed by the defaults of all
+     * other settings as comments. The password line is printed without its value. That line is
+     * invalid, so a copy of this output cannot start a server without a password.
      */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
@@ -56,16 +56,16 @@ public final class SettingsReport {
         return lines;
     }
 
-    /** Says where each setting is from that is not on the command line. */
+    /** Returns the origin of each setting that was not given as a command-line flag. */
     public List<String> origins() {
         return indirect().map(Setting::toString).toList();
     }
 
     /**
-     * Returns those {@link #origins} whose flag or value a message mentions.
+     * Returns the {@link #origins} of the settings whose flag or value an error message mentions.
      *
-     * @param isUsage whether some setting must be the cause. If the message mentions none, all are
-     *     returned
+     * @param isUsage whether this is a usage error, which some setting must have caused. If so, and
+     *     the message mentions no setting, all origins are returned
      */
     public List<String> originsOf(String message, boolean isUsage) {
         if (isUsage

@@ -23,21 +23,31 @@ final class Variables {
 
     private static final String PREFIX = "LOGKV_";
 
-    /** Every command reads these, and warns about their typos and values. */
+    /**
+     * The variables that apply to every command. {@code EnvironmentCheck} warns about mistakes in
+     * them.
+     */
     private static final Set<String> GLOBAL = Set.of("debug", "java-options", "jdk-dirs");
 
-    /** Those of the systemd unit and of migrate, and what Kubernetes and Docker links inject. */
+    /**
+     * Matches variables that are not settings but cause no warning: those that the systemd unit and
+     * {@code migrate} use, and those that Kubernetes and Docker links inject.
+     */
     private static final Pattern FOREIGN =
             Pattern.compile(
                     "serve-arguments|(source|target)-password|env-.*|(.*-)?(service-(host|port)|port-\\d+-(tcp|udp|sctp))(-.*)?");
 
     /**
-     * The value of LOGKV_PORT beside a Service named logkv, or of LOGKV_HTTP_PORT beside
-     * logkv-http.
+     * Matches the URL that Kubernetes injects for a Service, which must not be read as a port
+     * setting. For example, a Service named logkv sets LOGKV_PORT, and logkv-http sets
+     * LOGKV_HTTP_PORT.
      */
     private static final Pattern SERVICE_LINK = Pattern.compile("(tcp|udp|sctp)://.*");
 
-    /** Names that are one letter from a setting, but that a script may well mean as they are. */
+    /**
+     * Matches names that differ from a setting by one letter but are not treated as typos, because
+     * a script may well use them for its own variables.
+     */
     private static final Pattern PLAUSIBLE =
             Pattern.compile(
                     ".*\\d|.*-[a-z]|bin|kind|done|[ar]sync|shard|https-(port|host)|(dir|port|zone|backup|config)s");
@@ -126,7 +136,9 @@ final class Variables {
         String name = nameOf(variable);
         boolean isSetting = schema.has(name) && variable.equals(variableOf(name));
         if (isSetting && name.equals(Schema.PASSWORD)) {
-            put(name, value, variable); // its spaces count, and an empty one is an error
+            // Keep a password as is: spaces are significant, and an empty password is rejected
+            // later.
+            put(name, value, variable);
         } else if (Spelling.correction(name, GLOBAL).isPresent()) {
             if (isSetting && value.matches("[01]")) {
                 put(name, value, variable);

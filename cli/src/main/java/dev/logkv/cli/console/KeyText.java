@@ -38,7 +38,7 @@ public final class KeyText {
         }
     }
 
-    /** Returns bytes on one line, so that different bytes look different. */
+    /** Formats bytes as one line of hex digits or escaped text, which is unambiguous. */
     public static String show(byte[] bytes, boolean isHex) {
         if (isHex) {
             return HEX.formatHex(bytes);
@@ -50,7 +50,9 @@ public final class KeyText {
         return text == null ? escapeBytes(bytes) : escape(text);
     }
 
-    /** Reverses the escapes of {@link #show}, or returns null if a backslash begins none. */
+    /**
+     * Reverses the escapes of {@link #show}, or returns null if a backslash starts no valid escape.
+     */
     public static byte @Nullable [] unescape(byte[] shown) {
         var bytes = new ByteArrayOutputStream();
         for (int i = 0; i < shown.length; i++) {

@@ -18,7 +18,7 @@ public final class ProgressBar implements AutoCloseable {
     private static final long REDRAW_NANOS = 100_000_000;
     private static final long LINE_NANOS = 10_000_000_000L;
 
-    /** Longer estimates are hidden: they come from too small a sample. */
+    /** The longest remaining time that is shown. Longer estimates come from too small a sample. */
     private static final long SECONDS_LEFT_MAX = 100 * 3600;
 
     private static final String CLEAR_LINE = "\r\033[K";

@@ -163,7 +163,7 @@ public final class DeleteCommand implements Callable<Integer> {
         return new EntryCount(keys.stream().filter(key -> exists(bucket, key)).count(), true);
     }
 
-    /** Does not read the value, which may be large. */
+    /** Returns whether a key exists, without reading its value, which may be large. */
     private static boolean exists(Bucket bucket, byte[] key) {
         byte[] next = Arrays.copyOf(key, key.length + 1);
         try (Cursor cursor = bucket.scan(Range.of(key, next))) {
@@ -179,7 +179,10 @@ public final class DeleteCommand implements Callable<Integer> {
         }
     }
 
-    /** A count that fails must not prevent the deletion, which is how corruption is cleared. */
+    /**
+     * Counts the keys to delete and returns the message for the user. Corruption found while
+     * counting does not fail the command, because deleting the range is how users clear corruption.
+     */
     private String summary(LogKV db, Supplier<EntryCount> counter) {
         try {
             EntryCount count = counter.get();

@@ -13,7 +13,8 @@ final class ChildJava {
     static List<String> command(List<String> options, String mainClass, List<String> arguments) {
         var command = new ArrayList<String>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        // The child inherits these variables, and would refuse to start with two collectors.
+        // Choose a garbage collector only if these variables are unset. The child inherits them,
+        // and would refuse to start if they chose another collector.
         if (Stream.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
                 .allMatch(name -> System.getenv(name) == null)) {
             command.addAll(List.of("-XX:+UseSerialGC", "-Xshare:auto"));

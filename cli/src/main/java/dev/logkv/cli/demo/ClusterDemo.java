@@ -32,10 +32,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClusterDemo {
 
-    /** The default number of trades before the kill. As many follow it. */
+    /** The default number of trades to write before the leader is killed, and again afterwards. */
     static final int USUAL_COUNT = 1_000;
 
-    /** All trades are kept in memory. */
+    /** The maximum trade count, which is limited because all trades are kept in memory. */
     static final int COUNT_MAX = 100_000;
 
     private static final int WRITERS_MAX = 16;
@@ -63,7 +63,7 @@ final class ClusterDemo {
      * Runs the demo and returns the exit code.
      *
      * @param count the number of trades before the kill, and after it
-     * @param cleanup takes the action that stops the nodes
+     * @param cleanup registers an action that stops the nodes, for the caller to run during cleanup
      */
     static int run(
             Path directory, Feed feed, int count, Streams streams, Consumer<Runnable> cleanup) {
@@ -111,7 +111,7 @@ final class ClusterDemo {
     }
 
     private void write(Feed feed, int count) {
-        // A symbol has one writer, so that its latest price is defined.
+        // Give all trades of a symbol to one writer, so that its latest price is well defined.
         Map<Integer, List<Trade>> shares =
                 Stream.generate(feed::next)
                         .limit(2L * count)
@@ -157,7 +157,10 @@ final class ClusterDemo {
                                 Humanize.count(written.get() - count) + " more trades"));
     }
 
-    /** Runs on a writer's thread. The writer that reaches the count kills the leader. */
+    /**
+     * Writes one writer thread's trades. The thread that brings the total of all writers to {@code
+     * count} kills the leader.
+     */
     private void write(List<Trade> trades, int count) {
         try (var client = new ClusterClient(cluster.running())) {
             for (Trade trade : trades) {

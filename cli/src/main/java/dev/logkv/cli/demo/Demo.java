@@ -30,7 +30,11 @@ public final class Demo {
     private static final int SAMPLE_KEYS = 100_000;
     private static final int KILLS = 3;
 
-    /** A writer is killed after one to two times a tenth of the trades, or of this minimum. */
+    /**
+     * The minimum number of trades before a writer process is killed. The actual number is random
+     * between N and 2N, where N is the larger of this minimum and a tenth of the demo's trade
+     * count.
+     */
     private static final int KILLED_TRADES_MIN = 5_000;
 
     private static final int KILLED_SHARE = 10;

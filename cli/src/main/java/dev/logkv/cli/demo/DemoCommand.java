@@ -107,7 +107,7 @@ public final class DemoCommand implements Callable<Integer> {
     /**
      * Runs a demo and returns the exit code.
      *
-     * @param cleanup takes an action that must precede the deletion of the directory
+     * @param cleanup registers an action to run before the temporary directory is deleted
      */
     private int run(Path store, FeedSource source, Consumer<Runnable> cleanup) throws IOException {
         Output out = context.streams().out();

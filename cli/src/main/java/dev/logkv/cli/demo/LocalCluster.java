@@ -35,7 +35,10 @@ final class LocalCluster implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
     private static final String HOST = "127.0.0.1";
 
-    /** The options that the launcher has given this JVM for the server and for Ratis. */
+    /**
+     * Matches the JVM options that the nodes inherit from this process: those that the launcher
+     * script sets for the server and for the Raft library, Ratis.
+     */
     private static final Pattern INHERITED =
             Pattern.compile("--add-modules=.*|-Dio\\.netty\\..*|-Dorg\\.apache\\.ratis\\..*");
 
@@ -58,7 +61,8 @@ final class LocalCluster implements AutoCloseable {
         try {
             return startNodes();
         } catch (IOException e) {
-            streams.checkInterrupted(); // the nodes get Ctrl-C too
+            // Ctrl-C also stops the nodes, so report an interruption instead of their failure.
+            streams.checkInterrupted();
             throw new UncheckedIOException(e);
         }
     }
@@ -111,7 +115,7 @@ final class LocalCluster implements AutoCloseable {
         }
         String name = "node" + (nodes.size() + 1);
         var address = new Endpoint(HOST, ports.remove());
-        // Several JVMs share the cores for a few seconds, so the optimizing compiler would not pay.
+        // Disable the optimizing JIT compiler: the nodes share the cores and run only for seconds.
         var options =
                 new ArrayList<>(
                         List.of(
@@ -132,7 +136,8 @@ final class LocalCluster implements AutoCloseable {
                         start);
         var builder =
                 new ProcessBuilder(ChildJava.command(options, "dev.logkv.cli.Main", arguments));
-        // The settings of the user's own server, such as its backups, are not for these nodes.
+        // Remove the user's LOGKV_ variables, so that the demo nodes do not pick up a real server's
+        // settings, such as its backup location.
         builder.environment()
                 .keySet()
                 .removeIf(variable -> variable.matches("(?i)LOGKV_(?!DEBUG$).*"));
@@ -157,7 +162,7 @@ final class LocalCluster implements AutoCloseable {
                     return status;
                 }
             } catch (UncheckedIOException _) {
-                // It does not listen yet.
+                // The node is not listening yet.
             }
             Pace.REAL.pause();
         }

@@ -13,7 +13,7 @@ final class ReplayedFeed implements Feed {
     private int index;
     private long lap;
 
-    /** Takes at least one trade; the IDs must be distinct. */
+    /** Creates a feed from a non-empty list of trades with distinct IDs. */
     ReplayedFeed(List<Trade> trades) {
         this.trades = trades;
         var times = trades.stream().mapToLong(Trade::timestampMillis).summaryStatistics();

@@ -21,7 +21,7 @@ public record Trade(
         BigDecimal price,
         BigDecimal amount) {
 
-    /** Enough for times until the year 2286. */
+    /** The width of the timestamp in a key, which is enough until the year 2286. */
     private static final int TIME_DIGITS = 13;
 
     private static final int ID_DIGITS = 12;

@@ -16,11 +16,11 @@ import java.util.Map;
  */
 record Verdict(long found, long missing, long damaged, long afterGap, long wrongPrices) {
 
-    /** How far past the last trade to search for unexpected ones. */
+    /** The search for stored trades ends after this many consecutive absent trades. */
     private static final int LOOK_AHEAD = 10_000;
 
     /**
-     * Looks up every trade.
+     * Compares a store with the feed by looking up every trade.
      *
      * @param feed positioned at its first trade
      * @param acknowledged the number of acknowledged trades

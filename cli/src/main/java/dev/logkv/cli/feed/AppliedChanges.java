@@ -28,7 +28,7 @@ public final class AppliedChanges {
     private static final byte[] POSITION_KEY = "position".getBytes(StandardCharsets.UTF_8);
     private static final byte[] PARTIAL_KEY = "partial".getBytes(StandardCharsets.UTF_8);
 
-    // Values of PARTIAL_KEY. On disk: never change.
+    // The values of PARTIAL_KEY. They are stored on disk, so they must never change.
     private static final String SNAPSHOT = "snapshot";
     private static final String LOAD = "bulk load";
 
@@ -57,7 +57,7 @@ public final class AppliedChanges {
      */
     private boolean hasBegunSnapshot;
 
-    /** Whether the next commit line ends an export, and is not recorded. */
+    /** Whether the next commit line ends an export, and so must not write replication state. */
     private boolean isDetaching;
 
     AppliedChanges(LogKV db) {
@@ -88,7 +88,8 @@ public final class AppliedChanges {
     }
 
     /**
-     * Refuses to export an incomplete copy, which would look complete without {@link #BUCKET}.
+     * Refuses to export an incomplete copy. An export omits {@link #BUCKET}, so nothing in it would
+     * show that data is missing.
      *
      * @throws CommandFailure if the snapshot is of an incomplete copy
      */
@@ -112,13 +113,14 @@ public final class AppliedChanges {
 
     /** Returns the value of {@code changes --from} that continues this copy. */
     String last() {
-        if (position != null && position.sequence() == sequence) { // older releases leave it stale
+        // Use the position only if it is current. Older releases update only the sequence number.
+        if (position != null && position.sequence() == sequence) {
             return position.toString();
         }
         return sequence == 0 ? FeedStartConverter.ALL : Long.toString(sequence);
     }
 
-    /** Returns a message if the copy is in a state that the source never had, otherwise null. */
+    /** Returns a message if a snapshot or bulk load is only partly applied, otherwise null. */
     @Nullable String incompleteness() {
         return partial == null
                 ? null
@@ -177,7 +179,11 @@ public final class AppliedChanges {
                         .formatted(problem, isCopy ? "" : " and a new directory"));
     }
 
-    /** The pieces of a load share one number, so only positions show a gap between them. */
+    /**
+     * Returns whether the input starts inside a bulk load whose earlier pieces have not been
+     * applied. This compares feed positions, because all pieces of a load have the same sequence
+     * number.
+     */
     private boolean lacksPiecesBefore(@Nullable FeedPosition start) {
         return start != null
                 && start.isInsideLoad()
@@ -235,7 +241,10 @@ public final class AppliedChanges {
         return isCopy;
     }
 
-    /** Makes the copy an independent store, as the last batch of an export does. */
+    /**
+     * Deletes the replication state, which makes the copy an independent store. Called for the last
+     * batch of an export.
+     */
     void detach() {
         db.dropBucket(BUCKET);
         isDetaching = true;

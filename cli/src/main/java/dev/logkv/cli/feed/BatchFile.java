@@ -86,7 +86,9 @@ final class BatchFile {
         }
         String problem = writer.incompleteness();
         if (problem != null) {
-            streams.checkInterrupted(); // Ctrl-C also ends the other side of a pipe
+            // Ctrl-C also stops the process that writes the input, so report it instead of the
+            // truncation.
+            streams.checkInterrupted();
             throw CommandFailure.badInput(file + ": " + problem);
         }
         if (writer.hasBegunNoCopy()) {

@@ -211,8 +211,7 @@ final class BatchWriter {
     }
 
     /**
-     * Returns whether {@link #run} was to replicate a change feed into a store that is not yet a
-     * replica, but the input was empty.
+     * Returns whether {@link #run} got an empty change feed for a store that is not yet a replica.
      */
     boolean hasBegunNoCopy() {
         return applied != null && !hasRead && !applied.isCopy();

@@ -107,7 +107,10 @@ final class ChangePrinter {
         }
     }
 
-    /** A feed that is followed or resumed can still deliver the rest of an incomplete copy. */
+    /**
+     * Checks whether the source store is itself an incomplete copy. If so, a one-time snapshot
+     * fails. A followed or resumed feed only warns, because it can still deliver the missing data.
+     */
     private void checkSource(@Nullable Snapshot snapshot, boolean follow) {
         if (snapshot == null) {
             try (Snapshot now = db.snapshot()) {
@@ -127,7 +130,9 @@ final class ChangePrinter {
             if (batch != null && isNew(batch)) {
                 printCreatedBuckets(batch.changes());
                 if (batch.isContinued()) {
-                    commitUpTo(batch.sequence()); // pieces do not advance a copy's number
+                    // Advance the consumer's sequence number now, because pieces of a bulk load do
+                    // not.
+                    commitUpTo(batch.sequence());
                 }
                 print(batch);
                 commit(batch.sequence(), printed, batch.isContinued());
@@ -179,12 +184,17 @@ final class ChangePrinter {
             }
         }
         if (isPrinted && !next.isEmpty() && next.getFirst() instanceof Change.DropBucket) {
-            // A drop must be alone in its batch. Any number before its own resumes with it.
+            // A drop must be alone in its batch, so commit the bucket creations first. Use the
+            // sequence number just before the drop, so that a consumer that resumes there still
+            // gets the drop.
             commitUpTo(feed.sequence() - 1);
         }
     }
 
-    /** Ends the bucket creations before a batch with a commit line of their own. */
+    /**
+     * Prints a commit line for a sequence number, unless the output has already reached it. This
+     * separates bucket creations from the batch that follows.
+     */
     private void commitUpTo(long sequence) throws IOException {
         if (sequence > printed) {
             commit(sequence, printed, false, null);
@@ -192,7 +202,10 @@ final class ChangePrinter {
         }
     }
 
-    /** A piece of a bulk load has the sequence number of the batch before the load. */
+    /**
+     * Returns whether a batch still has to be printed. The pieces of a bulk load carry the sequence
+     * number of the preceding batch, so they count as new even if that number has been printed.
+     */
     private boolean isNew(ChangeBatch batch) {
         return batch.sequence() > printed || (batch.isContinued() && batch.sequence() == printed);
     }

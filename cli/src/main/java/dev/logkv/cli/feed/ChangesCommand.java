@@ -100,7 +100,11 @@ public final class ChangesCommand implements Callable<Integer> {
         }
     }
 
-    /** A consumer that passes its own start tracks its progress, and may lose printed output. */
+    /**
+     * Chooses how much of the output to acknowledge. A consumer that passes a sequence number, a
+     * position or "all" tracks its own progress. It may ask again for output lost in a broken pipe,
+     * so the acknowledgement is delayed.
+     */
     private ChangePrinter.Acknowledgement acknowledgement() {
         if (name == null) {
             return ChangePrinter.Acknowledgement.NONE;
@@ -142,7 +146,8 @@ public final class ChangesCommand implements Callable<Integer> {
             try {
                 db.changes(name, start).close(); // throws for a feed of another store
             } catch (FeedLost lost) {
-                // Acknowledgements lag, so the consumer may already have all that is gone.
+                // The store has discarded unacknowledged changes. That is harmless if the consumer
+                // already has them all, which is possible because acknowledgements lag.
                 if (lost.firstSequence() > start.sequence() + 1) {
                     throw lost;
                 }

@@ -15,7 +15,8 @@ final class FeedStartConverter implements ITypeConverter<FeedStartConverter.From
     /**
      * The value of {@code --from}.
      *
-     * @param position if one was given; the start is then after its sequence number
+     * @param position the given feed position, or null. If set, {@code start} is just after the
+     *     position's sequence number
      */
     record From(FeedStart start, @Nullable FeedPosition position) {}
 

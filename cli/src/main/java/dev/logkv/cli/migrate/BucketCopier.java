@@ -10,7 +10,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Copies and verifies one ordinary bucket. Its writes are idempotent, and are retried singly. */
+/**
+ * Copies and verifies one ordinary LogKV bucket (one that holds no Redis keys). The writes are
+ * idempotent, so a failed page is retried without restarting the bucket.
+ */
 final class BucketCopier {
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -38,7 +41,7 @@ final class BucketCopier {
         }
     }
 
-    /** Returns the number of entries that were copied. */
+    /** Copies the bucket, and returns the number of entries copied. */
     long copy() {
         Paged<Entry> entries = entries(source);
         long copied = 0;

@@ -14,10 +14,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys that have changed since they were last verified, as a queue. The latest are in memory,
- * where repetitions are dropped, and the others on disk.
+ * A queue of the keys that have changed since they were last verified. Recent keys are held in a
+ * set in memory, which removes duplicates; older keys are spilled to disk.
  *
- * <p>It also knows the <i>trusted</i> keys: large collections that were found equal, and have since
+ * <p>This class also tracks <i>trusted</i> keys, for which only length and expiry time are
+ * compared. These are large collections that were once found equal on both sides, and have since
  * been changed only by single-key commands that the target has acknowledged.
  */
 final class ChangedKeys implements AutoCloseable {
@@ -35,7 +36,11 @@ final class ChangedKeys implements AutoCloseable {
     private long trustedBytes;
     private long spooledCount;
 
-    /** Creates an empty queue, with a limit each for the latest and for the trusted keys. */
+    /**
+     * Creates an empty queue.
+     *
+     * @param heapBytesMax the heap limit, which applies separately to queued keys and trusted keys
+     */
     ChangedKeys(long heapBytesMax) {
         this.heapBytesMax = heapBytesMax;
     }
@@ -53,7 +58,7 @@ final class ChangedKeys implements AutoCloseable {
         }
     }
 
-    /** Removes and visits the present keys in batches. The visitor may add keys, which remain. */
+    /** Removes the queued keys and visits them in batches. Keys added meanwhile stay queued. */
     void drain(Consumer<List<KeyName>> visitor) {
         spill();
         for (long left = spooledCount; left > 0; ) {

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Clocks {
 
-    /** The reply of {@code PEXPIRETIME} for a key without a deadline. */
+    /** The reply of {@code PEXPIRETIME} for a key without a deadline (expiry time). */
     static final long NEVER = -1;
 
-    /** Its reply for a missing key. */
+    /** The reply of {@code PEXPIRETIME} for a missing key. */
     static final long ABSENT = -2;
 
     /** A deadline that has passed on any clock. */
@@ -24,12 +24,15 @@ final class Clocks {
     /** Clocks that are closer than this count as equal. */
     private static final long SKEW_MILLIS_MAX = 1000;
 
-    /** Covers that skew, and the error of a time that is computed from {@code TIME}. */
+    /**
+     * The tolerance for comparing inexact times. It covers {@link #SKEW_MILLIS_MAX} plus the error
+     * of computing an absolute time from {@code TIME} and a duration.
+     */
     static final long TOLERANCE_MILLIS = 2 * SKEW_MILLIS_MAX;
 
     private static final int SAMPLES = 3;
 
-    /** Null for a file, whose times are not shifted. */
+    /** The source, or null if it is an RDB file, whose times are never shifted. */
     private final @Nullable Deployment source;
 
     private final Deployment target;
@@ -42,7 +45,7 @@ final class Clocks {
         this.target = target;
     }
 
-    /** Returns the largest shift between any two masters. */
+    /** Returns the largest clock shift between a source master and a target master, in ms. */
     long largestShift() {
         if (source == null) {
             return 0;
@@ -57,7 +60,7 @@ final class Clocks {
         return largest;
     }
 
-    /** Returns what a time of a key in the source is in the target. */
+    /** Converts a time from the clock of a key's source node to the clock of its target node. */
     long translate(byte[] key, long time) {
         if (time < 0) {
             return time;
@@ -90,7 +93,7 @@ final class Clocks {
         return offsets.computeIfAbsent(node, _ -> measure(side, node));
     }
 
-    /** Trusts the sample with the shortest round trip. */
+    /** Measures a node's clock offset, using the sample with the shortest round trip. */
     private static long measure(Deployment side, Endpoint node) {
         long shortest = Long.MAX_VALUE;
         long offset = 0;

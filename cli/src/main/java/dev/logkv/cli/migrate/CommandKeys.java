@@ -8,17 +8,20 @@ import java.util.Map;
 /** Finds a command's keys by asking the source, so that unknown commands and modules work too. */
 final class CommandKeys {
     /**
-     * The indexes of a command's keys.
+     * The positions of the keys among a command's arguments.
      *
-     * @param first 0 if they depend on the arguments
-     * @param last counted from the end if it is negative
+     * @param first the index of the first key, or 0 if the positions depend on the arguments
+     * @param last the index of the last key; a negative index counts from the end
      */
     private record Positions(long first, long last, long step) {}
 
     private final Deployment source;
     private final ProgressReporter progress;
 
-    /** {@code XGROUP} is frequent, and only its subcommands are described. */
+    /**
+     * The cached key positions by command name. {@code XGROUP} is preset to avoid a query for each
+     * of its frequent calls: {@code COMMAND INFO} gives positions only for its subcommands.
+     */
     private final Map<String, Positions> known =
             new HashMap<>(Map.of("XGROUP", new Positions(2, 2, 1)));
 

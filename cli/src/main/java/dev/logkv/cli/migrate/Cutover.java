@@ -14,20 +14,30 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends following: pauses the source's writes, and verifies what has changed since the last pass.
- * The writes stay paused only if the target is complete.
+ * The last step of {@code migrate --follow}. Runs verification passes ({@link Reconciler#pass})
+ * until they are short, pauses the source's writes, and verifies the remaining changes in a final
+ * pass. The writes stay paused only if the target is complete.
  */
 final class Cutover {
-    /** The pause begins after a pass this short, since the next one has even less to do. */
+    /**
+     * The source is paused once a verification pass takes at most this long, because few changes
+     * then remain for the final pass.
+     */
     private static final Duration SHORT_PASS = Duration.ofMillis(300);
 
-    /** It also begins after this many passes that were not the shortest, if the last would fit. */
+    /**
+     * The number of verification passes that may fail to beat the fastest pass so far. After that,
+     * the source is paused as soon as a pass satisfies {@link #PAUSE_MARGIN}.
+     */
     private static final int FUTILE_PASSES_MAX = 3;
 
-    /** A pass fits into the first pause if that is this many times as long. */
+    /** The minimum ratio of {@link #firstPause} to the duration of a slow verification pass. */
     private static final int PAUSE_MARGIN = 6;
 
-    /** How often the source is paused, if writes get through because the pause ends too early. */
+    /**
+     * The maximum number of cutover attempts. An attempt is repeated if the source accepted writes
+     * during it, for example because the pause expired.
+     */
     private static final int ATTEMPTS_MAX = 3;
 
     /**
@@ -124,14 +134,22 @@ final class Cutover {
         }
     }
 
-    /** The first pause is short, in case this process dies before it can end it. */
+    /**
+     * Returns how long to pause the source for the final verification. This is capped at the
+     * timeout, so that writes resume soon if this process dies.
+     */
     private Duration firstPause() {
         return pause != null && pause.compareTo(timeout) < 0 ? pause : timeout;
     }
 
     /**
-     * Expiry continues, so only the counts of commands reveal a client's deletions. They cover all
-     * databases, so with a selection, they only decide whether its deletions may be a client's.
+     * Runs the final pass without pausing the source, and returns whether no writes were replicated
+     * meanwhile.
+     *
+     * <p>Keys still expire, and the replication stream shows an expiry as a deletion. A client's
+     * deletions are therefore detected from the source's command statistics. The statistics cover
+     * all databases, so if only some are selected, a deletion counts only if it shows in both the
+     * statistics and the stream.
      */
     private boolean verifyUnpaused(Reconciler reconciler, Replayer replayer) {
         SourceWrites writes = target.progress.retry(() -> new SourceWrites(source, null));
@@ -188,7 +206,10 @@ final class Cutover {
         return wasIdle;
     }
 
-    /** Detects keys that another client has added to the target or removed from it. */
+    /**
+     * Compares the key counts of both sides, and returns the differences by database. This detects
+     * keys that another client has added to the target or removed from it.
+     */
     private Map<Integer, String> compareCounts() {
         Map<Integer, String> differences = new TreeMap<>();
         var from = new Inventory(source);
@@ -220,8 +241,9 @@ final class Cutover {
     }
 
     /**
-     * A LogKV node's {@code INFO} includes the shards that it follows. Only {@code DBSIZE} adds up,
-     * so the number of keys without a deadline is known within bounds.
+     * Returns {@code expected}, clamped to the possible number of keys without an expiry time in a
+     * LogKV cluster. The exact number is unknown: {@code DBSIZE} gives the exact total, but {@code
+     * INFO} overcounts the expiring keys, because each node includes its follower replicas.
      */
     private long nearestPossibleCount(Inventory to, int database, long expected) {
         long expiringMax = to.expiringCount(target.databases.inTarget(database));

@@ -50,7 +50,7 @@ final class CutoverRequest {
                     new BufferedReader(new InputStreamReader(streams.in(), StandardCharsets.UTF_8));
             isTyped = lines.lines().anyMatch(line -> line.strip().equalsIgnoreCase(WORD));
         } catch (UncheckedIOException | CommandFailure _) {
-            // An input that cannot be read has ended.
+            // Treat a read error as the end of the input.
         }
         isImpossible = !isTyped;
     }

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which of the source's databases are copied, and their numbers in the target. Without a selection,
- * all keep their numbers. Reports, and all other classes, name a database as the source does.
+ * all keep their numbers. Reports and other classes identify a database by its number in the
+ * source.
  */
 final class Databases {
 
@@ -27,8 +28,8 @@ final class Databases {
     private final boolean isSourceImplied;
 
     /**
-     * Takes the numbers in the two URLs, of which a missing one is 0 as in {@code redis-cli}, or
-     * else the values of {@code --databases}.
+     * Creates the selection from the database numbers in the two URLs, or else from {@code
+     * --databases}. If only one URL has a number, the other defaults to 0, as in {@code redis-cli}.
      */
     Databases(@Nullable Integer source, @Nullable Integer target, List<String> pairs) {
         isSourceImplied = source == null && target != null;
@@ -72,7 +73,10 @@ final class Databases {
         return isAll() ? database : Objects.requireNonNull(selection.get(database));
     }
 
-    /** Returns those to copy or compare. A source that restarts may lose a whole database. */
+    /**
+     * Returns the databases to copy or compare. Without a selection, this includes databases that
+     * have keys only in the target, because the source may have lost them in a restart.
+     */
     Set<Integer> of(Inventory source, Inventory target) {
         if (!isAll()) {
             return selection.keySet();
@@ -102,7 +106,10 @@ final class Databases {
         target.select(0);
     }
 
-    /** Names the source's databases with keys that are left out, or fails if that may be a slip. */
+    /**
+     * Warns about source databases that have keys but are not selected. Fails instead if only the
+     * target's URL names a database, because the omission may then be unintended.
+     */
     void checkOmitted(Collection<Integer> filled, ProgressReporter progress) {
         String omitted =
                 filled.stream()

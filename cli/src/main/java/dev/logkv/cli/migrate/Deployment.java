@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class Deployment implements AutoCloseable {
 
     /**
-     * The size of a pipeline whose replies may be large. It fits into the sockets' buffers, so
-     * sending it cannot wait for a server that waits for its replies to be read.
+     * The maximum request bytes in a pipeline whose replies may be large. The requests must fit in
+     * the socket buffers. Otherwise this client could block sending requests while the server
+     * blocks sending replies.
      */
     static final long DUPLEX_BYTES = 128 << 10;
 
@@ -83,7 +84,8 @@ final class Deployment implements AutoCloseable {
                 if ("0".equals(enabled)) {
                     return Topology.standalone(seed);
                 }
-                // A node that hides the section must not pass for the whole cluster.
+                // A cluster node may hide INFO cluster, so try CLUSTER SLOTS before treating the
+                // server as standalone.
                 Reply slots = call(seed, "CLUSTER", "SLOTS");
                 Refusal refusal = slots.refusal();
                 return enabled == null && refusal != null && !refusal.reason().contains("NOPERM")
@@ -97,8 +99,8 @@ final class Deployment implements AutoCloseable {
     }
 
     /**
-     * Fails unless the masters of a cluster are at the addresses that it announces. Seen through a
-     * tunnel or a mapped port, such an address may be another server's, which must not be emptied.
+     * Checks that each master address that a cluster announces really leads to that cluster. Behind
+     * a tunnel or port mapping, it may lead to an unrelated server, whose data must not be deleted.
      */
     void checkAddresses() {
         Topology known = topology();
@@ -201,7 +203,10 @@ final class Deployment implements AutoCloseable {
         }
     }
 
-    /** Waits for all nodes even if one fails, so that a retry does not overtake their writes. */
+    /**
+     * Reads the replies of all nodes. If one node fails, this still waits for the others, so that a
+     * retry cannot overtake their pending writes.
+     */
     private List<Reply> receive(Map<Endpoint, List<Request>> parts, @Nullable Pager pager) {
         long bytesMax = pager == null ? ElementLimit.BYTES_MAX : pager.bytesMax();
         long bytes = 0;
@@ -246,8 +251,8 @@ final class Deployment implements AutoCloseable {
     }
 
     /**
-     * Ends the previous connection on the server's side, if the user may. Writes that are delayed
-     * on it could otherwise arrive after their keys have been verified.
+     * Kills the previous connection to a node with {@code CLIENT KILL}, if the user has permission.
+     * Delayed writes on that connection could otherwise arrive after their keys have been verified.
      */
     private void fence(Endpoint endpoint, Node node) {
         List<Request> requests =

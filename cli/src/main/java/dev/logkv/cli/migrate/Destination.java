@@ -5,9 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/** The target, with what writing to it and comparing with it need to know. */
+/** The target of a migration, with its capabilities and the helpers for writing and verifying. */
 final class Destination {
-    /** How far the time at which a server expires keys may be ahead of its {@code TIME}. */
+    /** How far the clock that a server uses for expiry may be ahead of its {@code TIME} reply. */
     static final long SLACK_MILLIS = 100;
 
     final Deployment deployment;
@@ -40,7 +40,10 @@ final class Destination {
         requestBytesMax = inventory.argumentBytesMax();
     }
 
-    /** Selects where a database goes. If the target lacks that, reports it and returns false. */
+    /**
+     * Selects the target database to which a source database is copied. Reports a problem and
+     * returns false if the target has no such database.
+     */
     boolean select(int database) {
         boolean exists =
                 existing.computeIfAbsent(database, _ -> progress.retry(() -> has(database)));

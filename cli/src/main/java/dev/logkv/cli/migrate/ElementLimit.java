@@ -5,7 +5,9 @@ import dev.logkv.cli.console.Humanize;
 
 /** The size of the largest element that a migration holds in memory. */
 final class ElementLimit {
-    /** The limit for a page of one element. Verification holds it twice. */
+    /**
+     * The maximum size of one element. It leaves room for the two copies that verification holds.
+     */
     static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 6;
 
     static final String REMEDY =

@@ -4,11 +4,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Finds what could replace the source after the cutover. The pause holds only the source itself,
- * and looks like a failure to a failover manager, as does stopping the source. A promoted replica
- * would then acknowledge writes that the target never gets.
+ * Detects whether the source could fail over to a replica after the cutover. The write pause does
+ * not extend to replicas, and a failover manager treats a paused or stopped source as failed. A
+ * promoted replica would then acknowledge writes that never reach the target.
  *
- * <p>Only Sentinel can be recognized. Every other manager needs a replica too.
+ * <p>Sentinel is the only manager that can be detected, so any replica also counts as a risk.
  */
 final class Failover {
 
@@ -43,7 +43,10 @@ final class Failover {
         return clients.refusal() == null && clients.text().contains(" name=sentinel-");
     }
 
-    /** A replica that announces no port, such as this command, cannot be promoted. */
+    /**
+     * Returns the number of replicas that could be promoted. This excludes replicas that announce
+     * no port, such as this migration's own replication link.
+     */
     private static long replicaCount(Deployment source) {
         Map<String, String> info = source.call(Request.keyless("INFO", "replication")).info();
         return Long.parseLong(info.getOrDefault("connected_slaves", "0"))

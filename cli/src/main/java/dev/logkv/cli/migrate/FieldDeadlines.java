@@ -3,14 +3,16 @@ package dev.logkv.cli.migrate;
 import dev.logkv.cli.migrate.ValueType.Page;
 import java.util.List;
 
-/** The commands that read and set the deadlines of a page of a hash's fields. */
+/** Reads and sets the deadlines (expiry times) of hash fields, one page of fields at a time. */
 final class FieldDeadlines {
     static final String LOSS =
             "some of its fields have deadlines; in the target, they never expire";
 
     private FieldDeadlines() {}
 
-    /** Returns the command that reads them. The page must not be empty. */
+    /**
+     * Returns the command that reads the deadlines of a page's fields. The page must not be empty.
+     */
     static Request ask(byte[] key, Page page) {
         Request request = Request.of("HPEXPIRETIME", key, "FIELDS", page.items().size() / 2);
         for (int i = 0; i < page.items().size(); i += 2) {
@@ -19,7 +21,10 @@ final class FieldDeadlines {
         return request;
     }
 
-    /** Returns a page with the deadlines of a reply. A field that is gone has expired since. */
+    /**
+     * Returns the page with the deadlines from a reply to {@link #ask}. A field that no longer
+     * exists is treated as expired.
+     */
     static Page with(Page page, Reply reply) {
         List<Long> deadlines =
                 reply.list().stream()
@@ -29,7 +34,7 @@ final class FieldDeadlines {
         return new Page(page.cursor(), page.items(), page.next(), deadlines);
     }
 
-    /** Sets them, after the page has been written. */
+    /** Sets the deadlines of a page's fields. Must be called after the page has been written. */
     static void write(byte[] key, Page page, Clocks clocks, Writes writes) {
         for (int i = 0; i < page.deadlines().size(); i++) {
             if (page.deadline(i) != Clocks.NEVER) {

@@ -11,21 +11,25 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * A migration from a busy source, as its replica.
+ * Migrates a source that is still being written to, by acting as its replica.
  *
  * <p>One invariant makes it correct: every key either has been found equal since its last change,
  * or is in {@link ChangedKeys}. The verified snapshot establishes it, the {@link Replayer}
  * maintains it, and the {@link Cutover} empties the queue while nothing changes. So replaying need
- * not be exact. A command that the target lacks, that spans its shards, whose reply is lost, or
- * whose key has expired there during the lag, only makes the {@link Reconciler} copy that key
- * again. Whether the application would work on the target is for {@link RefusedCommands} to say.
+ * not be exact. If a command goes wrong, the {@link Reconciler} copies its keys again. That covers
+ * unsupported commands, commands that span the target's shards, lost replies, and keys that expired
+ * in the target before the command arrived. {@link RefusedCommands} reports the errors that the
+ * application would get from the target too.
  */
 final class Follower {
     private static final int SNAPSHOTS_MAX = 5;
     private static final long CHANGED_KEYS_BYTES =
             Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
 
-    /** The rest after a pass is this much longer than the pass, to spare the source. */
+    /**
+     * The delay between verification passes is {@link #REST_MIN} plus this multiple of the last
+     * pass's duration. The delay limits the load on the source.
+     */
     private static final int REST_FACTOR = 3;
 
     private static final Duration REST_MIN = Duration.ofSeconds(1);
@@ -41,7 +45,7 @@ final class Follower {
     private final RefusedCommands refused;
     private boolean isOccupied;
 
-    /** Checks both sides. */
+    /** Connects to the source and the target, and checks that both suit a live migration. */
     Follower(Migration migration, Login login, CutoverRequest request, Cutover.Options options) {
         this.migration = migration;
         this.login = login;
@@ -94,7 +98,8 @@ final class Follower {
             throw CommandFailure.usage(
                     "--follow needs a master, and INFO replication does not show the source as one");
         }
-        // Finds missing permissions before the long copy. Only a pattern for all keys matches.
+        // Try the needed commands now, to detect missing permissions before the long copy. The key
+        // has an unusual name, so that DUMP succeeds only if the user may read all keys.
         source.run(
                         List.of(
                                 Request.keyless("COMMAND", "INFO", "SET"),

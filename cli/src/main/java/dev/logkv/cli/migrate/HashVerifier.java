@@ -8,14 +8,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares a hash whose fields have deadlines with the target's. Fields may expire meanwhile, so
- * those that are about to are ignored on both sides.
+ * Compares the source's and the target's copy of a hash whose fields have expiry times. Fields that
+ * could expire during the comparison are ignored on both sides.
  */
 final class HashVerifier {
     private final Destination target;
     private final byte[] key;
 
-    /** Fields count if they live beyond this time of the target. */
+    /** Only fields that outlive this time, on the target's clock, are compared. */
     private final long horizon;
 
     private long expectedCount;
@@ -30,8 +30,8 @@ final class HashVerifier {
     /**
      * Returns how the hash differs, or null.
      *
-     * @param expected passes the source's pages to its argument
-     * @param marginMillis how much earlier a field may expire in the source
+     * @param expected the source's hash, as a function that calls a visitor for each page
+     * @param marginMillis how much earlier a field may expire in the source than in the target
      */
     static @Nullable String difference(
             Destination target, byte[] key, Consumer<Consumer<Page>> expected, long marginMillis) {
@@ -44,7 +44,9 @@ final class HashVerifier {
             if (elapsed < allowedMillis) {
                 return difference;
             }
-            allowedMillis = 2 * elapsed; // a field that counts may have expired
+            // The comparison took so long that a compared field may have expired. Retry with more
+            // time.
+            allowedMillis = 2 * elapsed;
         }
     }
 
@@ -61,7 +63,8 @@ final class HashVerifier {
                     actualCount[0] += page.deadlines().stream().filter(this::counts).count();
                     target.progress.advance(0);
                 });
-        // The source's scan may repeat a field.
+        // Only a higher count in the target is a difference: the source's scan may count a field
+        // twice.
         return actualCount[0] > expectedCount ? Report.CONTENT_DIFFERS : null;
     }
 

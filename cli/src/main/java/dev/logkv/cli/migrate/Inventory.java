@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Asks a deployment what it is and what it holds. */
+/** Queries a server or cluster for its version, capabilities, databases and key counts. */
 final class Inventory {
 
     private static final Pattern DATABASE = Pattern.compile("db(\\d+)");
@@ -25,7 +25,10 @@ final class Inventory {
     /** Redis's default of {@code proto-max-bulk-len}. */
     private static final long ARGUMENT_BYTES_MAX = 512 << 20;
 
-    /** A server that seems to have more databases probably ignores {@code SELECT}. */
+    /**
+     * The highest database number to probe. A server that accepts all numbers up to this one
+     * probably ignores {@code SELECT}.
+     */
     private static final int PROBED_DATABASES_MAX = 1024;
 
     private final Deployment deployment;
@@ -45,7 +48,7 @@ final class Inventory {
         return !values("server", "logkv_version").isEmpty();
     }
 
-    /** Returns whether it is a single server that follows another. */
+    /** Returns whether the deployment is a standalone server that replicates another server. */
     boolean isReplica() {
         return !deployment.topology().isCluster()
                 && values("replication", "role").contains("slave");
@@ -65,7 +68,7 @@ final class Inventory {
         return commands.stream().mapToLong(name -> calls.getOrDefault(name, 0L)).sum();
     }
 
-    /** Returns whether all masters claim to be at least a version of Redis. */
+    /** Returns whether all masters report at least the given Redis version. */
     boolean isAtLeast(int... version) {
         return values("server", "redis_version").stream()
                 .map(text -> Stream.of(text.split("\\D+")).mapToInt(Integer::parseInt).toArray())
@@ -82,7 +85,10 @@ final class Inventory {
         return refusal == null || !refusal.isUnknownCommand();
     }
 
-    /** Returns ids of which it shares one with itself at another address, and with its replicas. */
+    /**
+     * Returns the deployment's node, run and replication ids. Two deployments that share an id are
+     * the same server or cluster, or replicas of it.
+     */
     Set<String> identities() {
         Set<String> ids = new HashSet<>(deployment.topology().members().values());
         ids.addAll(values("server", "run_id"));
@@ -111,9 +117,11 @@ final class Inventory {
     }
 
     /**
-     * Counts the keys of each database. A server without {@code SELECT} shows its clients only one.
+     * Finds the non-empty databases by selecting each in turn. A server without {@code SELECT} has
+     * only database 0.
      *
-     * @param seemsEmpty whether {@code INFO} says so, which stands unless a key is found
+     * @param seemsEmpty whether {@code INFO} shows no keys. If so, a failed probe is tolerated
+     *     unless it has found a key
      */
     private SortedSet<Integer> probedDatabases(boolean seemsEmpty) {
         SortedSet<Integer> indexes = new TreeSet<>();
@@ -168,7 +176,9 @@ final class Inventory {
         return count;
     }
 
-    /** Returns the number of keys in the selected database, with undeleted expired ones. */
+    /**
+     * Returns the number of keys in the selected database, including expired keys not yet deleted.
+     */
     long keyCount() {
         return deployment.callMasters("DBSIZE").stream().mapToLong(Reply::number).sum();
     }
@@ -225,19 +235,20 @@ final class Inventory {
                 .toList();
     }
 
-    /**
-     * Returns whether the user may not read every bucket, so that {@link #buckets} may omit some.
-     */
+    /** Returns whether the user's permissions may hide some buckets from {@link #buckets}. */
     boolean mayHideBuckets() {
         if (!isLogKV()) {
             return false;
         }
-        // Only a pattern for all buckets matches this name.
+        // Probe with an unusual name, which only a permission for all buckets covers.
         byte[] name = {1};
         return deployment.call(Request.of("KV.GET", name, "")).refusal() != null;
     }
 
-    /** Returns the elements of the masters' replies to a command that they may lack or deny. */
+    /**
+     * Runs a command on all masters, and returns the non-null elements of their replies. Masters
+     * that lack or deny the command are ignored.
+     */
     List<Reply> optional(Object... command) {
         return deployment.callMasters(command).stream()
                 .filter(reply -> reply.refusal() == null)
@@ -246,13 +257,14 @@ final class Inventory {
                 .toList();
     }
 
-    /** Returns the size of the largest argument. A server closes the connection at a larger one. */
+    /** Returns the maximum argument size. A server closes a connection that exceeds it. */
     long argumentBytesMax() {
         LongStream configured =
                 deployment.callMasters("CONFIG", "GET", "proto-max-bulk-len").stream()
                         .filter(reply -> reply.refusal() == null && reply.list().size() == 2)
                         .mapToLong(reply -> reply.at(1).number());
-        // A LogKV server's default, for a user without access to CONFIG.
+        // Also derive LogKV's default limit from its heap size, in case the user may not run
+        // CONFIG.
         LongStream byHeap =
                 values("memory", "heap_max").stream().mapToLong(heap -> Long.parseLong(heap) / 12);
         return LongStream.concat(configured, byHeap).min().orElse(ARGUMENT_BYTES_MAX);

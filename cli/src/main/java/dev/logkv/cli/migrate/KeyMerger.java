@@ -17,7 +17,10 @@ import java.util.stream.IntStream;
 final class KeyMerger {
     static final String PREFIX = "logkv-migrate:";
 
-    /** A hash tag for each slot, because a cluster renames keys only within one. */
+    /**
+     * Maps each hash slot to a hash tag in that slot. Temporary names include the tag, because a
+     * cluster renames keys only within a slot.
+     */
     private static final Map<Integer, Integer> TAGS = new HashMap<>();
 
     static {
@@ -55,7 +58,10 @@ final class KeyMerger {
         return keys.size();
     }
 
-    /** Only saves work: a key may still appear before it is renamed. */
+    /**
+     * Returns the keys that the target lacks. This is only an optimization: {@code RENAMENX}
+     * protects a key that another client creates later.
+     */
     private List<KeyState> absentAmong(List<KeyState> keys) {
         List<Reply> counts = send(keys, key -> Request.of("EXISTS", key.name()));
         return IntStream.range(0, keys.size())
@@ -78,7 +84,9 @@ final class KeyMerger {
             if (refusal == null && replies.get(i).text().equals("0")) {
                 target.report.keptKeys++;
             } else if (refusal == null || KeyVerifier.differences(target, List.of(key)).isEmpty()) {
-                // The temporary key is gone if it has expired, or if only a reply was lost.
+                // A failed rename counts as success if the target matches the source. The temporary
+                // key may have expired, or an earlier attempt whose reply was lost may have renamed
+                // it.
                 target.report.copiedKeys++;
                 target.report.verifiedKeys++;
             } else {

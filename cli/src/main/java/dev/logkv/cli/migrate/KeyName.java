@@ -3,10 +3,10 @@ package dev.logkv.cli.migrate;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A key of a database. */
+/** A key's name together with its database number. */
 @SuppressWarnings("ArrayRecordComponent") // compared by content
 record KeyName(int database, byte[] name) {
-    /** Returns about how much heap it takes in a set. */
+    /** Returns the approximate heap size of this key as an entry of a set. */
     long heapBytes() {
         return 96L + name.length;
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the deadlines and the pages of one side's keys. */
+/** Reads keys' deadlines (expiry times) and values, page by page, from the source or target. */
 final class KeyReader {
 
     private final Deployment deployment;
@@ -19,7 +19,10 @@ final class KeyReader {
         hasExactDeadlines = new Inventory(deployment).isAtLeast(7);
     }
 
-    /** Returns false before Redis 7.0, where a deadline is computed from the time to live. */
+    /**
+     * Returns whether the server reports exact deadlines. Before Redis 7.0, they have to be
+     * computed from the time to live.
+     */
     boolean hasExactDeadlines() {
         return hasExactDeadlines;
     }

@@ -15,8 +15,8 @@ final class KeyScan {
     private static final int BATCH_KEYS_MAX = 2000;
 
     /**
-     * Keeps a pipeline of reads within the sockets' buffers. Otherwise sending it could wait for a
-     * server that waits for its replies to be read.
+     * The size of the key names at which a batch ends, so that its pipelined requests fit in the
+     * socket buffers. Otherwise client and server could both block while sending.
      */
     private static final int BATCH_NAME_BYTES_MAX = 64 << 10;
 
@@ -26,7 +26,7 @@ final class KeyScan {
     private final byte @Nullable [] pattern;
     private final ProgressReporter progress;
 
-    /** Visits only the keys that match a pattern, unless that is null. */
+    /** Creates a scan of the keys that match a glob pattern, or of all keys if it is null. */
     KeyScan(Deployment deployment, byte @Nullable [] pattern, ProgressReporter progress) {
         this.pattern = pattern;
         this.deployment = deployment;
@@ -81,7 +81,7 @@ final class KeyScan {
                 new Inventory(deployment).values("server", "run_id"));
     }
 
-    /** Returns nothing if the node is no longer a master. */
+    /** Returns a master's next {@code SCAN} reply, or empty if the node is no longer a master. */
     private Optional<Reply> page(Endpoint master, String cursor, Pager pager) {
         if (!deployment.topology().masters().contains(master)) {
             return Optional.empty();

@@ -12,12 +12,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a key holds in the source: in a snapshot, in the payload of {@code DUMP}, or in the server.
+ * A source key's value and expiry time, read from a snapshot, a {@code DUMP} payload or a live
+ * server.
  *
- * @param deadline on the source's clock, as {@code PEXPIRETIME} gives it
- * @param value null if the key is absent
- * @param server where it was scanned, and may expire while it is read; null if it is in RDB form
- * @param origin its name in the source, which differs while it has a temporary one in the target
+ * @param name the name under which the key is written to the target
+ * @param deadline the expiry time on the source's clock, as {@code PEXPIRETIME} returns it
+ * @param value the value, or null if the key is absent
+ * @param server the reader for the live server, where the key may expire while it is being read;
+ *     null if the key comes from RDB data
+ * @param origin the key's name in the source; differs from {@code name} if that is a temporary name
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by identity
 record KeyState(
@@ -28,7 +31,7 @@ record KeyState(
         byte[] origin) {
     private static final int PAGE_BYTES = RdbElements.PART_BYTES;
 
-    /** What an element counts in a page, besides its content. */
+    /** The overhead per element that counts towards a page's size. */
     private static final int ELEMENT_OVERHEAD_BYTES = 64;
 
     /** A value that can be read more than once. Reading it may throw a {@link Refusal}. */
@@ -41,7 +44,7 @@ record KeyState(
      *
      * @param mayExpire whether it is a hash whose fields may have deadlines
      * @param length the bytes of a string, or the number of elements
-     * @param pages passes each page to its argument
+     * @param pages the content, as a function that calls a visitor for each page
      */
     record Elements(
             ValueType type,
@@ -51,7 +54,7 @@ record KeyState(
             Consumer<Consumer<Page>> pages)
             implements Value {}
 
-    /** A value that no target can get. */
+    /** A value that cannot be copied, because reading it failed or its type is unsupported. */
     record Unreadable(Refusal refusal) implements Value {
         static Unreadable ofType(String type) {
             return new Unreadable(new Refusal("the type " + type + " is not supported"));
@@ -62,7 +65,7 @@ record KeyState(
         this(name, deadline, value, server, name);
     }
 
-    /** Returns a key in RDB form. */
+    /** Creates the state of a key from a value in RDB format. */
     static KeyState saved(
             byte[] name, long deadline, @Nullable RdbValue saved, ProgressReporter progress) {
         Value value =
@@ -83,7 +86,10 @@ record KeyState(
         return value instanceof Elements elements && elements.isOnePage();
     }
 
-    /** Returns whether it has expired in the server, so that only a part may have been read. */
+    /**
+     * Returns whether a key that is read in several pages has expired in the source, so that the
+     * pages read may be incomplete.
+     */
     boolean hasExpired() {
         return server != null
                 && deadline >= 0
@@ -91,12 +97,12 @@ record KeyState(
                 && server.deadline(origin) == Clocks.ABSENT;
     }
 
-    /** Returns how much earlier than in the target it may expire in the source. */
+    /** Returns how much earlier the key may expire in the source than in the target. */
     long marginMillis() {
         return server == null ? 0 : Clocks.TOLERANCE_MILLIS;
     }
 
-    /** The cursors of the pages are indexes. */
+    /** Splits an RDB value into pages. Each page's cursor is its start index in the value. */
     private static Elements elements(RdbElements saved) {
         ValueType type =
                 switch (saved.shape()) {

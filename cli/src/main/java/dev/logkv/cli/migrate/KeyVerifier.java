@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyVerifier {
     private static final String MISSING = "it is missing in the target";
 
-    /** A comparison, which yields the difference or null from the replies to its requests. */
+    /** Examines the target's replies, and returns a description of the difference, or null. */
     private interface Test {
         @Nullable String apply(List<Reply> replies);
     }
@@ -30,7 +30,7 @@ final class KeyVerifier {
     private final Destination target;
     private final Map<KeyState, String> differences = new LinkedHashMap<>();
 
-    /** The deadlines in the target. */
+    /** Each key's deadline (expiry time) as read from the target. */
     private final Map<KeyState, Long> deadlines = new HashMap<>();
 
     /** The keys whose deadline differs, which is reported only if their content is equal. */
@@ -94,7 +94,8 @@ final class KeyVerifier {
                     : "it is only in the target";
         }
         if (actual == Clocks.ABSENT) {
-            // Whether all its fields have expired is for the comparison of the content to say.
+            // A hash also disappears when all its fields expire. The content comparison handles
+            // that case.
             return mayExpire(key) ? null : MISSING;
         }
         boolean isExact =
@@ -136,7 +137,10 @@ final class KeyVerifier {
                         });
     }
 
-    /** Looks up every element, which unlike a digest tolerates the duplicates of a scan. */
+    /**
+     * Queues a comparison of each element of a page with the target. A digest of the value would
+     * not work, because a scan of the source may return duplicates.
+     */
     private void comparePage(KeyState key, ValueType type, Page page) {
         byte[] name = key.name();
         page.items().forEach(item -> bytes += item.length + (long) Long.BYTES);
@@ -167,7 +171,10 @@ final class KeyVerifier {
         }
     }
 
-    /** Expects equal content. A hash that seems to differ may only have lost expired fields. */
+    /**
+     * Queues a content comparison. If it fails for a hash with expiring fields, the hash is
+     * compared again, ignoring the fields that may have expired.
+     */
     private void expect(KeyState key, List<Request> reads, Predicate<List<Reply>> isEqual) {
         add(
                 key,
@@ -219,7 +226,9 @@ final class KeyVerifier {
             replies = target.deployment.run(requests, null);
         } catch (Refusal e) {
             replies =
-                    Collections.nCopies(requests.size(), new Reply(e)); // far larger than expected
+                    // The replies are far larger than expected, so fail every check of this
+                    // pipeline.
+                    Collections.nCopies(requests.size(), new Reply(e));
         }
         int from = 0;
         for (Check check : checks) {

@@ -12,9 +12,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Gives keys of the target's selected database their {@link KeyState}. The writes for a key begin
- * by replacing or deleting it, and are only ever repeated from there. So neither a duplicate in a
- * scan nor a retry adds an element twice.
+ * Writes {@link KeyState}s to the target's selected database. Every attempt to write a key starts
+ * by replacing or deleting it, so neither a duplicate in a scan nor a retry adds an element twice.
  */
 final class KeyWriter {
 
@@ -29,7 +28,10 @@ final class KeyWriter {
         this.database = database;
     }
 
-    /** Replaces keys, and returns how many. The others are deleted, and reported unless expired. */
+    /**
+     * Writes keys, and returns how many succeeded. A key that fails is deleted from the target and
+     * reported. A key that expired while being read is deleted without a report.
+     */
     long write(List<KeyState> keys) {
         Map<byte[], Refusal> refused = target.progress.retry(() -> attempt(keys));
         List<byte[]> partial = new ArrayList<>();
@@ -47,8 +49,9 @@ final class KeyWriter {
     }
 
     /**
-     * Sets only what some versions replicate inexactly: deadlines, the positions of consumer
-     * groups, and consumers without entries. The caller compares the keys afterwards.
+     * Rewrites only the metadata that some Redis versions replicate inexactly: expiry times,
+     * consumer group positions, and consumers without pending entries. Errors are ignored, because
+     * the caller compares the keys afterwards.
      */
     void adjust(List<KeyState> keys) {
         sendUnchecked(
@@ -62,7 +65,7 @@ final class KeyWriter {
                 });
     }
 
-    /** Reports the part of a key that no target takes, if it has one. */
+    /** Reports a loss if the key is a stream with {@code XADD IDMP} ids, which cannot be copied. */
     void reportLoss(KeyState key) {
         if (key.value() instanceof KeyState.Stream(StreamView stream) && stream.hasProducers()) {
             report(
@@ -86,7 +89,10 @@ final class KeyWriter {
         return refused;
     }
 
-    /** The deadline is set last, because writes after the key's expiry would create it again. */
+    /**
+     * Queues the writes that replace a key. The expiry time is set last: if the key expired midway,
+     * the remaining writes would create it again.
+     */
     private void replace(KeyState key, Writes writes) {
         if (key.value() instanceof Elements string
                 && string.type() == ValueType.STRING

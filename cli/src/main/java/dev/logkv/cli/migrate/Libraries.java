@@ -22,7 +22,7 @@ final class Libraries {
     private final Set<String> reported = new HashSet<>();
 
     /**
-     * Starts with none copied.
+     * Creates a copier of function libraries.
      *
      * @param replaces whether to overwrite another library of the same name in the target
      */
@@ -36,7 +36,7 @@ final class Libraries {
         return list(side).stream().flatMap(Libraries::codes).toList();
     }
 
-    /** Copies libraries, and deletes those of earlier calls that are not among them. */
+    /** Copies the given libraries, and deletes any other library that an earlier call copied. */
     void copy(List<byte[]> codes) {
         Map<String, byte[]> byName = new TreeMap<>();
         for (byte[] code : codes) {

@@ -26,7 +26,7 @@ final class Login {
                     "(?i)redis(?<tls>s)?://(?:(?<user>.*)@)?(?:\\[(?<ip>[\\p{XDigit}:.]+)]"
                             + "|(?<host>[\\w.-]+))(?::(?<port>\\d{1,5}))?(?:/(?<database>\\d{1,9})?)?");
 
-    /** The files that the options name. */
+    /** The password and TLS files given on the command line. */
     record Secrets(
             @Nullable Path password,
             @Nullable Path authorities,
@@ -65,7 +65,7 @@ final class Login {
         tls = null;
     }
 
-    /** Checks a URL and reads the files. */
+    /** Creates a login by parsing a URL and reading the password and TLS files. */
     static Login of(String side, String url, Secrets files, Streams streams) throws IOException {
         Matcher parts = URL.matcher(url);
         if (!parts.matches()) {
@@ -78,7 +78,7 @@ final class Login {
         return new Login(side, parts, files, streams);
     }
 
-    /** Names the places that the password comes from. */
+    /** Returns the option and variable that can supply the password, for error messages. */
     String passwordSources() {
         return "--" + side + "-password-file or " + variable();
     }

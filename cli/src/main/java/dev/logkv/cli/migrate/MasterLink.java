@@ -9,8 +9,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reports an idle source that may lack its master's writes: a replica that is not linked throughout
- * the copy, or a master that becomes a replica. In a cluster, {@link SourceLosses} covers failover.
+ * Reports a source that may lack its master's writes: a replica that was not connected to its
+ * master throughout the copy, or a master that became a replica. For a cluster, {@link
+ * SourceLosses} detects failovers instead.
  */
 final class MasterLink {
 
@@ -23,7 +24,8 @@ final class MasterLink {
     /**
      * The source's role.
      *
-     * @param connection identifies a replica's link; empty if it has none, or does not show it
+     * @param connection the fields that identify a replica's connection to its master; empty if
+     *     {@code CLIENT LIST} shows no such connection
      */
     private record State(boolean isReplica, List<String> connection) {
         boolean isDetached() {
@@ -49,7 +51,9 @@ final class MasterLink {
         }
     }
 
-    /** Checks it after the verification. */
+    /**
+     * Checks that the source's role and master link are unchanged. Called after the verification.
+     */
     void check(Duration timeout) {
         if (first.isDetached()) {
             return;
@@ -66,8 +70,10 @@ final class MasterLink {
     }
 
     /**
-     * A link counts as up for a minute after a partition, and for ever below another replica that
-     * is cut off. Only the master's periodic ping proves that its earlier writes have arrived.
+     * Waits for the replica's offset to advance, and returns whether it did. Only the master's
+     * periodic ping proves that its earlier writes have arrived. The link status does not: it stays
+     * "up" for a minute after a partition, and forever if the upstream server is itself a
+     * disconnected replica.
      */
     private boolean hearsFromMaster(Duration timeout) {
         progress.say("the source is a replica; waiting for its master's next ping");

@@ -9,7 +9,10 @@ import java.util.regex.Pattern;
 record Match(String pattern, boolean overwrites, boolean onlyCompares) {
     private static final Pattern TOKEN = Pattern.compile("(?s)\\\\x\\p{XDigit}{2}|\\\\?.");
 
-    /** Returns the pattern for {@code SCAN}, which lacks the escapes that messages use in names. */
+    /**
+     * Returns the glob pattern for {@code SCAN}. Decodes the escapes with which messages print key
+     * names, such as {@code \xNN}, because {@code SCAN} does not understand them.
+     */
     byte[] glob() {
         var glob = new ByteArrayOutputStream();
         for (var token = TOKEN.matcher(pattern); token.find(); ) {

@@ -13,7 +13,9 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** What every kind of migration does: it checks the target, empties it, and explains failures. */
+/**
+ * The steps that all migrations share: checking the target, emptying it, and explaining failures.
+ */
 final class Migration implements AutoCloseable {
     /** A {@link ScanCopy}, a {@link FileCopy} or a {@link Follower}. */
     interface Work {
@@ -30,7 +32,7 @@ final class Migration implements AutoCloseable {
     private final Inventory to;
     private @Nullable Deployment openedSource;
 
-    /** What an early end leaves behind, or null before the first write. */
+    /** Describes the target's state if the migration stops now; null before the first write. */
     private volatile @Nullable String remains;
 
     Migration(
@@ -49,7 +51,7 @@ final class Migration implements AutoCloseable {
         report = new Report(progress);
     }
 
-    /** Says what an early end leaves behind. May be called by any thread. */
+    /** Describes the target's state if the migration stops now. May be called by any thread. */
     String state() {
         return Objects.requireNonNullElse(remains, "the target is unchanged");
     }
@@ -104,7 +106,10 @@ final class Migration implements AutoCloseable {
         }
     }
 
-    /** Returns whether the target has data, which may then be deleted. */
+    /**
+     * Returns whether the target has data that must be deleted first. Throws instead if it has data
+     * and either the source is empty or {@code --replace} was not given.
+     */
     boolean checkContent(BooleanSupplier isSourceEmpty, List<byte[]> replaced) {
         long keys = databases.targetKeyCount(to);
         long filled = filledCount(target, replaced);
@@ -129,7 +134,11 @@ final class Migration implements AutoCloseable {
         return buckets.stream().filter(bucket -> !BucketCopier.isEmpty(side, bucket)).count();
     }
 
-    /** Describes the target, and compares its clock with the source's, unless that is a file. */
+    /**
+     * Creates the {@link Destination}, and warns if the target's clock differs from the source's.
+     *
+     * @param source the source, or null if it is a file
+     */
     Destination destination(@Nullable Deployment source) {
         var clocks = new Clocks(source, target);
         long shift = clocks.largestShift();
@@ -144,7 +153,10 @@ final class Migration implements AutoCloseable {
         return new Destination(target, databases, clocks, progress, report);
     }
 
-    /** Empties the target and these buckets if it has data. */
+    /**
+     * Marks the target as incomplete. If it has data, empties its selected databases and the given
+     * buckets.
+     */
     void beginWriting(boolean isOccupied, List<byte[]> buckets) {
         remains = "the target is incomplete; repeat the command with --replace";
         if (isOccupied) {

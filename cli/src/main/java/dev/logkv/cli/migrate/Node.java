@@ -28,21 +28,21 @@ final class Node implements AutoCloseable {
     private static final int CONNECT_MILLIS_MAX = 10_000;
     private static final int OUTPUT_BUFFER_BYTES = 64 << 10;
 
-    /** Far more than any reply nests, and far less than overflows the stack. */
+    /** The maximum nesting depth of a reply: ample for real replies, and safe for the stack. */
     private static final int DEPTH_MAX = 32;
 
-    /** Strings up to this size are not worth a temporary file. */
+    /** Strings up to this size are always read onto the heap, never into a temporary file. */
     private static final int UNMAPPED_BYTES_MAX = 1024;
 
     private static final Pattern TEMPORARY =
             Pattern.compile("(MOVED|ASK|TRYAGAIN|CLUSTERDOWN|UNKNOWN|LOADING|BUSY|MASTERDOWN)\\b");
 
-    /** Errors that every further key would get too. */
+    /** Matches errors that abort the migration, because every later key would fail too. */
     private static final Pattern FATAL =
             Pattern.compile(
                     "(DISKFULL|MISCONF|IOERR|READONLY|NOREPLICAS|DENIED|OOM command not allowed)\\b");
 
-    /** For what replication sends, which is not a reply. */
+    /** The connection's input, exposed so that callers can read the replication stream. */
     final RespInput input;
 
     private final Login login;
@@ -51,7 +51,7 @@ final class Node implements AutoCloseable {
     private final OutputStream output;
     private int database;
 
-    /** What {@link #receive} throws once it has read all that it can. */
+    /** A deferred failure, which {@link #receive} throws after reading the available replies. */
     private @Nullable Outage outage;
 
     /** The position of the input up to which the current replies may be held on the heap. */
@@ -125,13 +125,16 @@ final class Node implements AutoCloseable {
     /**
      * Reads replies. An {@link Outage} is thrown only after the last one.
      *
-     * @throws Refusal if they have more than about this many bytes
+     * @throws Refusal if the replies exceed about {@code bytesMax} bytes
      */
     List<Reply> receive(int count, long bytesMax) {
         return receive(count, bytesMax, null);
     }
 
-    /** With an arena, strings beyond the limit are not refused, but mapped from temporary files. */
+    /**
+     * Reads replies. If an arena is given, strings that exceed {@code bytesMax} are written to
+     * temporary files and mapped into the arena, instead of being refused.
+     */
     List<Reply> receive(int count, long bytesMax, @Nullable Arena arena) {
         if (outage != null) {
             throw outage;
@@ -205,7 +208,10 @@ final class Node implements AutoCloseable {
         socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
     }
 
-    /** Returns an error reply that concerns one command, and throws for any other. */
+    /**
+     * Converts an error reply to a {@link Refusal} if it concerns only one command. Throws {@link
+     * Outage} for a transient error, and {@link CommandFailure} for a fatal one.
+     */
     Refusal refusal(String error) {
         String message = name + " replies: " + error;
         // At its memory limit, Redis refuses to queue even the reads of a transaction.
@@ -240,7 +246,7 @@ final class Node implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException _) {
-            // Every write that counts has been acknowledged.
+            // Harmless: the migration relies only on writes that were already acknowledged.
         }
     }
 }

@@ -3,8 +3,8 @@ package dev.logkv.cli.migrate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A failure that may pass, such as a broken connection or an election. Any write of the failed
- * pipeline may or may not have been applied.
+ * A transient failure, such as a broken connection or an election. Any write of the failed pipeline
+ * may or may not have been applied.
  */
 final class Outage extends RuntimeException {
 

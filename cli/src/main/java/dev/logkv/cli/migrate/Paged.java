@@ -6,13 +6,16 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** A cursor over an ordered sequence whose pages are requested after their last element. */
+/** A cursor that reads an ordered sequence in pages, each starting after the last element read. */
 final class Paged<T> {
 
     /** Reads pages. */
     interface Source<T> {
 
-        /** Returns up to this many elements after one, or from the start if that is null. */
+        /**
+         * Returns up to {@code count} elements that follow {@code after}, or the first elements if
+         * {@code after} is null.
+         */
         List<T> read(@Nullable T after, int count, Pager pager);
     }
 

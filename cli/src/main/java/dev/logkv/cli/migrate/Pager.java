@@ -4,14 +4,17 @@ import java.util.function.IntFunction;
 
 /**
  * Chooses how many elements to read at once, so that pages have a bounded size in bytes. The count
- * follows the sizes of earlier pages. A page that is too large all the same is abandoned while it
+ * adapts to the sizes of earlier pages. A page that still turns out too large is abandoned while it
  * arrives, and requested again with fewer elements.
  */
 final class Pager {
 
     private static final long PAGE_BYTES = 512 << 10;
 
-    /** Tiny elements take about four times as much heap as they do in a reply. */
+    /**
+     * The reply size at which a page is abandoned. It is kept low because tiny elements take about
+     * four times as much space on the heap as in a reply.
+     */
     private static final long PAGE_BYTES_MAX = 4 * PAGE_BYTES;
 
     private static final int FIRST_COUNT = 256;
@@ -32,7 +35,8 @@ final class Pager {
     /**
      * Reads a page.
      *
-     * @param read takes the count, and passes this pager to {@link Deployment#run}
+     * @param read reads the given number of elements; it must pass this pager to {@link
+     *     Deployment#run}
      * @throws Refusal if even one element is too large
      */
     <T> T next(IntFunction<T> read) {

@@ -18,7 +18,7 @@ final class ProgressReporter implements AutoCloseable {
 
     private static final Duration LINE_INTERVAL = Duration.ofSeconds(3);
 
-    /** So that one attempt that takes longer than the timeout does not use it up. */
+    /** The minimum number of attempts, even if a single slow attempt exceeds the retry timeout. */
     private static final int ATTEMPTS_MIN = 3;
 
     private final Streams streams;
@@ -61,12 +61,12 @@ final class ProgressReporter implements AutoCloseable {
         lineNanos = pace.nanos();
     }
 
-    /** Sets the counter of the bytes that later phases read. */
+    /** Sets the counter from which progress lines take the number of bytes read. */
     void measure(LongSupplier bytes) {
         readBytes = bytes;
     }
 
-    /** Starts a phase that has no end to measure, and prints a line every few seconds. */
+    /** Starts an open-ended phase, which prints the given status line every few seconds. */
     void describe(Supplier<String> line) {
         bar.close();
         bar = ProgressBar.none();
@@ -78,7 +78,12 @@ final class ProgressReporter implements AutoCloseable {
         return done;
     }
 
-    /** Counts finished keys: 0 for a page of a large one, and fewer than 0 to repeat some. */
+    /**
+     * Updates the progress display and checks for Ctrl-C.
+     *
+     * @param keys the number of newly finished keys; 0 while working on a large key, or negative if
+     *     keys must be processed again
+     */
     void advance(long keys) {
         streams.checkInterrupted();
         done += keys;

@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Verifies the changed keys while the source is busy, and copies those again that differ. */
+/** Compares changed keys on both sides while the source is in use, and recopies any that differ. */
 final class Reconciler {
-    /** Collections of this many elements take too long to compare in every pass. */
+    /** The element count from which a collection is too slow to compare fully in every pass. */
     private static final long LARGE_COUNT = 20_000;
 
     private final Destination target;
@@ -139,7 +139,11 @@ final class Reconciler {
                         name.name(), deadline, target.reader.deadline(name.name()), true);
     }
 
-    /** Consumer groups and field deadlines can differ although every command has succeeded. */
+    /**
+     * Returns the command that reads a large collection's length, or null if the key must always be
+     * compared in full. Keys with consumer groups or expiring fields always are, because they can
+     * differ even if every replayed command succeeded.
+     */
     private static @Nullable Request lengthIfLarge(KeyState key) {
         if (key.value() instanceof KeyState.Stream(StreamView stream)
                 && stream.groups().isEmpty()

@@ -13,18 +13,21 @@ import java.util.stream.Collectors;
 
 /**
  * The source's commands that the target refuses. Their keys are copied again, so the data agrees,
- * but the application would get the same errors after the switch. Each is therefore a problem,
- * unless the user has accepted it.
+ * but the application would get the same errors after the switch. Each refused command is therefore
+ * reported as a problem, unless the user has accepted it.
  */
 final class RefusedCommands {
 
-    /** The name under which transactions and scripts count that span the target's slots. */
+    /** The command name reported for transactions and scripts that span several hash slots. */
     static final String TRANSACTION = "MULTI";
 
     private static final List<String> SCRIPT_COMMANDS =
             List.of("eval", "evalsha", "eval_ro", "evalsha_ro", "fcall", "fcall_ro");
 
-    /** Errors that only show that a key differs, as after a lost command or an early expiry. */
+    /**
+     * Matches errors caused by a key's content, as after a lost command or an early expiry. They
+     * are not counted, because the target does support the command.
+     */
     private static final Pattern ABOUT_CONTENT =
             Pattern.compile(
                     "replies: (WRONGTYPE|NOGROUP|BUSYGROUP|BUSYKEY|INVALIDOBJ|ERR (no such key"
@@ -55,14 +58,17 @@ final class RefusedCommands {
         }
     }
 
-    /** Only the effects of scripts are replicated, so the target is asked whether it runs any. */
+    /**
+     * Checks that the target accepts scripts, if the source has run any since the last call.
+     * Replaying cannot reveal this, because only the effects of scripts are replicated.
+     */
     void checkScripts() {
         long before = scriptCount;
         scriptCount = target.progress.retry(this::countScripts);
         if (scriptCount > before) {
             Request script = Request.keyless("EVAL", "return 1", 0);
             Refusal refusal = target.progress.retry(() -> target.deployment.call(script)).refusal();
-            // This command's user need not be allowed to run them.
+            // Ignore NOPERM: the migration's user may lack a permission that the application has.
             if (refusal != null && !refusal.reason().contains("NOPERM")) {
                 add("EVAL", scriptCount - before, refusal);
             }
@@ -82,7 +88,7 @@ final class RefusedCommands {
                         .collect(Collectors.joining(", ", "; the target has refused ", ""));
     }
 
-    /** Prints the count and the reason of each. */
+    /** Prints how often and why each command was refused. */
     void print() {
         tallies.values().forEach(this::print);
     }
@@ -101,7 +107,7 @@ final class RefusedCommands {
                     new Tally(command, old.count() + count, old.reason(), old.isAccepted()));
             return;
         }
-        // The error for an unknown command quotes the application's data.
+        // Cut off the arguments that an "unknown command" error quotes: they are application data.
         String reason = refusal.reason().split(", with args beginning", 2)[0];
         tallies.put(command, new Tally(command, count, reason, accepted.contains(command)));
         if (!accepted.contains(command)) {

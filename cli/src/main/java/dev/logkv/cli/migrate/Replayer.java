@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class Replayer {
     private static final Set<String> EXPIRY_COMMANDS = Set.of("DEL", "UNLINK", "HDEL");
 
-    /** A request, with the name under which its refusal counts. */
+    /** A queued request, with the command name to report if the target refuses it. */
     private record Queued(String name, Request request) {}
 
     private final ReplicaLink link;
@@ -38,7 +38,10 @@ final class Replayer {
     /** The offset after the last command of the pipeline. */
     private long queuedOffset;
 
-    /** Null outside a transaction, and once there is no need to watch its slots. */
+    /**
+     * Tracks the hash slots of the current transaction. Null outside a transaction, if the target
+     * is not a cluster, or once the transaction is known to span slots.
+     */
     private @Nullable TransactionSlots transaction;
 
     private int database;
@@ -48,9 +51,9 @@ final class Replayer {
     private long currentNanos;
 
     /**
-     * Starts at the snapshot.
+     * Creates a replayer that starts at the snapshot's replication offset.
      *
-     * @param snapshotNanos when that was requested
+     * @param snapshotNanos the time at which the snapshot was requested
      */
     Replayer(
             ReplicaLink link,
@@ -96,7 +99,11 @@ final class Replayer {
         return Pace.REAL.nanos() - currentNanos;
     }
 
-    /** Returns the number of write commands so far, or of those that expiry cannot have caused. */
+    /**
+     * Returns the number of replicated write commands so far.
+     *
+     * @param withDeletions whether to include deletions, which may be caused by expiry
+     */
     long changeCount(boolean withDeletions) {
         return changeCount - (withDeletions ? 0 : deletionCount);
     }
@@ -112,7 +119,10 @@ final class Replayer {
         return startOffset + input.position();
     }
 
-    /** A transaction's commands are applied singly: they may span the target's shards. */
+    /**
+     * Applies one replicated command. {@code MULTI} and {@code EXEC} are not forwarded, because a
+     * transaction may span the target's shards.
+     */
     private void apply(Replicated command) {
         switch (command.name()) {
             case "PING", "REPLCONF", "PUBLISH", "SPUBLISH", "SCRIPT" -> {}
@@ -178,7 +188,9 @@ final class Replayer {
             keys.forEach(key -> record(new KeyName(database, key), false));
             record(new KeyName(command.writtenDatabase(database), keys.getLast()), false);
             if (!target.databases.isAll()) {
-                return; // the number may be that of another application's database in the target
+                // Do not forward the command: in the target, its database number may belong to
+                // another application. The Reconciler copies the keys instead.
+                return;
             }
         }
         boolean fits = command.requestBytes() <= target.requestBytesMax;

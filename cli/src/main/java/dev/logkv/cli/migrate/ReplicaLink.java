@@ -17,18 +17,24 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection on which the source treats this command as its replica. After the snapshot, a
- * thread receives the replication stream into a {@link Spool}, however slow the target is, so that
- * the source need not buffer it. That thread also reconnects.
+ * A replication connection to the source, on which this process acts as a replica. After the
+ * snapshot, a thread receives the replication stream into a {@link Spool}, however slow the target
+ * is, so that the source need not buffer it. That thread also reconnects.
  */
 final class ReplicaLink implements AutoCloseable {
     private static final Pattern FULL = Pattern.compile("\\+FULLRESYNC (\\w+) (\\d{1,18})");
     private static final Pattern PARTIAL = Pattern.compile("\\+CONTINUE(?: (\\w+))?");
 
-    /** A diskless snapshot has no length, and ends with the mark that follows this. */
+    /**
+     * The header prefix of a diskless snapshot, whose length is not known in advance. The rest of
+     * the header is a delimiter that marks the snapshot's end.
+     */
     private static final String MARKED = "$EOF:";
 
-    /** After a diskless snapshot, the stream starts only at an acknowledgement. */
+    /**
+     * The interval between {@code REPLCONF ACK}s. It is short because, after a diskless snapshot,
+     * the source waits for an acknowledgement before it starts the stream.
+     */
     private static final Duration ACK_INTERVAL = Duration.ofMillis(100);
 
     private final Login login;
@@ -54,7 +60,8 @@ final class ReplicaLink implements AutoCloseable {
     }
 
     /**
-     * Receives a snapshot into a file, and starts receiving the stream. Repeat it after an outage.
+     * Receives a snapshot into a file, and starts receiving the stream. May be called again if it
+     * throws an {@link Outage}.
      */
     void start(FileChannel file) {
         Node link = connect();
@@ -110,7 +117,7 @@ final class ReplicaLink implements AutoCloseable {
         return spool.read(buffer, 0, buffer.length);
     }
 
-    /** Throws what has ended the receiving thread, if anything has. */
+    /** Rethrows the failure of the receiving thread, if it has failed. */
     void check() {
         progress.advance(0);
         if (hasReconnected) {
@@ -209,7 +216,11 @@ final class ReplicaLink implements AutoCloseable {
         }
     }
 
-    /** A source that has restarted may be empty, and the target then has the only copy. */
+    /**
+     * Handles the {@code PSYNC} reply after a reconnect. If the source cannot resume and has a new
+     * replication id, this fails instead of taking a new snapshot: a restarted source may be empty,
+     * and the target then has the only copy of the data.
+     */
     private void resume(String reply) {
         Matcher partial = PARTIAL.matcher(reply);
         Matcher full = FULL.matcher(reply);
@@ -231,8 +242,8 @@ final class ReplicaLink implements AutoCloseable {
         disconnect();
         var link = new Node(login, login.endpoint, timeout);
         node = link;
-        // Valkey limits a snapshot to what the replica's version can read. Redis refuses the
-        // option.
+        // Announce a very high version, because Valkey limits a snapshot to what the replica's
+        // version can read. Redis refuses that option, so its reply is ignored.
         link.send(
                 List.of(
                         Request.keyless("REPLCONF", "capa", "eof", "capa", "psync2"),

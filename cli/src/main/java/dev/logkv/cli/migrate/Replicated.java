@@ -9,13 +9,13 @@ import java.util.Locale;
 /**
  * A command of the replication stream.
  *
- * @param name in upper case
- * @param words the name and the arguments; only the first ones if all would not fit in memory
- * @param wordCount how many there were
- * @param requestBytes the size of all, as in {@link Request#bytes}
+ * @param name the command name in upper case
+ * @param words the name and the arguments, truncated if they do not all fit in memory
+ * @param wordCount the number of words before truncation
+ * @param requestBytes the size before truncation, as in {@link Request#bytes}
  */
 record Replicated(String name, List<byte[]> words, long wordCount, long requestBytes) {
-    /** What a word takes on this command's heap, beyond what it counts in a request. */
+    /** The heap overhead per word, in addition to the size that {@link Request#bytes} counts. */
     private static final int WORD_OVERHEAD_BYTES = 32;
 
     static Replicated read(RespInput input, long bytesMax) throws IOException {
@@ -46,7 +46,7 @@ record Replicated(String name, List<byte[]> words, long wordCount, long requestB
         return words.size() == wordCount;
     }
 
-    /** Returns a word, which the migration cannot do without. */
+    /** Returns the word at an index, or throws {@link Resync} if it was dropped to save memory. */
     byte[] word(long index) {
         if (index >= words.size()) {
             throw new Resync(
@@ -59,14 +59,14 @@ record Replicated(String name, List<byte[]> words, long wordCount, long requestB
         return (int) RespInput.number(':', ":" + keyword(word(index)));
     }
 
-    /** Returns the time that an {@code XCLAIM} gives to its entry, and otherwise 0. */
+    /** Returns the delivery time that an {@code XCLAIM} sets, or 0 for any other command. */
     long deliveryMillis() {
         return name.equals("XCLAIM") && wordCount > 7 && keyword(word(6)).equals("TIME")
                 ? RespInput.number(':', ":" + keyword(word(7)))
                 : 0;
     }
 
-    /** Returns whether it writes to a database that an argument names. */
+    /** Returns whether this command writes to a database that an argument names. */
     boolean namesDatabase() {
         return writtenDatabase(-1) >= 0;
     }
@@ -81,15 +81,17 @@ record Replicated(String name, List<byte[]> words, long wordCount, long requestB
     }
 
     /**
-     * Returns whether it sets the deadline of a field, which may pass before it is changed again.
+     * Returns whether this command may set a hash field's expiry time. Such a field may expire in
+     * the target before a later change to it is replayed.
      */
     boolean expiresFields() {
         return name.startsWith("H") && name.contains("EX");
     }
 
     /**
-     * Returns it for the target. A stream's options are left out if they have had their effect, and
-     * only a replica or a newer server would accept them.
+     * Returns this command as a request for the target. Omits the options of {@code XADD} and
+     * {@code XTRIM} that no longer affect the result and that only a replica or a newer server
+     * accepts.
      */
     Request request(byte[] route) {
         if (!name.equals("XADD") && !name.equals("XTRIM")) {

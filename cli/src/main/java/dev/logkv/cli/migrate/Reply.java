@@ -18,7 +18,7 @@ record Reply(@Nullable Object value) {
         return value instanceof Refusal refusal ? refusal : null;
     }
 
-    /** Throws the error, if it is one. */
+    /** Throws the {@link Refusal} if this reply is an error. */
     void check() {
         if (value instanceof Refusal refusal) {
             throw refusal;

@@ -9,7 +9,7 @@ import java.util.List;
 /** A command with its arguments, and the key or bucket that routes it in a cluster. */
 final class Request {
 
-    /** What a LogKV server counts for each argument, besides its length. */
+    /** The overhead per argument that a LogKV server counts towards a request's size. */
     static final int ARGUMENT_OVERHEAD_BYTES = 32;
 
     private static final byte[] LINE_END = {'\r', '\n'};
@@ -27,7 +27,7 @@ final class Request {
         return new Request(key).add(command, key).add(arguments);
     }
 
-    /** Returns any command, for the node that has a key. */
+    /** Returns a command that is routed to the node that owns {@code key}. The key is not sent. */
     static Request near(byte[] key, Object... words) {
         return new Request(key).add(words);
     }
@@ -50,7 +50,7 @@ final class Request {
         return this;
     }
 
-    /** Returns the memory that a server needs to receive it. */
+    /** Returns the memory that a server needs to receive this request. */
     long bytes() {
         return bytes;
     }

@@ -7,7 +7,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
-/** Reads the lines and strings of RESP2 and counts their bytes. It need not hold a string whole. */
+/**
+ * Reads the lines and strings of RESP2 and counts their bytes. Large strings can be streamed in
+ * parts.
+ */
 final class RespInput {
     /** Like {@link java.io.InputStream#read(byte[])}. */
     interface Source {
@@ -49,7 +52,7 @@ final class RespInput {
         return filledBytes - (to - from);
     }
 
-    /** Reads a line without its end. */
+    /** Reads a line and strips its terminator. */
     String line() throws IOException {
         var line = new StringBuilder();
         for (int next = next(); next != '\n'; next = next()) {

@@ -52,7 +52,7 @@ public final class SavedData {
             List<Path> files, Path directory, ServerOptions.Builder template, Streams streams)
             throws IOException {
         var data = new SavedData(streams);
-        // Reads find only what this process has just written, so they need not verify it.
+        // Skip checksum verification on reads, since this process has just written all the data.
         Options options =
                 template.build()
                         .storeOptions()

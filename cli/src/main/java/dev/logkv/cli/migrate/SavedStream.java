@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A stream of a snapshot or of a payload. */
+/** A Redis stream read from an RDB snapshot or a {@code DUMP} payload. */
 final class SavedStream implements StreamView {
     private final RdbStream stream;
     private final ProgressReporter progress;

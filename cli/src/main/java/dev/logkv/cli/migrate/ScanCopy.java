@@ -234,9 +234,9 @@ final class ScanCopy {
     }
 
     /**
-     * Removes the health counter from a batch. It is in database 0 of each side. If another
-     * database is copied to database 0, a key of that name in the source is data, and stays in the
-     * batch.
+     * Returns a batch without the health check's counter key, which is in database 0 on each side.
+     * A source key with the same name in another database is ordinary data and is kept, even if
+     * that database is copied to database 0.
      */
     private List<KeyState> withoutCounter(int database, List<KeyState> batch) {
         Predicate<KeyState> isInDatabase0 =

@@ -33,7 +33,11 @@ final class ScannedKeys {
         }
     }
 
-    /** What a pipeline has read of a key: its whole value, unless that is null. */
+    /**
+     * The result of a key's first, pipelined read.
+     *
+     * @param whole the complete value, or null if it must be read separately
+     */
     private record Preview(TypedKey key, @Nullable Page whole, Reply deadline) {}
 
     private final Deployment source;
@@ -57,7 +61,7 @@ final class ScannedKeys {
         return new KeyScan(source, pattern, progress).run(names -> visit(types(names), visitor));
     }
 
-    /** Returns those of some keys that the source lacks. */
+    /** Returns a {@link KeyState} without a value for each given key that the source lacks. */
     List<KeyState> absentAmong(List<byte[]> names) {
         return types(names).stream()
                 .filter(key -> key.is("none"))
@@ -94,17 +98,21 @@ final class ScannedKeys {
         return sum;
     }
 
-    /** Reads as many keys as their sizes allow. */
+    /** Reads the first keys of a list, as many as fit in the size limit for one pipeline. */
     private List<Preview> firstPreviews(List<TypedKey> keys) {
         try {
             return pager.next(
                     count -> previews(keys.subList(0, Math.min(count, keys.size())), true));
         } catch (Refusal _) {
-            return previews(keys.subList(0, 1), false); // its first page is too large
+            // Even one key's first page is too large, so read only that key's deadline.
+            return previews(keys.subList(0, 1), false);
         }
     }
 
-    /** The deadline comes last, so that it reveals a key that expired before its value was read. */
+    /**
+     * Reads the first page and the deadline of each key in one pipeline. The deadline is read
+     * second, so that it reveals a key that expired before its value was read.
+     */
     private List<Preview> previews(List<TypedKey> keys, boolean withValues) {
         List<Request> requests = new ArrayList<>();
         for (TypedKey key : keys) {
@@ -125,7 +133,10 @@ final class ScannedKeys {
         return previews;
     }
 
-    /** An error is left to the reader of large values, which can ask for smaller pages. */
+    /**
+     * Returns the page if the reply holds the complete value, or else null. An error also yields
+     * null, so that the value is read again later, in smaller pages if necessary.
+     */
     private static @Nullable Page whole(ValueType type, Reply reply) {
         Page page =
                 reply.refusal() == null ? type.page(reply, ValueType.START, PREVIEW_COUNT) : null;

@@ -38,7 +38,7 @@ final class Snapshot {
     /**
      * Checks the whole file.
      *
-     * @param name for messages
+     * @param name the file's name in messages
      */
     Snapshot(MemorySegment content, String name, Databases databases, ProgressReporter progress) {
         this.databases = databases;
@@ -120,7 +120,10 @@ final class Snapshot {
         }
     }
 
-    /** Modules that are loaded but unused save a few counters. */
+    /**
+     * Reports the data that is not copied. Module state without strings causes only a warning,
+     * because even an unused module saves a few counters.
+     */
     private void reportOmissions(Report report) {
         for (RdbFile.ModuleState module : modules) {
             if (module.hasStrings()) {
@@ -140,7 +143,10 @@ final class Snapshot {
         }
     }
 
-    /** Visits the keys with their database selected. Returns how many had expired by a time. */
+    /**
+     * Visits the unexpired keys in batches, after selecting each batch's database in the target.
+     * Returns the number of keys skipped because they expired before {@code now}.
+     */
     private long inBatches(
             String phase,
             Destination target,
@@ -174,7 +180,10 @@ final class Snapshot {
         return expired;
     }
 
-    /** Skips other databases, and empty collections, as Redis does. */
+    /**
+     * Returns the next key of a selected database, or null at the end. Skips empty collections, as
+     * Redis does.
+     */
     private RdbFile.@Nullable Key nextKey(RdbFile file) {
         for (RdbFile.Part part = file.next(); part != null; part = file.next()) {
             progress.advance(0);

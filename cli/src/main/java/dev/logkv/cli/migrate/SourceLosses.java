@@ -5,8 +5,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Detects that a server may have lost keys. The verification cannot: if a key disappears before it
- * is copied, both sides agree. LogKV loses no keys in a restart.
+ * Detects whether the source may have lost keys through a restart, failover or eviction.
+ * Verification misses such losses, because a key that disappears before it is copied is absent on
+ * both sides. Restarts of a LogKV source are ignored, since they lose no keys.
  */
 final class SourceLosses {
 
@@ -21,7 +22,7 @@ final class SourceLosses {
         evictions = evictions();
     }
 
-    /** Returns why keys may be missing by now, if they may. */
+    /** Describes the keys that may have been lost since the copy began, if any. */
     Optional<String> since() {
         if (!runs().equals(runs)) {
             return Optional.of("any keys that it has lost in a restart or failover meanwhile");

@@ -17,18 +17,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads keys of the busy source in one transaction with its replication offset. Once the stream has
- * been applied up to that offset, the target must hold exactly what was read.
+ * Reads keys and the replication offset from the live source in a single transaction. Once the
+ * replication stream has been applied up to that offset, the target must hold exactly the values
+ * read.
  */
 final class SourceProbe implements AutoCloseable {
     /** Payloads beyond this many bytes in one transaction go to a temporary file. */
     private static final long HEAP_BYTES_MAX = 4 << 20;
 
     /**
-     * What a transaction has read.
+     * The result of one read transaction.
      *
-     * @param lengths the replies for the keys of which only the length was asked. Their states have
-     *     no value
+     * @param lengths the length replies for keys whose content was not read, and whose {@link
+     *     KeyState} therefore has no value
      */
     record Sample(long offset, List<KeyState> keys, Map<KeyState, Reply> lengths) {}
 
@@ -60,7 +61,9 @@ final class SourceProbe implements AutoCloseable {
         return offset(source.call(Request.keyless("INFO", "replication")));
     }
 
-    /** Splits keys of one database, so that no transaction occupies the source for long. */
+    /**
+     * Splits keys of one database into batches, so that no transaction blocks the source for long.
+     */
     List<List<KeyName>> split(List<KeyName> keys) {
         source.select(keys.getFirst().database());
         List<Reply> sizes =
@@ -88,9 +91,10 @@ final class SourceProbe implements AutoCloseable {
     }
 
     /**
-     * Reads keys of one database; of trusted ones, only the length and the deadline.
+     * Reads keys of one database. For a trusted key (see {@link ChangedKeys}), reads only the
+     * length and the expiry time.
      *
-     * @param arena keeps large values mapped
+     * @param arena the arena into which large values are mapped from temporary files
      */
     Sample read(List<KeyName> keys, ChangedKeys changed, Arena arena) {
         link.check();

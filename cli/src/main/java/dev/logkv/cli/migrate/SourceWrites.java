@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SourceWrites {
 
-    /** What a master sends to its replicas for an expired key. */
+    /** The commands that a master sends to its replicas for an expired key. */
     static final Set<String> EXPIRY_COMMANDS = Set.of("del", "unlink", "hdel");
 
     private static final int ATTEMPTS_MAX = 100;
@@ -40,8 +40,8 @@ final class SourceWrites {
     private final Map<Endpoint, Counts> before = new HashMap<>();
 
     /**
-     * Records each master's command counts, with which {@link #since} compares later ones. {@code
-     * counter} is the key of {@code --health-counter}, if any.
+     * Records each master's command counts, as the baseline for {@link #since}. {@code counter} is
+     * the key of {@code --health-counter}, if any.
      */
     SourceWrites(Deployment source, byte @Nullable [] counter) {
         this.counter = counter;

@@ -14,7 +14,7 @@ import java.util.Deque;
 
 /**
  * A queue of bytes in temporary files, which are deleted once they have been read. One thread may
- * append while another reads. A read does not wait: it finds the end if the queue is empty.
+ * append while another reads. A read never waits for data: it returns -1 if the queue is empty.
  */
 final class Spool extends InputStream {
     private static final long FILE_BYTES = 64 << 20;

@@ -35,7 +35,7 @@ final class StreamCopier {
     private final List<Group> groups;
     private long entryCount;
 
-    /** The placeholders before the first entry. */
+    /** The number of placeholders before the first real entry. */
     private long leadingCount;
 
     private long innerCount;
@@ -50,7 +50,7 @@ final class StreamCopier {
 
     void run() {
         Map<String, String> counters = source.counters();
-        // The only way to create a stream without an entry.
+        // Create an empty stream by creating a temporary group with MKSTREAM.
         group("CREATE", "create", "0", "MKSTREAM");
         group("DESTROY", "create");
         merge(this::addEntry, this::addPlaceholder);
@@ -63,7 +63,7 @@ final class StreamCopier {
             setId.add("ENTRIESADDED", added, "MAXDELETEDID", deleted);
         }
         writes.add(setId);
-        // Last, because a server may limit it to the number of entries that were added.
+        // Set the groups' positions last, because a server may cap ENTRIESREAD at ENTRIESADDED.
         groups.forEach(this::setPosition);
     }
 
@@ -158,8 +158,9 @@ final class StreamCopier {
     }
 
     /**
-     * The leading ones are trimmed, because {@code XDEL} would set the largest deleted id, which
-     * {@code XSETID} cannot reset to 0-0.
+     * Removes the placeholders. Those before the first real entry are removed with {@code XTRIM},
+     * because {@code XDEL} would raise the stream's largest deleted id, which {@code XSETID} cannot
+     * reset to 0-0.
      */
     private void removePlaceholders() {
         for (long left = leadingCount; left > 0; ) {

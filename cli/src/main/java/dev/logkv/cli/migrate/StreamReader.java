@@ -12,7 +12,7 @@ import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a stream on one side, with commands that Redis 6.0 has too. */
+/** Reads a Redis stream from the source or the target, using only commands that Redis 6.0 has. */
 final class StreamReader implements StreamView {
     private final Deployment side;
     private final byte[] key;
@@ -55,7 +55,10 @@ final class StreamReader implements StreamView {
         return null;
     }
 
-    /** Leaves out the consumer that the target needs for released entries. */
+    /**
+     * Returns the consumers that have a non-empty name. The copy creates an unnamed consumer in the
+     * target to own the entries that {@code XNACK} has released.
+     */
     private static Set<ByteBuffer> named(Set<ByteBuffer> consumers) {
         return consumers.stream().filter(ByteBuffer::hasRemaining).collect(Collectors.toSet());
     }
@@ -136,7 +139,8 @@ final class StreamReader implements StreamView {
         long now = replies.getFirst().millis();
         List<Pending> pending = new ArrayList<>();
         for (Reply entry : replies.getLast().list()) {
-            long idle = entry.at(2).number(); // -1 if it was released
+            // -1 if XNACK has released the entry
+            long idle = entry.at(2).number();
             pending.add(
                     new Pending(
                             id(entry.at(0)),

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A stream that can be read more than once: one in a server, or one in RDB form. */
+/** A Redis stream that can be read repeatedly, from either a server or RDB data. */
 interface StreamView {
     // The names of the counters in XINFO STREAM.
     String LENGTH = "length";
@@ -33,7 +33,10 @@ interface StreamView {
      */
     record Pending(EntryId id, ByteBuffer consumer, long time, long deliveries) {}
 
-    /** Returns the length and the last id, and since Redis 7.0 the other two counters. */
+    /**
+     * Returns the stream's counters by name: {@link #LENGTH} and {@link #LAST_ID}, and since Redis
+     * 7.0 also {@link #ENTRIES_ADDED} and {@link #MAX_DELETED_ID}.
+     */
     Map<String, String> counters();
 
     Paged<Entry> entries();
@@ -45,7 +48,7 @@ interface StreamView {
 
     Paged<Pending> pending(Group group, Pager pager);
 
-    /** Returns whether it is known to have the ids by which {@code XADD IDMP} finds duplicates. */
+    /** Returns whether the stream is known to store deduplication ids for {@code XADD IDMP}. */
     default boolean hasProducers() {
         return false;
     }

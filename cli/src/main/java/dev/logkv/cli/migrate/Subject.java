@@ -9,7 +9,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What a problem concerns: a key, a database, a bucket, an entry of one, or else the source. */
+/** The subject of a reported problem: a key, database, bucket, bucket entry or the whole source. */
 @SuppressWarnings("ArrayRecordComponent") // compared by digest
 record Subject(@Nullable Integer database, byte @Nullable [] bucket, byte @Nullable [] key) {
 
@@ -17,7 +17,7 @@ record Subject(@Nullable Integer database, byte @Nullable [] bucket, byte @Nulla
 
     private static final int SHOWN_BYTES_MAX = 256;
 
-    /** Quotes, and characters that are invisible or change the direction or the line. */
+    /** Matches quotes, invisible characters, text direction marks and line separators. */
     private static final Pattern MISLEADING = Pattern.compile("['\\p{Cf}\\p{Zl}\\p{Zp}]");
 
     static Subject database(int index) {
@@ -52,7 +52,7 @@ record Subject(@Nullable Integer database, byte @Nullable [] bucket, byte @Nulla
                 + (name.length > SHOWN_BYTES_MAX ? "..." : "");
     }
 
-    /** Returns a short value that identifies it. */
+    /** Returns a fixed-size hash that identifies this subject. */
     UUID digest() {
         byte[] place = (place() + (key == null ? "" : "/")).getBytes(StandardCharsets.UTF_8);
         byte[] name = key == null ? new byte[0] : key;

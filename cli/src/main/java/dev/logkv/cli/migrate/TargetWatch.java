@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Notices that the target may have lost keys after they were verified. Those are not read again
- * unless they change in the source.
+ * Detects whether the target may have lost keys through a restart, flush or eviction. Verification
+ * would miss that, because it rereads a key only if the key changes in the source.
  */
 final class TargetWatch {
     private static final List<String> WIPING_COMMANDS = List.of("flushall", "flushdb", "swapdb");
@@ -30,7 +30,10 @@ final class TargetWatch {
         countWipes();
     }
 
-    /** Throws {@link Resync} if copying again can undo a loss, and fails if it cannot. */
+    /**
+     * Checks the target for lost keys. Throws {@link Resync} if a new copy can repair the loss, and
+     * {@link CommandFailure} otherwise.
+     */
     void check() {
         if (!target.progress.retry(this::runs).equals(runs)) {
             throw new Resync("the target has restarted, and may have lost writes");
@@ -51,14 +54,17 @@ final class TargetWatch {
         countWipes();
     }
 
-    /** A cluster's nodes are left to {@link SourceLosses}. */
+    /**
+     * Returns a standalone target's run id, which changes at each restart. Returns an empty list
+     * for a cluster, whose restarts {@link SourceLosses} handles.
+     */
     private List<String> runs() {
         return target.deployment.topology().isCluster()
                 ? List.of()
                 : inventory.values("server", "run_id");
     }
 
-    /** Returns whether a master's count has grown since the last call. */
+    /** Returns whether any master has run one of {@link #WIPING_COMMANDS} since the last call. */
     private boolean countWipes() {
         Map<Endpoint, Long> now =
                 target.progress.retry(

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Which master has which slots. A standalone server has them all.
+ * The assignment of hash slots to masters. A standalone server owns all slots.
  *
  * @param owners the master of each range of slots, by its first slot
  * @param members the client ports of masters and replicas, with their node ids in a cluster
@@ -19,7 +19,7 @@ record Topology(NavigableMap<Integer, Endpoint> owners, Map<Endpoint, String> me
 
     static final int SLOTS = 16_384;
 
-    /** Of CRC-16/XMODEM, by which Redis Cluster hashes keys. */
+    /** The polynomial of CRC-16/XMODEM, with which Redis Cluster hashes keys. */
     private static final int POLYNOMIAL = 0x1021;
 
     static Topology standalone(Endpoint server) {
@@ -49,7 +49,11 @@ record Topology(NavigableMap<Integer, Endpoint> owners, Map<Endpoint, String> me
         return new Topology(owners, members);
     }
 
-    /** A node may not know its own address. Certificates usually have the host name, if any. */
+    /**
+     * Returns a node's address from its entry in {@code CLUSTER SLOTS}. With TLS, prefers the host
+     * name, which certificates usually contain. If the entry has no host, uses the queried node's
+     * host.
+     */
     private static Endpoint endpoint(Reply node, Endpoint asked, Login login) {
         Reply host = node.at(0);
         if (login.tls != null && node.list().size() > 3) {
@@ -71,7 +75,7 @@ record Topology(NavigableMap<Integer, Endpoint> owners, Map<Endpoint, String> me
         return isCluster() ? hashSlot(key) : 0;
     }
 
-    /** Hashes the text in a key's first braces, or the whole key if there is none. */
+    /** Returns a key's hash slot. If the key has a hash tag in braces, only the tag is hashed. */
     static int hashSlot(byte[] key) {
         String text = new String(key, StandardCharsets.ISO_8859_1);
         int open = text.indexOf('{');

@@ -6,18 +6,25 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The slots that one transaction or script of the source writes to. Its commands are replayed
- * singly, so a cluster accepts them even if it would refuse the whole.
+ * Tracks the hash slots that one transaction or script of the source writes to. Its commands are
+ * replayed one by one, so the replay alone would not reveal that a cluster refuses the transaction
+ * for spanning slots.
  */
 final class TransactionSlots {
 
-    /** A key for each of the first two slots. */
+    /** One sample key for each of the first two slots that the transaction uses. */
     private final Map<Integer, byte[]> keys = new HashMap<>();
 
-    /** Redis wraps some deletions of expired keys in a transaction of its own. */
+    /**
+     * Whether all commands so far are deletions. Such a transaction is ignored, because Redis
+     * itself wraps some deletions of expired keys in a transaction.
+     */
     private boolean hasOnlyDeletions = true;
 
-    /** Adds a command. Once two slots are used, returns a read that is refused if the whole is. */
+    /**
+     * Records a command's keys. Once the transaction spans two slots, returns an {@code EXISTS}
+     * request across both, which tests whether the target allows that. Otherwise returns null.
+     */
     @Nullable Request add(List<byte[]> commandKeys, boolean isDeletion) {
         hasOnlyDeletions &= isDeletion;
         for (int i = 0; i < commandKeys.size() && keys.size() < 2; i++) {

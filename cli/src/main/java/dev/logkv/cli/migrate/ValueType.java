@@ -22,15 +22,19 @@ enum ValueType {
     /** The bytes of a string that count as one element of a page. */
     private static final int STRING_UNIT_BYTES = 128;
 
-    /** Far below any server's limit for one command, even if each element is stored twice. */
+    /**
+     * The size at which a command is split. It is far below any server's limit, even if the server
+     * stores each element twice.
+     */
     private static final long REQUEST_BYTES = 64 << 10;
 
     /**
      * A part of a value.
      *
-     * @param items one range of a string, elements, or members that alternate with their values
+     * @param items for a string, one byte range; for a list or set, elements; for a hash or sorted
+     *     set, members alternating with their values or scores
      * @param next the cursor of the next page, or null
-     * @param deadlines those of a hash's fields, or empty if they were not read
+     * @param deadlines the expiry times of a hash's fields, or empty if they were not read
      */
     record Page(String cursor, List<byte[]> items, @Nullable String next, List<Long> deadlines) {
         Page(String cursor, List<byte[]> items, @Nullable String next) {
@@ -51,7 +55,7 @@ enum ValueType {
     private final String length;
     private final String lookup;
 
-    /** The items per element. */
+    /** The number of page items per element: 2 if a member has a value or score, or else 1. */
     private final int width;
 
     ValueType(String read, String write, String length, String lookup, int width) {
@@ -74,7 +78,7 @@ enum ValueType {
         };
     }
 
-    /** Returns whether a cursor is an index, and so means the same on both sides. */
+    /** Returns whether page cursors are indexes, which are valid in both source and target. */
     boolean isIndexed() {
         return this == STRING || this == LIST;
     }
@@ -103,7 +107,7 @@ enum ValueType {
                 size < span(count) ? null : Long.toString(Long.parseLong(cursor) + size));
     }
 
-    /** Returns the command that reads the range of a page of a string or a list. */
+    /** Returns the command that reads the same range of a string or list as the given page. */
     Request readRange(byte[] key, Page page) {
         return Request.of(
                 read,
@@ -117,7 +121,7 @@ enum ValueType {
         return this == STRING ? List.of(range.bytes()) : range.strings();
     }
 
-    /** Returns what some items add to the length of a value. */
+    /** Returns the length of a page's items: in bytes for a string, otherwise in elements. */
     int extent(List<byte[]> items) {
         return this == STRING ? items.getFirst().length : items.size() / width;
     }
@@ -175,7 +179,10 @@ enum ValueType {
         return true;
     }
 
-    /** Servers print the same score in different ways, and adding 0 turns -0 into 0. */
+    /**
+     * Converts a hash value or a score to a form that {@code equals} can compare. Scores are
+     * parsed, because servers format them differently. Adding 0.0 normalizes -0.0.
+     */
     private Object value(byte[] item) {
         if (this != ZSET) {
             return ByteBuffer.wrap(item);

@@ -18,9 +18,10 @@ final class Writes {
     private long bytes;
 
     /**
-     * Starts with an empty pipeline.
+     * Creates an empty pipeline.
      *
-     * @param refused is told the subject of each write that fails
+     * @param refused called for each failed write with its subject (the name to report, usually the
+     *     key) and the error
      */
     Writes(Deployment target, long requestBytesMax, BiConsumer<byte[], Refusal> refused) {
         this.target = target;
@@ -52,7 +53,7 @@ final class Writes {
         bytes += request.bytes();
     }
 
-    /** Sends the rest, and waits for the replies. */
+    /** Sends the queued writes, and waits for the replies. */
     void flush() {
         List<Reply> replies = target.run(requests, null);
         for (int i = 0; i < replies.size(); i++) {

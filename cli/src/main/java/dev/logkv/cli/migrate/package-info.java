@@ -1,8 +1,8 @@
 /**
  * The {@code migrate} command, which copies an idle server or cluster ({@code ScanCopy}), an RDB
  * file ({@code FileCopy}) or a busy server ({@code Follower}) to a target, over the Redis protocol.
- * It runs on one thread, apart from {@code ReplicaLink} and {@code CutoverRequest}, so no other
- * class but {@code Spool} is thread-safe.
+ * It runs on one thread, apart from {@code ReplicaLink} and {@code CutoverRequest}, which start
+ * their own threads. Of the other classes, only {@code Spool} is thread-safe.
  */
 @NullMarked
 package dev.logkv.cli.migrate;

@@ -27,7 +27,7 @@ public final class BucketArguments {
         return db.bucket(name);
     }
 
-    /** Returns the conversion of arguments for the bucket. */
+    /** Returns the converter from command-line text to the bucket's stored keys and values. */
     public BucketText text(LogKV db) {
         return new BucketText(db, name, "--hex");
     }

@@ -37,7 +37,7 @@ public final class CompressionArgument {
         return Optional.ofNullable(compression);
     }
 
-    /** Returns a source of stores that follows the option. */
+    /** Returns {@code stores}, configured with the chosen compression if the option was given. */
     public Stores applyTo(Stores stores) {
         return compression == null ? stores : stores.withCompression(compression);
     }

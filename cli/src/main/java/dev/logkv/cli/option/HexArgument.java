@@ -19,7 +19,7 @@ public final class HexArgument {
         return hex;
     }
 
-    /** Returns a key, bound or value of the command line. */
+    /** Parses a key, bound or value argument, as hexadecimal if the option is set. */
     public Field parse(String argument) {
         return new Field(hex ? Source.BYTES : Source.TEXT, KeyText.parse(argument, hex));
     }

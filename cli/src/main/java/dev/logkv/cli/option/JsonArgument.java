@@ -25,7 +25,7 @@ public final class JsonArgument {
     /**
      * Returns whether the option is set.
      *
-     * @throws CommandFailure if {@code --hex} is too
+     * @throws CommandFailure if {@code --hex} is also set
      */
     public boolean isSet(HexArgument hex) {
         if (json && hex.isSet()) {
@@ -34,17 +34,20 @@ public final class JsonArgument {
         return json;
     }
 
-    /** Returns a key or a bound of the command line. */
+    /** Parses a key or bound argument according to {@code --json} and {@code --hex}. */
     public Field key(String argument, HexArgument hex) {
         return isSet(hex) ? Field.of(Source.TYPED, argument) : hex.parse(argument);
     }
 
-    /** Returns a value of the command line. */
+    /** Parses a value argument according to {@code --json} and {@code --hex}. */
     public Field value(String argument, HexArgument hex) {
         return isSet(hex) ? Field.of(Source.JSON, argument) : hex.parse(argument);
     }
 
-    /** Returns the conversion of arguments; if the option is set, fails like {@link #of}. */
+    /**
+     * Returns the converter from command-line text to the bucket's stored bytes. With {@code
+     * --json}, fails unless the bucket exists and is typed.
+     */
     public BucketText text(LogKV db, BucketArguments bucket) {
         if (json) {
             of(db, bucket);
@@ -53,7 +56,7 @@ public final class JsonArgument {
     }
 
     /**
-     * Returns the JSON form of a bucket's records.
+     * Returns a formatter that writes the bucket's records as JSON.
      *
      * @throws CommandFailure if the bucket does not exist, or is not a typed one
      */

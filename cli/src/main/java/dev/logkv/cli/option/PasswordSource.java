@@ -18,7 +18,7 @@ public final class PasswordSource {
 
     public static final String VARIABLE = "LOGKV_PASSWORD";
 
-    /** The server accepts no longer argument from a client that has not authenticated. */
+    /** The maximum password size, which is the server's argument limit before authentication. */
     private static final int BYTES_MAX = 16 << 10;
 
     private record Slip(Pattern pattern, String problem) {}
@@ -53,8 +53,8 @@ public final class PasswordSource {
     }
 
     /**
-     * Returns the only line of a file that is not blank, without a byte order mark. Spaces and
-     * quotes are part of it, but get a {@linkplain #warnOfSlip warning}.
+     * Reads a password from a file that has exactly one non-blank line. Strips a byte order mark.
+     * Surrounding spaces and quotes are kept, with a {@linkplain #warnOfSlip warning}.
      */
     public static String ofFile(Path path, Streams streams) throws IOException {
         var file = new InputFile(path);
@@ -82,8 +82,9 @@ public final class PasswordSource {
     }
 
     /**
-     * Points to what an editor or a shell has probably added to a password, such as the space that
-     * Windows's {@code echo secret > file} writes. It stays, since it may be meant.
+     * Warns about characters that an editor or shell has probably added to a password, such as the
+     * trailing space from Windows's {@code echo secret > file}. The characters are not removed,
+     * because they may be intended.
      */
     public static void warnOfSlip(String subject, @Nullable String password, Streams streams) {
         if (password == null) {

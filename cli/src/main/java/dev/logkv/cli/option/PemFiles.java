@@ -7,16 +7,17 @@ import java.nio.file.Path;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Gives problems with certificate, key and ACL files the exit code of bad input. */
+/** Reads certificate, key and ACL files, and reports problems with the exit code for bad input. */
 public final class PemFiles {
 
     private PemFiles() {}
 
     /**
-     * Checks that files exist, and returns what a reader makes of them.
+     * Checks that the files exist, then calls the reader and returns its result.
      *
-     * @param reader throws {@link IllegalArgumentException} for unusable content
-     * @param files null for one that is not given
+     * @param reader parses the files, and throws {@link IllegalArgumentException} for invalid
+     *     content
+     * @param files the files to check; null elements are skipped
      */
     public static <T> T read(Supplier<T> reader, @Nullable Path... files) throws IOException {
         for (Path file : files) {

@@ -10,12 +10,15 @@ public final class Spelling {
 
     private Spelling() {}
 
-    /** Returns the nearest name, if it is near enough to suggest for one that must be wrong. */
+    /** Returns the nearest name, if it is close enough for a "did you mean" hint. */
     public static Optional<String> suggestion(String typed, Collection<String> names) {
         return nearest(typed, names, Math.clamp(letters(typed).length() / 3, 1, 3));
     }
 
-    /** Returns the nearest name, if it is so near that the typed one hardly means anything else. */
+    /**
+     * Returns the nearest name, if it is so close that {@code typed} is almost certainly a typo of
+     * it.
+     */
     public static Optional<String> correction(String typed, Collection<String> names) {
         return nearest(typed, names, letters(typed).length() < 12 ? 1 : 2);
     }

@@ -46,7 +46,9 @@ public final class StoreArguments extends StoreDirectory {
         return whenClosed(() -> source.openExisting(directory()));
     }
 
-    /** Opens something that locks the store, waiting for the lock as long as the option says. */
+    /**
+     * Runs an action that opens the store, and retries for up to {@code --wait} while it is locked.
+     */
     public <T> T whenClosed(Supplier<T> opening) {
         long begun = System.nanoTime();
         while (true) {

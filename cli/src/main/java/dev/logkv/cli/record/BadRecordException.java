@@ -41,7 +41,7 @@ public final class BadRecordException extends Exception {
         return new BadRecordException(place, problem, Kind.SKIPPABLE, "");
     }
 
-    /** A row with too few fields, which are omitted on purpose or by a truncation. */
+    /** Returns a skippable failure for a row with too few fields. */
     static BadRecordException shortRow(String place, String problem) {
         return new BadRecordException(
                 place,
@@ -50,14 +50,19 @@ public final class BadRecordException extends Exception {
                 SKIP + ", or --short-rows if rows omit their empty last fields");
     }
 
-    /** A record above the length limit. It may be endless, so it cannot be skipped. */
+    /**
+     * Returns a failure for an overlong record. It is not skippable, as the record may never end.
+     */
     static BadRecordException tooLong(String place) {
         return finalAt(
                 place,
                 "longer than the limit of " + (RecordLimits.TEXT_RECORD_BYTES_MAX >> 20) + " MiB");
     }
 
-    /** A record that does not fit into the heap. It may be valid, so it is never skipped. */
+    /**
+     * Returns a failure for a record that does not fit in the heap. It is not skippable, because
+     * the record may be valid.
+     */
     public static BadRecordException outOfMemory(String place) {
         return new BadRecordException(
                 place,
@@ -68,7 +73,7 @@ public final class BadRecordException extends Exception {
                 "");
     }
 
-    /** A record that is not UTF-8. The advice is to try another encoding, not to skip it. */
+    /** Returns a skippable failure for invalid UTF-8, with the advice to try another encoding. */
     static BadRecordException notText(String place) {
         return new BadRecordException(
                 place,
@@ -113,7 +118,7 @@ public final class BadRecordException extends Exception {
         return kind != Kind.SKIPPABLE;
     }
 
-    /** Returns whether the heap is at fault, and not the file. */
+    /** Returns whether the cause is a lack of heap rather than malformed input. */
     public boolean isMemoryShortage() {
         return kind == Kind.MEMORY_SHORTAGE;
     }

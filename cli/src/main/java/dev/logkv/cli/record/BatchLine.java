@@ -8,11 +8,14 @@ import org.jspecify.annotations.Nullable;
 public sealed interface BatchLine {
 
     /**
-     * An operation. A bucket drop must be alone in its batch, since it is not a batch operation.
+     * An operation. A bucket drop must be alone in its batch, because the store cannot apply it
+     * atomically with other operations.
      */
     record Operation(Change change) implements BatchLine {}
 
-    /** A part of a large value. More parts may follow, then the put that has the last one. */
+    /**
+     * A part of a large value. The value continues in any further parts, and ends in the next put.
+     */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Part(byte[] bytes) implements BatchLine {}
 

@@ -27,7 +27,10 @@ public final class BatchLineWriter {
     private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
     private long bytes;
 
-    /** Gives the codecs of a bucket, by which {@code write} would parse the text of a line. */
+    /**
+     * Returns each bucket's text converter, which detects bytes that {@code logkv write} would
+     * misread if they were written as text.
+     */
     private Function<String, BucketText> texts = _ -> BucketText.RAW;
 
     /** Creates a writer. The stream should be buffered, and is not closed. */
@@ -45,7 +48,10 @@ public final class BatchLineWriter {
         return new BatchLineWriter(out, PART_BYTES);
     }
 
-    /** Returns a writer for the changes of a store, which {@code write} may read as well. */
+    /**
+     * Returns a writer for a store's change feed. It uses hexadecimal wherever {@code logkv write}
+     * would misread text, so both {@code apply} and {@code write} can read the output.
+     */
     public static BatchLineWriter ofChanges(OutputStream out, LogKV db) {
         var writer = new BatchLineWriter(out);
         var known = new HashMap<String, BucketText>();
@@ -106,8 +112,8 @@ public final class BatchLineWriter {
     }
 
     /**
-     * Writes that a bucket exists, as the deletion of an empty range in it. Readers reject unknown
-     * operations, and this one is harmless to those that do not know its meaning.
+     * Writes a line that announces a bucket, encoded as the deletion of an empty range in it. Older
+     * readers would reject a dedicated operation, but treat this deletion as a no-op.
      */
     public void bucket(String name) throws IOException {
         byte[] bound = {'-'};

@@ -44,7 +44,7 @@ public final class BatchReader implements Closeable {
 
     private final JsonLines lines;
 
-    /** Whether the next put has only the end of its value, which is then bytes. */
+    /** Whether the next put completes a value begun by "part" lines, so its value is raw bytes. */
     private boolean isAfterPart;
 
     /** The fields of the current line that have not been consumed yet. */
@@ -57,7 +57,10 @@ public final class BatchReader implements Closeable {
         lines = new JsonLines(in);
     }
 
-    /** Sets the conversion of each bucket's text. By default, text is taken as bytes. */
+    /**
+     * Sets the function that returns each bucket's converter from text to stored bytes. By default,
+     * text is stored as UTF-8.
+     */
     public void convertWith(Function<String, BucketText> buckets) {
         this.buckets = buckets;
     }

@@ -7,8 +7,9 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 
 /**
- * The first bytes of a stream, read ahead for format detection. The sample is shorter than a batch
- * of 1,000 lines, because the writer of a pipe may wait until its first records are stored.
+ * The first bytes of a stream, read ahead for format detection. The sample is kept smaller than one
+ * import batch (1,000 lines). A program that writes to a pipe may wait until its first batch is
+ * stored, so reading further could block forever.
  *
  * @param bytes the sample
  * @param isComplete whether the sample is the whole stream

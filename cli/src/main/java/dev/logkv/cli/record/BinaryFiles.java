@@ -27,15 +27,16 @@ final class BinaryFiles {
             if (start.length < end || !Arrays.equals(start, offset, end, magic, 0, magic.length)) {
                 return false;
             }
-            // Text can start with the same letters, as ORCID does, and have a stray control
-            // character.
+            // A text file can start with a signature, as "ORCID" starts with "ORC", and may have a
+            // stray control character. So a textual signature also needs several control
+            // characters.
             boolean isWord = new String(magic, StandardCharsets.ISO_8859_1).matches("[\\w !]+");
             byte[] near = Arrays.copyOf(start, Math.min(start.length, end + NEAR_BYTES));
             return !isWord || controls(near) >= NEAR_CONTROLS_MIN;
         }
     }
 
-    /** A signature that is a word counts if this many control characters are near it. */
+    /** The number of control characters that must be near a textual signature for it to match. */
     private static final int NEAR_CONTROLS_MIN = 3;
 
     private static final int NEAR_BYTES = 256;
@@ -83,7 +84,10 @@ final class BinaryFiles {
     private static final Set<Long> SST_MAGICS =
             Set.of(0xdb4775248b80fb57L, 0x88e241b785f4cff7L, 0x8242229663bf9564L);
 
-    /** Random bytes have a control character in about every tenth place. */
+    /**
+     * A sample looks binary if more than one in this many bytes is a control character. In random
+     * data, about one in ten is.
+     */
     private static final int BYTES_PER_CONTROL_MAX = 32;
 
     private BinaryFiles() {}
@@ -119,13 +123,13 @@ final class BinaryFiles {
         }
     }
 
-    /** Returns whether the first four bytes include a zero, which data may have but no header. */
+    /** Returns whether the first four bytes include a zero byte, which no header line contains. */
     static boolean beginsWithZero(byte[] start) {
         return IntStream.range(0, Math.min(start.length, Integer.BYTES))
                 .anyMatch(i -> start[i] == 0);
     }
 
-    /** Rejects a suspicious sample unless it is text in some encoding. */
+    /** Rejects a sample with many control characters, unless it is UTF-16 text. */
     static void refuseUnknown(byte[] start) throws BadRecordException {
         if (controls(start) * BYTES_PER_CONTROL_MAX > start.length
                 && !isText(start, StandardCharsets.UTF_16LE)

@@ -288,9 +288,10 @@ public final class BucketText {
     }
 
     /**
-     * Returns whether a bound bypasses the key codec. An empty bound does, so that later checks can
-     * detect an unset shell variable whatever the codec. Binary text does too, because it comes
-     * from a change feed's output and may be only part of a key.
+     * Returns whether a bound is used as raw bytes, without the key codec. An empty bound stays raw
+     * so that later checks can recognize it, since it often comes from an unset shell variable.
+     * Binary text stays raw because it comes from a change feed's output, and may be only part of a
+     * key.
      */
     private static boolean isRaw(@Nullable Field bound) {
         return bound == null

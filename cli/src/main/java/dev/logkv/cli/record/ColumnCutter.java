@@ -46,8 +46,8 @@ final class ColumnCutter {
     private @Nullable List<String> names = List.of();
 
     /**
-     * The buffer with the column texts: the value itself or, after the first escape, {@link #copy},
-     * in which the earlier texts have the same offsets.
+     * The buffer with the column texts. It is the JSON input itself until an escape has to be
+     * decoded, and {@link #copy} from then on. Texts parsed before the switch keep their offsets.
      */
     private byte[] texts = json;
 
@@ -141,7 +141,10 @@ final class ColumnCutter {
         return true;
     }
 
-    /** No row has this text, which in CSV would read as a missing column. */
+    /**
+     * Returns whether the text just parsed is {@link Columns#ABSENT}, the CSV marker for a missing
+     * column, which {@link Columns#encode} never writes.
+     */
     private boolean isAbsentMarker() {
         return Arrays.equals(texts, textStart, textEnd, ABSENT, 0, ABSENT.length);
     }
@@ -243,7 +246,7 @@ final class ColumnCutter {
         return KeyText.utf8(Arrays.copyOfRange(cutter.texts, cutter.textStart, cutter.textEnd));
     }
 
-    /** Returns the names of the last value: the same object as long as they do not change. */
+    /** Returns the column names of the last value. The list is reused until the names change. */
     List<String> names() {
         return requireNonNull(names);
     }

@@ -25,7 +25,7 @@ final class ColumnNames {
         return found >= 0 ? found : unnamed(name, columns);
     }
 
-    /** A column without a name is found by its number. */
+    /** Returns the index of the unnamed column with the given 1-based number, or -1. */
     private static int unnamed(String number, List<String> columns) {
         int index = number.matches("\\d{1,9}") ? Integer.parseInt(number) - 1 : -1;
         return index >= 0 && index < columns.size() && columns.get(index).isEmpty() ? index : -1;

@@ -129,13 +129,14 @@ final class CsvBeginning {
         return new CsvLayout(reading.separator(), linesBefore, isPadded(top));
     }
 
-    /** Returns what {@link #layout} may have misread. */
+    /** Returns warnings about uncertain guesses that {@link #layout} has made. */
     List<String> warnings() {
         return warnings;
     }
 
     /**
-     * Rejects a file with a possible header below lines that could also be the start of the table.
+     * Rejects a file in which a later row has the key column names, but the rows above it look like
+     * table rows rather than a title. The user must then say where the table starts.
      */
     private void checkLaterNames(List<Reading> readings) throws BadRecordException {
         for (Reading reading : readings) {

@@ -67,7 +67,10 @@ final class CsvFields implements Closeable {
         quote(NOTHING, 0, 0);
     }
 
-    /** Also quotes a first field that could be taken for a comment or a byte order mark. */
+    /**
+     * Returns whether a field needs quotes: if it contains a special character, or starts a line
+     * and could be mistaken for a comment or a byte order mark.
+     */
     private boolean needsQuotes(byte[] bytes, int start, int end) {
         if (!isLineBegun && start < end && (bytes[start] == '#' || bytes[start] == (byte) 0xef)) {
             return true;

@@ -10,12 +10,13 @@ import java.util.stream.IntStream;
 /**
  * The column names of a table.
  *
- * <p>A column without a name is named by its number. The exception is a single one before the last
- * named column, whose name is empty because stored rows have it so. Unnamed columns at the end are
- * usually just trailing separators, so a row has them only where they hold a value.
+ * <p>An unnamed column is named by its number. As an exception, if exactly one unnamed column
+ * precedes the last named column, it keeps the empty name, for compatibility with rows already
+ * stored. Unnamed columns at the end usually come from trailing separators, so a row includes them
+ * only if they hold a value.
  *
- * @param names of all columns
- * @param required how many of them every row has
+ * @param names the names of all columns
+ * @param required the number of leading columns that every row has
  */
 record CsvHeader(List<String> names, int required) {
 
@@ -31,9 +32,9 @@ record CsvHeader(List<String> names, int required) {
     }
 
     /**
-     * Takes the fields of a line as names.
+     * Creates a header from the fields of a line.
      *
-     * @throws BadRecordException if two are equal
+     * @throws BadRecordException if two names are equal
      */
     static CsvHeader of(List<String> fields, long line) throws BadRecordException {
         List<String> names = new ArrayList<>(fields);
@@ -74,7 +75,7 @@ record CsvHeader(List<String> names, int required) {
         return taken;
     }
 
-    /** Whether these names are what {@code --no-header} gives to columns. */
+    /** Returns whether all names are numbers, like the names that {@code --no-header} assigns. */
     static boolean areNumbers(List<String> names) {
         return !names.isEmpty() && names.stream().allMatch(DIGITS.asMatchPredicate());
     }
@@ -83,7 +84,9 @@ record CsvHeader(List<String> names, int required) {
         return names.stream().anyMatch(NUMBER_OR_TIME.asMatchPredicate());
     }
 
-    /** Returns the same header, in which unnamed last columns of the key are not optional. */
+    /**
+     * Returns a copy of this header in which all columns up to the last key column are required.
+     */
     CsvHeader requiring(List<String> key) {
         int last = key.stream().mapToInt(name -> ColumnNames.indexOf(name, names)).max().orElse(-1);
         return new CsvHeader(names, Math.max(required, last + 1));
@@ -100,8 +103,8 @@ record CsvHeader(List<String> names, int required) {
     }
 
     /**
-     * Returns a warning if the key was probably found among the values of a first row, as {@code
-     * --key 1} is in the line {@code 1,Ada}.
+     * Returns a warning if a data row was probably mistaken for the header. For example, {@code
+     * --key 1} matches the first field of the row {@code 1,Ada} as if it were a column name.
      */
     static List<String> doubts(List<String> fields, List<String> key, String place) {
         boolean isSuspect =

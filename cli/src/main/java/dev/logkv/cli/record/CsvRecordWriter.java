@@ -17,13 +17,15 @@ public final class CsvRecordWriter implements RecordWriter {
     /**
      * The CSV dialect of the output.
      *
-     * @param absent the text for a column that a row lacks, or null for the default. If it is
-     *     empty, empty fields are quoted, which is how databases distinguish the two
+     * @param absent the text for a column that a row lacks, or null for the default. If this text
+     *     is empty, empty strings are quoted, which is how databases tell them from missing values
      * @param isForSpreadsheet whether text is protected by {@link SpreadsheetText}
      */
     public record Dialect(char separator, @Nullable String absent, boolean isForSpreadsheet) {}
 
-    /** What a spreadsheet may split at, whatever the separator is. */
+    /**
+     * The characters that a spreadsheet may treat as separators, and that therefore need quotes.
+     */
     private static final String SPREADSHEET_SEPARATORS = ",;\t";
 
     private final CsvFields csv;
@@ -124,7 +126,8 @@ public final class CsvRecordWriter implements RecordWriter {
     }
 
     private void column(CsvShape.Table table, byte[] text, int start, int end) throws IOException {
-        // Readers skip a blank line.
+        // Quote an empty string if it would otherwise look like a missing value, or like a blank
+        // line, which readers skip.
         if (start == end && (absent.length == 0 || table.names().size() == 1)) {
             csv.writeQuotes();
         } else {
@@ -156,7 +159,10 @@ public final class CsvRecordWriter implements RecordWriter {
         return formulaLikeCells;
     }
 
-    /** Returns how many cells got an apostrophe, because they are too long for a formula. */
+    /**
+     * Returns how many cells were protected with a leading apostrophe, because they were too long
+     * for the usual {@code ="text"} form.
+     */
     public long prefixedCells() {
         return prefixedCells;
     }

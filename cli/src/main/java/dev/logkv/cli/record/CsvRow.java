@@ -102,7 +102,7 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
         return this;
     }
 
-    /** Returns the line that the row begins in, as the parser counts. */
+    /** Returns the row's first line number, counted from where the parser started. */
     long line() {
         return line;
     }
@@ -123,7 +123,10 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
     }
 
     /**
-     * Returns how many lines of the row would have a fitting number of fields if quotes were text.
+     * Counts the lines of this row that would be valid rows themselves if quotes were ordinary
+     * text.
+     *
+     * @param fits tests whether a field count is valid
      */
     int linesWithFields(IntPredicate fits) {
         int lines = 0;

@@ -21,7 +21,10 @@ final class CsvRows implements Closeable {
     private final char quote;
     private final QuoteCheck quotes;
 
-    /** Null at the start and after a bad row, until the lines before the next row are skipped. */
+    /**
+     * The parser's iterator, or null if {@link #next} must start a new parser: initially, and after
+     * a malformed row.
+     */
     private @Nullable CloseableIterator<CsvRow> rows;
 
     private boolean isPeeked;
@@ -29,7 +32,7 @@ final class CsvRows implements Closeable {
     /** The line before the first one that the parser sees. */
     private long lineBefore;
 
-    /** Begins at the first line that belongs to the table. */
+    /** Creates an iterator that starts at the table's first line, after any title lines. */
     CsvRows(CsvText text, CsvLayout layout, char quote, QuoteCheck quotes) {
         this.text = text;
         this.layout = layout;
@@ -52,7 +55,10 @@ final class CsvRows implements Closeable {
                 .iterator();
     }
 
-    /** Returns the next row that is not blank, without consuming it. */
+    /**
+     * Skips blank rows and returns the first non-blank row, or null at the end of the file. The
+     * following call of {@link #next} returns the same row again.
+     */
     @Nullable CsvRow peek() throws IOException, BadRecordException {
         CsvRow next = next();
         while (next != null && next.isBlank()) {

@@ -16,20 +16,24 @@ final class CsvText extends Reader {
 
     private static final int CHUNK_BYTES = 64 << 10;
 
-    /** No row can be longer than the value that it becomes. */
+    /** The maximum row size. It is the maximum value size, because a row is stored as one value. */
     private static final int ROW_BYTES_MAX = LogKV.VALUE_BYTES_MAX;
 
     private final InputStream in;
     private final int fieldBytesMax;
     private byte[] recent = new byte[2 * CHUNK_BYTES];
 
-    /** The number of valid bytes in {@link #recent}, and how many the parser has received. */
+    /**
+     * The number of valid bytes in {@link #recent}. The parser has received the first {@link
+     * #served} of them.
+     */
     private int length;
 
     private int served;
 
     /**
-     * The offsets of the last chunk passed to the parser, and of the data that must be retained.
+     * The offset in {@link #recent} of the last chunk passed to the parser. Bytes from offset
+     * {@link #kept} on must be retained for a restart.
      */
     private int lastPart;
 
@@ -56,7 +60,10 @@ final class CsvText extends Reader {
         isRowDone = true;
     }
 
-    /** Whether the current row has reached the limit. The parser gives up one read earlier. */
+    /**
+     * Returns whether the current row has reached the size limit. Allows a margin of one chunk,
+     * because the parser fails one read before it reaches the limit.
+     */
     boolean isTooLong() {
         return length >= fieldBytesMax - CHUNK_BYTES;
     }

@@ -28,7 +28,7 @@ public final class ElixirLogRecords implements RecordReader {
     private byte[] key = {};
     private byte[] value = {};
 
-    /** Begins at the first entry. */
+    /** Creates a reader positioned before the first entry. */
     public ElixirLogRecords(InputStream in) {
         this.in = new BufferedInputStream(in, 64 << 10);
     }

@@ -20,7 +20,7 @@ import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.exc.UnexpectedEndOfInputException;
 import tools.jackson.core.json.JsonFactory;
 
-/** Creates JSON parsers and generators with this package's limits, and words their errors. */
+/** Creates JSON parsers and generators with this package's limits, and formats their errors. */
 public final class Json {
 
     private static final JsonFactory FACTORY =
@@ -38,7 +38,7 @@ public final class Json {
 
     private static final int PROBLEM_CHARS_MAX = 200;
 
-    /** The parts of the library's messages that address programmers. */
+    /** Matches the hints for programmers in Jackson's messages, which are hidden from users. */
     private static final Pattern ADVICE =
             Pattern.compile(
                     "(: enable `\\w+| \\(not recognized as one since | \\(for \\w+ starting at "
@@ -115,7 +115,7 @@ public final class Json {
         return "not JSON" + column + ": " + Excerpt.of(problem, PROBLEM_CHARS_MAX);
     }
 
-    /** The library tells its limits apart only by the message. */
+    /** Describes which parser limit was exceeded. Jackson reveals that only in its message. */
     private static String exceededLimit(String message) {
         StreamReadConstraints limits = FACTORY.streamReadConstraints();
         if (message.contains("getMaxNestingDepth")) {

@@ -24,10 +24,10 @@ class JsonLines implements Closeable {
     interface Members {
 
         /**
-         * Takes a member.
+         * Receives one member.
          *
-         * @param type of its value
-         * @param text of its value; for an object or an array, its JSON
+         * @param type the type of the member's value
+         * @param text the value as text; for an object or an array, its JSON
          */
         void take(String name, JsonToken type, String text) throws BadRecordException;
     }
@@ -122,7 +122,7 @@ class JsonLines implements Closeable {
                 || (first == 0xff && second == 0xfe);
     }
 
-    /** Returns the bytes of text on the current line. */
+    /** Encodes a string from the current line as UTF-8, and rejects unpaired surrogates. */
     byte[] bytes(String text) throws BadRecordException {
         byte[] bytes = KeyText.bytes(text);
         if (bytes == null) {

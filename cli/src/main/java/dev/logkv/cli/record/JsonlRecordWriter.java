@@ -19,7 +19,10 @@ public final class JsonlRecordWriter implements RecordWriter {
         this(out, (_, _) -> false);
     }
 
-    /** Creates a writer that writes some records in hexadecimal even if they are text. */
+    /**
+     * Creates a writer that uses hexadecimal for records that match {@code needsHex}, even for
+     * text.
+     */
     public JsonlRecordWriter(OutputStream out, BiPredicate<byte[], byte[]> needsHex) {
         this.needsHex = needsHex;
         this.out = new BufferedOutputStream(out, 64 << 10);

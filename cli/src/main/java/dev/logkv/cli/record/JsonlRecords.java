@@ -45,7 +45,10 @@ public final class JsonlRecords implements RecordReader {
     private static final List<String> KEY_NAMES = BytesName.spellings(KEY);
     private static final List<String> VALUE_NAMES = BytesName.spellings(VALUE);
 
-    /** The members of the current object that are neither its key nor its value. */
+    /**
+     * The names of the current object's members that have not been consumed yet. Names left over
+     * after the record is read are reported as dropped.
+     */
     private final Set<String> unused = new LinkedHashSet<>();
 
     private final Set<String> droppedNames = new LinkedHashSet<>();

@@ -23,7 +23,7 @@ public final class KeyColumns {
     private KeyColumns() {}
 
     /**
-     * Returns the key built from these values, or an impossible key if an import would reject them.
+     * Returns the key built from these values, or {@link #NO_KEY} if an import would reject them.
      */
     static String join(int[] indexes, List<String> values) {
         var key = new StringBuilder();

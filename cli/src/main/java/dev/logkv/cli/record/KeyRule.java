@@ -26,18 +26,18 @@ public record KeyRule(List<String> columns, String separator, Map<String, Form> 
     public interface Form {
 
         /**
-         * Returns the part of the key.
+         * Converts a column value to the text that represents it in the key.
          *
          * @throws IllegalArgumentException if the value is not understood
          */
         String apply(String value);
 
-        /** Returns what was assumed about the values so far, or null. */
+        /** Describes the format that was assumed for the values so far, or returns null. */
         default @Nullable String remark() {
             return null;
         }
 
-        /** Returns how the values so far may have been misread, or null. */
+        /** Returns a warning if the values so far may have been misinterpreted, or null. */
         default @Nullable String warning() {
             return null;
         }
@@ -51,7 +51,9 @@ public record KeyRule(List<String> columns, String separator, Map<String, Form> 
 
         private static final long serialVersionUID = 1L;
 
-        /** Takes a message that names the option which decides. */
+        /**
+         * Creates the exception. The message should name the option that resolves the ambiguity.
+         */
         public AmbiguousValue(String message) {
             super(message);
         }
@@ -65,7 +67,10 @@ public record KeyRule(List<String> columns, String separator, Map<String, Form> 
         return new KeyRule(columns, SEPARATOR, Map.of());
     }
 
-    /** Returns the key of a plain row, or null if its values must be checked one by one. */
+    /**
+     * Builds the key of a {@linkplain CsvRow#isPlain plain ASCII row} directly from its bytes.
+     * Returns null if this fast path does not apply, and the caller must use {@link #key}.
+     */
     byte @Nullable [] plainKey(CsvRow row, int[] fields) {
         boolean isPlain = forms.isEmpty() && separator.length() == 1 && separator.charAt(0) < 0x80;
         return isPlain ? row.join(fields, (byte) separator.charAt(0)) : null;
@@ -91,7 +96,11 @@ public record KeyRule(List<String> columns, String separator, Map<String, Form> 
         return key.toString();
     }
 
-    /** Converts a {@linkplain #key joined key}. Its columns are the parts of a composite key. */
+    /**
+     * Encodes the result of {@link #key} as the bytes that the bucket stores. If the bucket has a
+     * composite key codec and there are several key columns, each column becomes one component.
+     * Otherwise the text is converted as a whole.
+     */
     byte[] convert(byte[] key, BucketText text) {
         StoredCodecs codecs = text.codecs();
         if (codecs == null || !codecs.keys().isCompositeKey() || columns.size() == 1) {
@@ -125,12 +134,12 @@ public record KeyRule(List<String> columns, String separator, Map<String, Form> 
         }
     }
 
-    /** Returns what the forms have assumed about their columns. */
+    /** Returns each column's {@link Form#remark}, prefixed with the column name. */
     public List<String> remarks() {
         return notes(Form::remark, "' as ");
     }
 
-    /** Returns how the forms may have misread their columns. */
+    /** Returns each column's {@link Form#warning}, prefixed with the column name. */
     public List<String> warnings() {
         return notes(Form::warning, "' ");
     }

@@ -20,15 +20,19 @@ import org.jspecify.annotations.Nullable;
  * Keys in range: 1
  * </pre>
  *
- * A scan has no last line with the count. Older versions write it with {@code " : "}; newer ones
- * write the arrow, so their scans look like truncated dumps and need {@link RecordFormat#LDB_SCAN}.
+ * The output of {@code scan} lacks the final count line. Older ldb versions separate its keys and
+ * values with {@code " : "}. Newer versions use the arrow, so their scans look like truncated dumps
+ * and need {@link RecordFormat#LDB_SCAN}.
  */
 final class LdbRecords implements RecordReader {
 
-    /** Upper case only, as ldb prints it: stored text like 0xab must not pass for its output. */
+    /**
+     * Matches a hexadecimal key or value. Only upper case is accepted, as ldb prints it, so that
+     * text such as 0xab in a dump made without {@code --hex} is not decoded by mistake.
+     */
     private static final String HEX = "0x([0-9A-F]*+)";
 
-    /** What {@code --ttl --timestamp} puts before each key. */
+    /** Matches the timestamp that ldb's {@code --ttl --timestamp} prints before each key. */
     private static final String TIME = "(\\w{3} \\w{3} [ \\d]\\d [\\d:]{8} \\d{4} )?";
 
     private static final String TITLE = "(?:Dumping|Scanning) key-values from ";
@@ -52,7 +56,7 @@ final class LdbRecords implements RecordReader {
     private byte[] value = {};
 
     /**
-     * Begins at the first line.
+     * Creates a reader positioned before the first line.
      *
      * @param isScan whether the user chose ldb-scan, which has no final count line
      */
@@ -80,7 +84,9 @@ final class LdbRecords implements RecordReader {
                                         .allMatch(line -> line.matches("[^,;|\t\"]* : .*"))));
     }
 
-    /** Returns the failure for such a file, which cannot be split reliably. */
+    /**
+     * Returns the failure for a dump without --hex, whose keys and values cannot be split reliably.
+     */
     static BadRecordException notHex(String place) {
         return BadRecordException.finalAt(
                 place,
@@ -111,7 +117,10 @@ final class LdbRecords implements RecordReader {
         return false;
     }
 
-    /** With {@code --ttl --bucket} there are several such lines, and none has the total. */
+    /**
+     * Handles a "Keys in range" line, and verifies the total if the line has one. With ldb's {@code
+     * --ttl --bucket}, there are several such lines, and none has the total.
+     */
     private void end(String line) throws BadRecordException {
         Matcher count = COUNT.matcher(line);
         hasEnded = count.matches() || lines.isTerminated();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param database its name, or null for the main one
  * @param isPrintable whether data is escaped text ({@code -p}) and not hexadecimal
  * @param hasDuplicates whether a key may have several values
- * @param hasOwnOrder whether keys sort as integers or from their end
+ * @param hasOwnOrder whether keys sort as integers or in reverse byte order
  */
 record MdbHeader(
         @Nullable String database,

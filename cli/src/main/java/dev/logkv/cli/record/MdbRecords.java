@@ -17,17 +17,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The output of LMDB's {@code mdb_dump}. Each database has an {@link MdbHeader}, then alternating
- * lines of keys and values that begin with a space, then {@code DATA=END}. Every failure is final,
- * since after a lost line values would be taken for keys.
+ * lines of keys and values that begin with a space, then {@code DATA=END}. A bad line cannot be
+ * skipped, because values would then be mistaken for keys.
  *
- * <p>The main database holds a reference to each named one, beside entries of its own. References
- * to databases that came earlier in the input are left out.
+ * <p>The main database holds a reference to each named database, in addition to its own entries.
+ * References to databases that came earlier in the input are left out.
  */
 final class MdbRecords implements RecordReader {
 
     private static final byte[] END = "DATA=END".getBytes(StandardCharsets.US_ASCII);
 
-    /** The size of the value by which the main database refers to a named one, on 64 bits. */
+    /** The size of a reference to a named database ({@code MDB_db}) on 64-bit systems. */
     private static final int DESCRIPTOR_BYTES = 48;
 
     private final LineInput lines;
@@ -36,7 +36,7 @@ final class MdbRecords implements RecordReader {
     private final Set<String> names = new HashSet<>();
     private final List<String> reordered = new ArrayList<>();
 
-    /** Null after the last database. */
+    /** The header of the current database, or null after the last database. */
     private @Nullable MdbHeader header;
 
     private boolean hasMain;
@@ -144,7 +144,10 @@ final class MdbRecords implements RecordReader {
         return Arrays.copyOf(line, length);
     }
 
-    /** Only unprintable bytes are escaped, in lower case: anything else is a bare backslash. */
+    /**
+     * Decodes the two hex digits after a backslash. mdb_dump escapes only unprintable bytes, in
+     * lower case, so anything else indicates an unescaped backslash and is rejected.
+     */
     private byte escaped(byte[] line, int at) throws BadRecordException {
         if (at + 1 < line.length && isDigit(line[at]) && isDigit(line[at + 1])) {
             int b = HexFormat.fromHexDigit(line[at]) << 4 | HexFormat.fromHexDigit(line[at + 1]);
@@ -161,7 +164,10 @@ final class MdbRecords implements RecordReader {
         return (b >= '0' && b <= '9') || (b >= 'a' && b <= 'f');
     }
 
-    /** Checks flags, tree depth, entry count and root page of LMDB's {@code MDB_db}. */
+    /**
+     * Returns whether a value looks like a reference to a named database ({@code MDB_db}), judging
+     * by its size, flags, tree depth, entry count and root page.
+     */
     private static boolean isDescriptor(byte[] value) {
         if (value.length != DESCRIPTOR_BYTES) {
             return false;

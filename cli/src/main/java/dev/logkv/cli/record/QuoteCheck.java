@@ -5,9 +5,9 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches the quotes of a table that may have been written without quoting. Spreadsheets enclose
- * fields in quotes whatever the separator; databases and scripts that write tabs or bars usually do
- * not, so a quote there may be text. Not thread-safe.
+ * Detects quote characters that may be data rather than CSV quoting. Spreadsheets enclose fields in
+ * quotes whatever the separator; databases and scripts that write tabs or bars usually do not, so a
+ * quote there may be text. Not thread-safe.
  */
 final class QuoteCheck {
 
@@ -23,7 +23,7 @@ final class QuoteCheck {
                         && separator != ';';
     }
 
-    /** Inspects the header, whose quotes show that the writer uses quoting. */
+    /** Inspects the header. A quoted field in it proves that the file uses quoting. */
     void header(CsvRow row) {
         isInDoubt &= !row.hasQuotes();
     }
@@ -57,7 +57,9 @@ final class QuoteCheck {
         return isInDoubt;
     }
 
-    /** Returns the failure of a row that may have been caused by a quote. */
+    /**
+     * Returns the failure for a bad row, and suggests --no-quotes if quotes may be ordinary text.
+     */
     BadRecordException bad(String place, String problem) {
         return isInDoubt
                 ? BadRecordException.withoutAdvice(

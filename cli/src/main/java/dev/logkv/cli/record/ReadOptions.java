@@ -52,7 +52,10 @@ public record ReadOptions(
                 || hasShortRows;
     }
 
-    /** Returns the quote character for the parser, which sees only characters below 256. */
+    /**
+     * Returns the parser's quote character. To disable quoting, returns a character that never
+     * occurs, since the parser sees only characters below 256.
+     */
     char quote() {
         return quotes == Quotes.TEXT ? Character.MAX_VALUE : '"';
     }

@@ -16,7 +16,7 @@ public enum RecordFormat {
     JSON("json"),
     /** The output of RocksDB's ldb; see {@link LdbRecords}. */
     LDB("ldb"),
-    /** The same, without the last line that shows that it is complete. */
+    /** The output of {@code ldb scan}: like {@link #LDB}, but without the final key count. */
     LDB_SCAN("ldb-scan"),
     /** The output of LMDB's mdb_dump; see {@link MdbRecords}. */
     MDB("mdb"),

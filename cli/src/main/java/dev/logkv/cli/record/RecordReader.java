@@ -16,8 +16,8 @@ public interface RecordReader extends Closeable {
      * Moves to the next record.
      *
      * @return false when there is none left
-     * @throws BadRecordException if the record is malformed; unless that is final, the next call
-     *     moves on to the one after it
+     * @throws BadRecordException if the record is malformed; unless {@link
+     *     BadRecordException#isFinal} is true, the next call continues with the following record
      */
     boolean next() throws IOException, BadRecordException;
 
@@ -31,7 +31,8 @@ public interface RecordReader extends Closeable {
     }
 
     /**
-     * Sets the conversion of the file's text. A dump has only bytes, and ignores it.
+     * Sets the converter from the file's text to stored bytes. Readers of database dumps ignore it,
+     * because dumps contain raw bytes.
      *
      * @param isJson whether the file is known to be the output of {@code export --json}
      */

@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Chooses the separator of a table without a header, by how evenly each candidate splits the rows.
- * The one that splits the greatest share of them into equally many fields wins. The number of
- * fields alone breaks no tie: a column may hold a list with more items than the table has columns.
+ * Chooses the separator of a table without a header. The winner is the candidate that splits the
+ * most rows into the same number of fields. Producing more fields does not by itself break a tie,
+ * because one column may hold a list with more items than the table has columns.
  *
- * @param warnings about another candidate that also occurs in every row
+ * @param warnings a warning for each other candidate that also occurs in every row
  */
 record SeparatorChoice(char separator, List<String> warnings) {
 
@@ -22,7 +22,7 @@ record SeparatorChoice(char separator, List<String> warnings) {
     /**
      * How a separator splits the rows.
      *
-     * @param share of the rows that have the most frequent number of fields above one
+     * @param share the fraction of rows with the most common field count, ignoring counts of 1
      * @param splitsAll whether every row has several fields
      * @param cutsQuotes whether some field has an unpaired quote
      * @param hasDecimalCommas whether every comma in a field is the decimal comma of a number
@@ -64,7 +64,10 @@ record SeparatorChoice(char separator, List<String> warnings) {
                     hasDecimalCommas);
         }
 
-        /** Whether this wins a tie against commas, as semicolons do in {@code 7;x;1,5}. */
+        /**
+         * Returns whether this separator wins a tie against the comma: it yields more fields, and
+         * all commas are decimal commas, as with the semicolon in {@code 7;x;1,5}.
+         */
         boolean explains(Fit other) {
             return other.separator == ','
                     && hasDecimalCommas
@@ -73,10 +76,11 @@ record SeparatorChoice(char separator, List<String> warnings) {
     }
 
     /**
-     * Returns the separator.
+     * Chooses the best separator among the candidates.
      *
-     * @param tables the rows that each candidate makes, at least one; the default comes first
-     * @throws BadRecordException if two fit equally well
+     * @param tables for each candidate, the non-empty list of rows parsed with it; the first
+     *     candidate is the default
+     * @throws BadRecordException if two candidates fit equally well
      */
     static SeparatorChoice among(Map<Character, List<CsvRecord>> tables) throws BadRecordException {
         List<Fit> all =
@@ -92,7 +96,9 @@ record SeparatorChoice(char separator, List<String> warnings) {
             return new SeparatorChoice(all.getFirst().separator(), List.of());
         }
         Fit best = best(fits);
-        for (Fit fit : fits) { // one ragged row must not let decimal commas win
+        // The comma may have won only because one row has an unusual field count. If all commas
+        // could be decimal commas, make the user choose.
+        for (Fit fit : fits) {
             if (best.separator() == ','
                     && fit.separator() != ','
                     && fit.splitsAll()

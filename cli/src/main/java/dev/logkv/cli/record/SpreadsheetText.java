@@ -30,7 +30,10 @@ final class SpreadsheetText {
     private static final Pattern NEGATIVE_NUMBER_OR_DASH =
             Pattern.compile("-[0-9.,]*+([eE][-+]?[0-9]++)?%?");
 
-    /** The beginnings of text that some locale converts. A false match does no harm. */
+    /**
+     * Matches the start of text that a spreadsheet would convert in some locale. A false match only
+     * protects text needlessly.
+     */
     private static final Pattern CONVERTED =
             Pattern.compile(
                     """
@@ -64,7 +67,10 @@ final class SpreadsheetText {
         return CONVERTED.matcher(text).lookingAt();
     }
 
-    /** Returns a formula whose value is the text or, if that is too long, an apostrophe and it. */
+    /**
+     * Returns a formula that evaluates to the text. If the formula would be too long, returns the
+     * text with a leading apostrophe instead.
+     */
     static String protect(String text) {
         var formula = new StringBuilder("=\"");
         int constantStart = formula.length();

@@ -152,7 +152,10 @@ final class TableFinder {
                 : new CsvShape.Table(columns, keys.getFirst());
     }
 
-    /** Readers strip spaces around names, and drop an unnamed last column. */
+    /**
+     * Returns whether an import would read these column names back unchanged. It strips spaces
+     * around names, and drops an unnamed last column.
+     */
     private static boolean areReadBack(List<String> columns) {
         return !columns.getLast().isEmpty()
                 && columns.stream().allMatch(name -> name.equals(name.strip()));
