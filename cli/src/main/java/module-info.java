@@ -8,8 +8,8 @@ module dev.logkv.cli {
     requires tools.jackson.core;
     requires static org.jspecify;
 
-    // only for 'serve', 'cluster', 'migrate', 'compact --server', 'demo --cluster' and a cluster's
-    // backups, for which the launcher adds them
+    // The launcher adds these modules only for 'serve', 'cluster', 'migrate', 'compact --server',
+    // 'demo --cluster' and a cluster's backups.
     requires static dev.logkv.server;
     requires static java.logging;
     requires static jdk.management;
@@ -40,7 +40,7 @@ module dev.logkv.cli {
     opens dev.logkv.cli.transfer to
             info.picocli;
 
-    // what the engine logs comes out on one line, and java.util.logging is not even started
+    // Prints each log message of the engine on one line, without starting java.util.logging.
     provides System.LoggerFinder with
             dev.logkv.cli.console.OneLineLoggers;
 }

@@ -28,9 +28,9 @@ import java.util.function.Predicate;
  * }</pre>
  *
  * <p>This class is thread-safe, and the records that it returns are immutable. Only one process at
- * a time can add or delete backups; the other fails with {@link LogKVException.Locked}. In a
- * directory that is the later one. In an object store it is the earlier one, whose machine may be
- * lost.
+ * a time can add or delete backups; a competing process fails with {@link LogKVException.Locked}.
+ * In a directory, the process that starts later fails. In an object store, the later process takes
+ * over and the earlier process fails, so that a lost machine cannot keep the lock.
  */
 public final class Backup {
 
@@ -123,8 +123,8 @@ public final class Backup {
     }
 
     /**
-     * Returns the cluster whose {@linkplain #startAsReplica replica} has last written to this
-     * shard's repository, if any has.
+     * Returns the id of the cluster whose {@linkplain #startAsReplica replica} last wrote to this
+     * shard's repository, or empty if no replica has written to it.
      */
     public Optional<UUID> cluster() {
         return leader().map(ContinuousBackup.Leader::cluster);
@@ -172,19 +172,20 @@ public final class Backup {
     /**
      * Returns a handle to the same repository for an object store that lacks conditional writes. A
      * later writer still fences off an earlier one, unless their requests overlap. Then both may
-     * continue, and delete objects that the other's backups need.
+     * continue, and each may delete objects that the other's backups need.
      */
     public Backup asOnlyWriter() {
         return new Backup(repository.asOnlyWriter(), listener, line);
     }
 
     /**
-     * Returns a handle to the same repository whose restores of the newest state or of a time end
-     * early if a part of the log is lost or corrupt. Otherwise they fail, and name the last point
-     * that can be restored.
+     * Returns a handle to the same repository that tolerates a missing or corrupt part of the log.
+     * A restore of the newest state or to a point in time then stops at the last intact write. By
+     * default, it fails and names the last point that can be restored.
      *
-     * @param most the longest time from the last intact write to the wanted point
-     * @param warnings is told on the calling thread whenever a restore has ended early
+     * @param most the maximum time between the last intact write and the requested point
+     * @param warnings receives a message, on the calling thread, whenever a restore has stopped
+     *     early
      */
     public Backup allowingLoss(Duration most, Consumer<String> warnings) {
         return new Backup(repository.allowingLoss(most, warnings), listener, line);
@@ -219,8 +220,8 @@ public final class Backup {
      *
      * <p>The store retains log for at most seven days, and less if the disk is full. Each backup
      * releases the log that it has copied. After a {@linkplain Bucket#load bulk load}, the next
-     * backup also creates an extra one that leads up to the load. Points in time between the load
-     * and the next backup may be missing. A restored or repaired store keeps this setting.
+     * backup also creates an extra backup that ends just before the load. Points in time between
+     * the load and the next backup may be missing. A restored or repaired store keeps this setting.
      *
      * @param store the store's directory; the store may be open
      * @param bytes the maximum amount of log to retain, or 0 to stop retaining it
@@ -264,10 +265,10 @@ public final class Backup {
 
     /**
      * Starts to back up a store continuously, on a background thread. Unlike {@link #follow}, this
-     * returns at once, outlasts failures and prunes by age.
+     * returns at once, retries after failures and prunes by age.
      *
-     * <p>A store that was restored from this repository takes it over. The store that it replaces
-     * is refused from then on, unless the handle is {@link #adopting}.
+     * <p>A store that was restored from this repository takes the repository over. Backups of the
+     * original store are refused from then on, unless the handle is {@link #adopting}.
      *
      * @param store the store's directory; the store may be open
      * @throws IllegalArgumentException if there is no store
@@ -288,15 +289,16 @@ public final class Backup {
     }
 
     /**
-     * Starts the continuous backup of any replica of a {@linkplain #shard shard}; each node of a
-     * cluster calls this. The replica that the repository names continues, whether it leads or not,
-     * because another would have to upload its own files. The others stand by until one {@linkplain
+     * Starts the continuous backup of a replica of a {@linkplain #shard shard}. Every node of a
+     * cluster calls this, but only one replica uploads. The repository records that replica, which
+     * keeps uploading even if it no longer leads, because another replica would have to upload all
+     * its own files. The other replicas stand by until one of them {@linkplain
      * ContinuousBackup.Replica#replaces replaces} it.
      *
-     * <p>The repository refuses lower terms. Unless the handle is {@link #adopting}, it also
-     * refuses a cluster that is unrelated, outdated or replaced. Until a replica's first backup,
-     * its lag continues that of the earlier ones. If none of its cluster has made a backup, it
-     * counts from the epoch.
+     * <p>The repository refuses a replica with a lower Raft term than it has recorded. Unless the
+     * handle is {@link #adopting}, it also refuses a cluster that is unrelated, outdated or
+     * replaced. Until a replica completes its first backup, its lag is measured from the backups of
+     * earlier replicas, or from 1970 if its cluster has none.
      */
     public ContinuousBackup startAsReplica(
             Path store, ContinuousBackup.Policy policy, ContinuousBackup.Replica replica) {
@@ -361,8 +363,9 @@ public final class Backup {
     }
 
     /**
-     * Restores the newest backup. Once an object store has answered this handle, a request waits
-     * for up to 15 minutes while it is {@linkplain BackupStorage.Unavailable unavailable}.
+     * Restores the newest backup. If an object store becomes {@linkplain BackupStorage.Unavailable
+     * unavailable} after this handle has reached it at least once, each request is retried for up
+     * to 15 minutes.
      *
      * @param target a new or empty directory for the store. A failed restore leaves nothing in it,
      *     unless the object store has failed; the next attempt then reuses what was downloaded
@@ -504,7 +507,10 @@ public final class Backup {
             backups = List.copyOf(backups);
         }
 
-        /** Returns whether the file needs another key, and so may be intact. */
+        /**
+         * Returns whether the file is encrypted with a key that was not given. It may then be
+         * intact.
+         */
         public boolean lacksKey() {
             return problem.startsWith(BackupRepository.MISSING_KEY);
         }

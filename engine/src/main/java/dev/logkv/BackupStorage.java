@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 public interface BackupStorage {
 
     /**
-     * The storage did not answer, or reported a failure that will pass. A restore waits and repeats
-     * such a call.
+     * Thrown if the storage does not answer, or reports a transient failure. A restore waits, and
+     * then retries the call.
      */
     final class Unavailable extends IOException {
         private static final long serialVersionUID = 1;
@@ -36,7 +36,7 @@ public interface BackupStorage {
 
     /**
      * Returns the URL of this storage, without secrets. It identifies the repository in messages
-     * and in a store's holds.
+     * and in the hold files that make a store retain its log for backups.
      */
     String location();
 
@@ -59,23 +59,23 @@ public interface BackupStorage {
     byte @Nullable [] get(String name, long offset, int bytesMax) throws IOException;
 
     /**
-     * Returns the full names and the sizes of all objects whose names start with a prefix. Names
-     * with a {@code /} after the prefix are cut off behind it, and have the size 0. So has an
-     * object that cannot be read because it is archived.
+     * Returns the full names and the sizes of all objects whose names start with a prefix. A name
+     * with another {@code /} after the prefix is truncated after that slash, like a subdirectory,
+     * and has size 0. An archived object that cannot be read also has size 0.
      */
     SortedMap<String, Long> list(String prefix) throws IOException;
 
     /**
-     * Passes the same objects to a visitor, in any order. A storage with paged listings overrides
-     * this, so that only one page is in memory.
+     * Passes the results of {@link #list(String)} to a visitor, in any order. A storage with paged
+     * listings overrides this, so that only one page is in memory.
      */
     default void list(String prefix, ObjLongConsumer<String> visitor) throws IOException {
         list(prefix).forEach(visitor::accept);
     }
 
     /**
-     * Returns those of the same objects whose names are greater than a name. A storage overrides
-     * this if it can skip the others.
+     * Returns the results of {@link #list(String)} whose names sort after {@code name}. A storage
+     * should override this if it can start a listing at a name.
      */
     default SortedMap<String, Long> listAfter(String prefix, String name) throws IOException {
         return new TreeMap<>(list(prefix)).tailMap(name + '\0');
@@ -90,6 +90,6 @@ public interface BackupStorage {
         return false;
     }
 
-    /** Deletes those of the named objects that exist, in any order. */
+    /** Deletes the named objects, in any order. Missing objects are ignored. */
     void delete(List<String> names) throws IOException;
 }

@@ -74,9 +74,9 @@ public interface Batch {
     }
 
     /**
-     * Declares that the caller throttles itself, as an event loop must that also serves reads. The
-     * write then returns without the pause that it owes, and the caller withholds further writes
-     * for the {@link LogKV#writeDelay}. The time for which it has withheld writes during a stall
+     * Declares that the caller throttles its own writes. This suits an event loop, which must not
+     * sleep because it also serves reads. The write then skips any throttling pause, and the caller
+     * must delay further writes by {@link LogKV#writeDelay}. During a write stall, that waiting
      * counts toward the {@linkplain Options.Builder#stallTimeout stall timeout}.
      *
      * <p>The declaration is not checked. A caller that ignores the delay runs into stalls sooner.

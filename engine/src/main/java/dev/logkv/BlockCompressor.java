@@ -47,17 +47,18 @@ public interface BlockCompressor {
     void decompress(byte[] source, int sourceBytes, byte[] target, int targetBytes);
 
     /**
-     * Like {@link #decompress}, for a get, which needs a block only up to its entry. The default
-     * implementation decompresses everything at once.
+     * Decompresses a block incrementally, so that a point lookup can stop at the entry that it
+     * needs. The default implementation decompresses everything at once.
      *
-     * @param target may contain an earlier block
-     * @return a function that continues until at least the given number of bytes is in {@code
+     * @param target the output buffer, which may still contain an earlier block
+     * @return a function that decompresses until at least the given number of bytes is in {@code
      *     target}, and returns how many are. One thread calls it, each time with a number that
      *     exceeds the last result and is at most {@code targetBytes}
      */
     default IntUnaryOperator decompressOnDemand(
             byte[] source, int sourceBytes, byte[] target, int targetBytes) {
-        Arrays.fill(target, 0, targetBytes, (byte) 0); // decompress gets a new array elsewhere
+        // Clear the reused array, since all other callers pass decompress a zeroed array.
+        Arrays.fill(target, 0, targetBytes, (byte) 0);
         decompress(source, sourceBytes, target, targetBytes);
         return ignored -> targetBytes;
     }

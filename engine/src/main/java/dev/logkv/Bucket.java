@@ -105,8 +105,8 @@ public interface Bucket extends BucketReader {
 
     /**
      * Replaces a value like {@link #compareAndSet(byte[], byte[], byte[])}, and atomically sets or
-     * keeps its expiry. With equal {@code expected} and {@code next}, this renews a lease only for
-     * its holder.
+     * keeps its expiry. If {@code expected} equals {@code next}, only the expiry changes, which
+     * lets the holder of a lease renew it.
      */
     default boolean compareAndSet(
             byte[] key, byte @Nullable [] expected, byte @Nullable [] next, Expiry expiry) {

@@ -8,9 +8,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reads of one bucket. A {@link Bucket} reads the current state. {@link Snapshot#reader} and
- * {@link Transaction#reader} give the same methods for theirs, so one function can serve all three.
- * Thread-safe. Returned arrays belong to the caller.
+ * The read operations of one bucket. A {@link Bucket} reads the current state. {@link
+ * Snapshot#reader} and {@link Transaction#reader} return readers of a snapshot and a transaction,
+ * so the same code can read from all three. Thread-safe. Returned arrays belong to the caller.
  */
 public interface BucketReader {
 
@@ -64,9 +64,10 @@ public interface BucketReader {
     List<byte @Nullable []> getAll(List<byte[]> keys);
 
     /**
-     * Like {@link #getAll}, but never waits for the disk, and copies only short values. An event
-     * loop can thus look up the keys of many requests together, and pass those that are on disk to
-     * other threads. The result has one element for each key, in the order of {@code keys}.
+     * Like {@link #getAll}, but never waits for the disk, and copies only values of up to {@code
+     * valueBytesMax} bytes. An event loop can thus look up the keys of many requests together, and
+     * pass those that are on disk to other threads. The result has one element for each key, in the
+     * order of {@code keys}.
      */
     default List<Peek> peekAll(List<byte[]> keys, int valueBytesMax) {
         return Peeks.oneByOne(keys, valueBytesMax, this::get);
@@ -91,8 +92,9 @@ public interface BucketReader {
 
     /**
      * Reads a value like {@link #read(byte[], Function)}, but also treats it as absent if it
-     * expires at or before an instant. This serves a caller whose time is ahead of the {@linkplain
-     * Options.Builder#expiryClock expiry clock}; an earlier instant reveals no expired value.
+     * expires at or before an instant. This is useful if the caller's clock is ahead of the
+     * {@linkplain Options.Builder#expiryClock expiry clock}; a value that has expired by that clock
+     * stays absent even for an earlier instant.
      */
     default <R extends @Nullable Object> @Nullable R read(
             byte[] key, Instant liveAt, Function<? super MemorySegment, ? extends R> reader) {

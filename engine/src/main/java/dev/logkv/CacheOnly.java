@@ -17,10 +17,10 @@ import java.util.Objects;
  * }
  * }
  *
- * <p>It applies to the tables and large values of all stores. The unflushed log is always read in
- * place. Writes and commits wait as usual, but an atomic update such as {@link Bucket#add} may miss
- * when it reads, before it has any effect. A read that finds its data in memory costs nothing
- * extra.
+ * <p>This applies to the tables and large values of all stores. Reads of the unflushed log never
+ * throw {@link CacheMiss}. Writes and commits wait as usual, but an atomic update such as {@link
+ * Bucket#add} may miss when it reads, before it has any effect. A read that finds its data in
+ * memory costs nothing extra.
  */
 public final class CacheOnly {
     private static final ScopedValue<Boolean> ACTIVE = ScopedValue.newInstance();

@@ -9,8 +9,8 @@ import java.util.List;
  *
  * @param sequence the sequence number of the last operation, greater than that of every earlier
  *     batch. If {@code isContinued} is true, it repeats the previous batch's number instead, so
- *     that a consumer that resumes after it restarts the load. To resume or to detect duplicates,
- *     use {@link ChangeFeed#position}, which differs for every batch
+ *     that a consumer that resumes after it restarts the bulk load. To resume or to detect
+ *     duplicates, use {@link ChangeFeed#position}, which differs for every batch
  * @param time when the batch was written
  * @param changes the changes in write order; the last change to a key wins
  * @param isContinued whether the next batch continues this one. Only {@linkplain Bucket#load bulk

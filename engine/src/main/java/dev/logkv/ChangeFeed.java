@@ -106,8 +106,8 @@ public interface ChangeFeed extends AutoCloseable {
     }
 
     /**
-     * Returns the names of the newly created buckets that the last call of {@link #next} passed
-     * before it returned a batch or null. A consumer needs them only to mirror empty buckets.
+     * Returns the names of the buckets whose creation the last call of {@link #next} found in the
+     * log. A creation produces no batch. A consumer needs these names only to mirror empty buckets.
      */
     default List<String> createdBuckets() {
         throw new UnsupportedOperationException("createdBuckets");

@@ -27,8 +27,8 @@ public interface ContinuousBackup extends AutoCloseable {
      * The leader of a shard, as its repository records it.
      *
      * @param cluster the cluster's id. A recovered cluster keeps the upper 64 bits of the lost
-     *     one's
-     * @param term grows with each leader of the shard
+     *     cluster's id
+     * @param term a number that increases with each new leader of the shard
      */
     record Leader(UUID cluster, int shard, long term, int firstSlot, int lastSlot) {}
 
@@ -39,14 +39,18 @@ public interface ContinuousBackup extends AutoCloseable {
     interface Replica {
 
         /**
-         * The backup of a replica that is further behind pauses, and then starts a new timeline.
+         * How far a replica may lag behind its shard. Beyond this, its backup pauses, and resumes
+         * in a new timeline once the replica has caught up.
          */
         Duration STALENESS_MAX = Duration.ofSeconds(5);
 
-        /** Returns the cluster, the shard, and the term and slots that the replica has applied. */
+        /**
+         * Returns the replica's cluster and shard, with its term and slot range as of its last
+         * applied entry.
+         */
         Leader identity();
 
-        /** Returns the id of the replica's node, or null if the repository is not to record it. */
+        /** Returns the id of the replica's node, or null if the repository should not record it. */
         @Nullable UUID node();
 
         /** Returns how long ago the replica last had all writes of its shard. */
@@ -58,13 +62,13 @@ public interface ContinuousBackup extends AutoCloseable {
         /**
          * Returns whether this replica should take the backup over now.
          *
-         * @param writer the other node that backs the shard up; null if no node of this cluster
-         *     does, if that one has committed nothing for five minutes, or if it has restarted
-         *     twice while the shard was unprotected
+         * @param writer the id of the node that currently backs up the shard. It is null if this
+         *     cluster has no such node, if that node has committed nothing to the repository for
+         *     five minutes, or if it has restarted twice while the shard had no current backup
          */
         boolean replaces(@Nullable UUID writer);
 
-        /** Returns the shard from which a split has made this one, if that is known. */
+        /** Returns the number of the shard from which this shard was split off, if known. */
         default OptionalInt parent() {
             return OptionalInt.empty();
         }
@@ -77,11 +81,11 @@ public interface ContinuousBackup extends AutoCloseable {
      *     kept regardless
      * @param every the interval between backups of the tables, which shorten the log that a restore
      *     replays. They are more frequent under heavy writes, and an idle store gets none
-     * @param logBytesMax the disk space for log that has yet to be copied. If an outage outlasts
-     *     it, the backup resumes from the tables, and the points in time in between cannot be
-     *     restored
-     * @param interval the time between copies of the log, from a second to a minute. A longer one
-     *     costs fewer requests, and loses more writes with the machine
+     * @param logBytesMax the disk space for log that has yet to be copied. If the log exceeds this
+     *     during an outage, the backup resumes from the tables, and the points in time in between
+     *     cannot be restored
+     * @param interval the time between copies of the log, from a second to a minute. A longer
+     *     interval needs fewer requests, but more writes are lost if the machine is lost
      */
     record Policy(Duration retention, Duration every, long logBytesMax, Duration interval) {
         private static final Duration TIME_MAX = Duration.ofDays(36_500);
@@ -129,17 +133,19 @@ public interface ContinuousBackup extends AutoCloseable {
      * The state of a continuous backup.
      *
      * @param hasBackup whether the store has been copied since the start; while standing by,
-     *     whether another replica has made a copy within 90 seconds more than the interval
+     *     whether another replica has made a copy recently: within {@link Policy#interval} plus 90
+     *     seconds
      * @param lag all writes older than this are in the repository; without a backup, the time since
-     *     the start. While standing by, it is 0 as long as there is such a copy
+     *     the start. While standing by, it is 0 as long as another replica's copy is recent
      * @param sequence the sequence number of the newest operation in the repository; 0 without a
      *     backup
      * @param uploadedBytes the bytes written to the repository since the start
      * @param failures the number of failed attempts since the start
      * @param problem why the backup is failing; empty while it works
-     * @param warning what is wrong although the newest state can be restored, such as a refused
+     * @param warning a problem that does not prevent restoring the newest state, such as a refused
      *     deletion
-     * @param isStandingBy whether this is a {@link Replica} that does not back its shard up now
+     * @param isStandingBy whether this is a {@link Replica} that currently leaves its shard's
+     *     backup to another replica
      */
     record Status(
             boolean hasBackup,

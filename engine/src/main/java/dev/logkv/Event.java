@@ -37,8 +37,8 @@ public sealed interface Event {
     }
 
     /**
-     * A background task failed. It is retried later, unless it has failed too many times in a row
-     * for another reason than a lack of memory or threads.
+     * A background task failed. It is retried later, unless it has failed too many times in a row.
+     * A failure for lack of memory or threads is always retried.
      *
      * <p>This event also reports each of the {@link Stats#corruptFiles} once. In that case, the
      * task is {@code compaction}, and the cause is a {@link LogKVException.Corruption} that names

@@ -12,7 +12,7 @@ import java.lang.annotation.Target;
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target({ElementType.RECORD_COMPONENT, ElementType.FIELD}) // Kotlin has only the second
+@Target({ElementType.RECORD_COMPONENT, ElementType.FIELD}) // FIELD is for Kotlin
 public @interface FormerNames {
 
     /** Returns the earlier names that may occur in stored values. */

@@ -82,8 +82,8 @@ public final class Index<V, I> {
     /**
      * Declares an index with any number of keys per record.
      *
-     * @param function returns the index keys, which must not be null. Equal keys count once, and
-     *     null counts as an empty collection
+     * @param function returns a record's index keys, none of which may be null. Equal keys count
+     *     once. A null result counts as an empty collection
      */
     public static <V, I> Index<V, I> ofMany(
             String name,
@@ -111,11 +111,12 @@ public final class Index<V, I> {
     }
 
     /**
-     * Returns this index with a version of its function; the default is 1. A stored index is
-     * rebuilt if its version, uniqueness or key codec differs from the declared one. The store
-     * cannot see the code of a record's constructor, or of a custom or {@linkplain KeyCodec#map
-     * mapped} codec. It tries that on the first and last 100 records at each open, so raise the
-     * version for a change that may spare those.
+     * Returns a copy of this index with the given version number for its function; the default is
+     * 1. A stored index is rebuilt if its version, uniqueness or key codec differs from the
+     * declared one. The store cannot see the code of a record's constructor, or of a custom or
+     * {@linkplain KeyCodec#map mapped} codec. To detect changes in that code, each open checks the
+     * first and last 100 records. Raise the version after a change that might affect only other
+     * records.
      */
     public Index<V, I> version(int number) {
         return new Index<>(name, codec, function, number, isUnique, isDeferred);
@@ -127,9 +128,9 @@ public final class Index<V, I> {
     }
 
     /**
-     * Returns this index such that opening the bucket does not wait for it to be built. The program
-     * calls {@link TypedBucket#buildIndexes}, on a thread of its choice, and can use the records
-     * and the other indexes meanwhile.
+     * Returns a copy of this index that is not built when the bucket is opened. The program calls
+     * {@link TypedBucket#buildIndexes}, on a thread of its choice, and can use the records and the
+     * other indexes meanwhile.
      */
     public Index<V, I> deferred() {
         return new Index<>(name, codec, function, version, isUnique, true);

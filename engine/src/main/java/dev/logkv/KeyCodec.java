@@ -293,8 +293,8 @@ public interface KeyCodec<T> extends Codec<T> {
     }
 
     /**
-     * Returns a codec like {@link #ofRecord(MethodHandles.Lookup, Class, KeyCodec...)}, with the
-     * given codecs for the components that they name, and built-in codecs for the others.
+     * Returns a codec like {@link #ofRecord(MethodHandles.Lookup, Class, KeyCodec...)}, with custom
+     * codecs by component name. All other components use built-in codecs.
      *
      * @throws IllegalArgumentException also if the record has no component with such a name
      */

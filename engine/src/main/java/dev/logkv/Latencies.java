@@ -158,7 +158,10 @@ public record Latencies(
          */
         LOCK,
 
-        /** A starved transaction, or a starved poll of a map, has been given priority. */
+        /**
+         * Writers wait for an operation that got priority after repeated conflicts: a transaction,
+         * or a call such as a map's {@code pollFirstEntry}.
+         */
         PRECEDENCE,
 
         /** A bulk load is being installed in the store. */

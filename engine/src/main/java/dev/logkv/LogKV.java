@@ -305,9 +305,9 @@ public interface LogKV extends Bucket, AutoCloseable {
      * its records with the migrations that have not been applied to it yet, in the order of their
      * numbers. A new bucket needs none.
      *
-     * @param migrations the {@linkplain Migration#step steps} of all releases so far. The greatest
-     *     number is the version of the records, so every later open must pass that step, at least
-     *     as {@link Migration#completed}
+     * @param migrations the {@linkplain Migration#step steps} of all releases so far. The bucket
+     *     stores the highest step number as its version, so every later open must include that
+     *     step, at least as {@link Migration#completed}
      * @throws IllegalArgumentException also if the steps do not fit together, or a record cannot be
      *     converted. The refused steps have changed no record
      * @throws IllegalStateException if the store is read-only and needs a migration
@@ -609,7 +609,7 @@ public interface LogKV extends Bucket, AutoCloseable {
      *
      * <p>It also erases old values: once the store is closed, none of its files contains a value
      * that was overwritten, deleted or expired before the call, unless a snapshot, a feed or a
-     * backup's hold has kept it. The manual's page on disk space lists what is not erased, such as
+     * backup has retained it. The manual's page on disk space lists what is not erased, such as
      * keys and backups.
      *
      * <p>A full compaction rewrites much of the store. Writes can continue meanwhile, but the call

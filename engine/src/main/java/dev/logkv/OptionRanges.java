@@ -8,7 +8,10 @@ import java.util.Locale;
  * that names the value and the range.
  */
 final class OptionRanges {
-    /** A smaller store would consist mostly of its reserves. */
+    /**
+     * The smallest {@code diskBytesMax}. With less, most of the space would be reserved for
+     * flushes, compactions and deletions.
+     */
     private static final long DISK_BYTES_MIN = 8 << 20;
 
     private OptionRanges() {}

@@ -136,7 +136,10 @@ public record Options(
                 0);
     }
 
-    /** Creates options with the default verification of reads and the default scrub. */
+    /**
+     * Creates options with the defaults for {@code verifyReads}, {@code scrubBytesPerSecond} and
+     * {@code diskBytesMax}.
+     */
     public Options(
             Durability durability,
             Duration syncInterval,
@@ -482,9 +485,9 @@ public record Options(
 
         /**
          * Sets whether every read verifies the checksums of the stored bytes that it uses. A read
-         * then returns the right result or throws {@link LogKVException.Corruption}, whenever the
-         * bytes changed. The default is false: reads verify each part of a file once per open, and
-         * trust what this process has written.
+         * then returns the right result or throws {@link LogKVException.Corruption}, no matter when
+         * the bytes were corrupted. The default is false: reads verify each part of a file once per
+         * open, and trust what this process has written.
          *
          * <p>Read-modify-write operations and transactions verify under either setting.
          */
@@ -504,9 +507,10 @@ public record Options(
         }
 
         /**
-         * Limits the total size of the store's files to at least 8 MiB. The store then behaves as
-         * on a disk of that size. One that is too large when it opens accepts only deletions until
-         * it fits, and uses further space to reclaim theirs. The default is zero, for no limit.
+         * Sets a limit on the total size of the store's files, in bytes. The default is zero, for
+         * no limit; any other value must be at least 8 MiB. The store behaves as if its disk had
+         * this size. A store that already exceeds the limit when it opens accepts only deletions
+         * until it fits, and may use additional space while it reclaims the deleted data.
          */
         public Builder diskBytesMax(long diskBytesMax) {
             this.diskBytesMax = diskBytesMax;

@@ -12,7 +12,10 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Optional;
 
-/** The module's entry, which the server finds as a service. Only this class names a real clock. */
+/**
+ * The cluster module's entry point, which the server loads as a service. Only this class refers to
+ * the system clock; all other classes are given a clock.
+ */
 public final class RatisProvider implements ClusterProvider {
     /** For {@link java.util.ServiceLoader}. */
     public RatisProvider() {}

@@ -13,13 +13,17 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads the files of {@link BackupCipher#ofKeyFile}. No message repeats their content. */
+/**
+ * Reads the files of {@link BackupCipher#ofKeyFile}. Error messages never include their content.
+ */
 public final class KeyFiles implements BackupCipherProvider {
     private static final int BYTES_MAX = 64 << 10;
     private static final String ADVICE =
             "; a key is 64 hexadecimal digits, as from 'openssl rand -hex 32'";
 
-    /** A key may have the quotes that a shell has left. */
+    /**
+     * Matches a key in hexadecimal. Quotes are allowed, since some shells write them to the file.
+     */
     private static final Pattern KEY = Pattern.compile("[\"']?([0-9a-fA-F]{64})[\"']?");
 
     /** For the service loader. */
@@ -57,7 +61,9 @@ public final class KeyFiles implements BackupCipherProvider {
     }
 
     /**
-     * Windows PowerShell redirects output into UTF-16. Keys are ASCII, which that pads with zeros.
+     * Decodes a key file as UTF-8 or UTF-16, which Windows PowerShell uses for redirected output.
+     * Keys are ASCII, so removing the zero characters also handles UTF-16 without a byte order
+     * mark.
      */
     private static String decode(byte[] content) {
         String bytes = new String(content, StandardCharsets.ISO_8859_1);

@@ -19,8 +19,8 @@ import java.util.List;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Encrypts objects with Tink's AES-GCM-HKDF streaming AEAD, which derives a new AES key for each.
- * The object's name is the associated data. Format: docs/format/backup.md. Thread-safe.
+ * Encrypts objects with Tink's AES-GCM-HKDF streaming AEAD, which derives a new AES key for each
+ * object. The object's name is the associated data. Format: docs/format/backup.md. Thread-safe.
  */
 public final class TinkCipher implements BackupCipher {
     // On disk: never change.
@@ -31,14 +31,17 @@ public final class TinkCipher implements BackupCipher {
     private static final int TAG_BYTES = 16;
     private static final String HMAC = "HMACSHA256";
 
-    /** What is derived from one key. The header is the magic number and the key's id. */
+    /**
+     * The values derived from one user key: the object header (the magic number and the key's id),
+     * the cipher for contents, and the MAC for object names.
+     */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Key(byte[] header, AesGcmHkdfStreaming content, PrfHmacJce names) {}
 
     private final List<Key> keys;
 
     /**
-     * Creates a cipher, for a program that keeps its keys elsewhere than in a file.
+     * Creates a cipher, for a program that does not keep its keys in a file.
      *
      * @param keys 32 random bytes each; the first encrypts, and all decrypt
      */
@@ -139,7 +142,7 @@ public final class TinkCipher implements BackupCipher {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Returns its array without a copy if it was sized exactly. */
+    /** An output stream that returns its buffer without copying if the buffer is exactly full. */
     private static final class ExactOutput extends ByteArrayOutputStream {
         ExactOutput(int bytes) {
             super(bytes);

@@ -1,5 +1,6 @@
 /**
- * The encryption of backups. {@link dev.logkv.BackupCipher#ofKeyFile} finds this module by itself.
+ * The encryption of backups. {@link dev.logkv.BackupCipher#ofKeyFile} finds this module as a
+ * service.
  */
 @NullMarked
 package dev.logkv.encryption;

@@ -8,7 +8,7 @@ final class TableJson {
     private static final int OPEN = 1;
     private static final int CLOSE = 2;
 
-    /** The bytes that precede each value. */
+    /** For each column, the JSON text before its value: the punctuation and the member name. */
     private final byte[][] starts;
 
     private final int startBytes;
@@ -32,7 +32,7 @@ final class TableJson {
         startBytes = bytes;
     }
 
-    /** Returns the stored form of a plain row. */
+    /** Encodes a row that needs no escapes as a JSON object. */
     byte[] encode(CsvRow row) {
         byte[] json = new byte[startBytes + row.length() + CLOSE];
         int at = 0;

@@ -58,7 +58,10 @@ public final class TextEncoding {
         return odd == 0 && even > start.length / ZEROS_MIN ? StandardCharsets.UTF_16BE : null;
     }
 
-    /** In UTF-8, the first line is a header and has no zero; only values may be binary. */
+    /**
+     * Returns whether the first line has a zero byte, which suggests UTF-16. A UTF-8 file may have
+     * zeros in binary values, but not in its header line.
+     */
     private static boolean hasZeroInFirstLine(byte[] start) {
         for (int i = 0; i < start.length; i++) {
             if (start[i] == 0) {
@@ -130,7 +133,8 @@ public final class TextEncoding {
         }
 
         /**
-         * Whether this is a letter next to an ASCII letter, and the same in all likely encodings.
+         * Returns whether the byte at {@code position} is one of the {@link #SHARED} letters, is
+         * next to an ASCII letter, and has only ASCII bytes or shared letters as neighbors.
          */
         private static boolean isSharedLetter(byte[] chunk, int position, int length) {
             byte before = position == 0 ? (byte) 'a' : chunk[position - 1];
@@ -166,8 +170,8 @@ public final class TextEncoding {
         }
 
         /**
-         * Returns the first non-UTF-8 text if the file has another encoding, otherwise null. A few
-         * corrupt characters in UTF-8 text do not count as another encoding.
+         * Returns the text around the first invalid byte if the file has another encoding,
+         * otherwise null. A few corrupt characters in UTF-8 text do not count as another encoding.
          */
         byte @Nullable [] foreignPart() {
             return 4 * foreign > utf8 ? part : null;

@@ -99,7 +99,7 @@ public final class TextInput extends FilterInputStream {
                         + "; others are windows-1250, GBK and Shift_JIS");
     }
 
-    /** Returns the compression and any encoding other than UTF-8, for the summary. */
+    /** Returns the compression and any encoding other than UTF-8, for the import's summary. */
     public List<String> remarks() {
         return remarks;
     }

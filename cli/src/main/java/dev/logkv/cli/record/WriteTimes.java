@@ -11,16 +11,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The write times that RocksDB's {@code TtlDB} appends to values: seconds since 1970 in four bytes,
- * little-endian. Removes them if the TTL is given, and otherwise only watches for them. Not
- * thread-safe.
+ * Handles the write times that RocksDB's {@code TtlDB} appends to values: seconds since 1970 in
+ * four bytes, little-endian. If the user gives a TTL, the write times are removed and turned into
+ * expiry times. Otherwise values stay unchanged, with a warning if they all seem to end in a write
+ * time. Not thread-safe.
  */
 final class WriteTimes {
 
     /** The oldest write time that RocksDB accepts. */
     private static final int SECONDS_MIN = 1_368_146_402;
 
-    /** How far the clock of the source may be ahead. */
+    /** How far in the future a write time may be, in case the writer's clock was fast. */
     private static final Duration CLOCK_SKEW_MAX = Duration.ofDays(1);
 
     private final @Nullable Duration ttl;
@@ -32,15 +33,20 @@ final class WriteTimes {
     private @Nullable String firstJoined;
     private @Nullable Instant expiry;
 
-    /** Takes {@link ReadOptions#ldbTtl}. */
+    /**
+     * Creates the handler for one dump.
+     *
+     * @param ttl the {@link ReadOptions#ldbTtl}: zero if entries never expire, or null to leave
+     *     values unchanged
+     */
     WriteTimes(@Nullable Duration ttl) {
         this.ttl = ttl;
     }
 
     /**
-     * Returns what to store of a value.
+     * Returns the value without its write time, or unchanged if no TTL is given.
      *
-     * @throws BadRecordException if it should end in a write time, and does not
+     * @throws BadRecordException if a TTL is given, and the value does not end in a write time
      */
     byte[] take(byte[] value, LineInput lines) throws BadRecordException {
         int end = value.length - Integer.BYTES;
@@ -68,7 +74,11 @@ final class WriteTimes {
         return Arrays.copyOf(value, end);
     }
 
-    /** ldb cannot load the merge operator of a TtlDB, and joins operands with a colon instead. */
+    /**
+     * Returns whether the value contains another write time followed by a colon. That suggests
+     * unmerged operands: ldb cannot load the merge operator of a TtlDB, and joins the operands with
+     * colons instead.
+     */
     private static boolean hasEarlierTime(byte[] value, int end, int time) {
         for (int i = Integer.BYTES; i < end; i++) {
             int earlier = value[i] == ':' ? timeAt(value, i - Integer.BYTES) : 0;
@@ -83,7 +93,9 @@ final class WriteTimes {
         return ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN).getInt(offset);
     }
 
-    /** Returns when the last value expires, or null if it does not. */
+    /**
+     * Returns the expiry time of the value last passed to {@link #take}, or null if it has none.
+     */
     @Nullable Instant expiry() {
         return expiry;
     }

@@ -18,8 +18,8 @@ final class BindAddresses {
     private BindAddresses() {}
 
     /**
-     * Returns the addresses, those that other machines can reach first. One that starts with a
-     * minus is omitted if this machine lacks it.
+     * Returns the addresses, with loopback addresses last. An address that starts with a minus is
+     * optional: it is omitted if this machine does not have it.
      */
     static List<InetAddress> parse(String text) {
         List<InetAddress> addresses = new ArrayList<>();
@@ -50,7 +50,7 @@ final class BindAddresses {
                 "--bind '" + name + "' is neither an IP address nor a known host name");
     }
 
-    /** The socket never listens. */
+    /** Returns whether this machine has the address, by binding a socket that never listens. */
     private static boolean exists(InetAddress address) {
         try (SocketChannel probe =
                 SocketChannel.open(

@@ -46,8 +46,8 @@ final class CacheTraining {
     private static final int SCALE_MAX = 16;
 
     /**
-     * The warm-up time from which a machine counts as slow. Once the classes are loaded, a warm-up
-     * normally takes about three seconds.
+     * A machine counts as slow if a warm-up takes at least this long. Once the classes are loaded,
+     * a warm-up normally takes about three seconds.
      */
     private static final Duration SLOW_WARM_UP = Duration.ofSeconds(10);
 
@@ -125,10 +125,10 @@ final class CacheTraining {
     }
 
     /**
-     * Runs the two-node part of the training. On a slow machine, a refusal or timeout is ignored
-     * from the second attempt on, and the cache gets only the code that has run so far. Longer
-     * timeouts would not help: a leader never hands over to a node whose status reports take two
-     * seconds, or whose fsyncs take half a second.
+     * Runs the two-node part of the training. On a slow machine, an error reply or timeout is
+     * ignored from the second attempt on, and the cache gets only the code that has run so far.
+     * Longer timeouts would not help: a leader never hands over to a node whose status reports take
+     * two seconds, or whose fsyncs take half a second.
      *
      * @param warmUpTime how long this attempt's warm-up took, which shows whether the machine is
      *     slow

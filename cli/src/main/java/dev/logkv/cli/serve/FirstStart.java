@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * that identifies Redis's files at that time.
  *
  * <p>Closing removes these files unless the start has succeeded, so that the user can go back to
- * Redis: its version 8 container image does not repair the permissions of a directory with unknown
- * files. Nothing is removed unless {@link #begin} was called. A file lock on the receipt excludes
- * concurrent first starts.
+ * Redis: the Redis 8 container image fixes the permissions of its data directory only if the
+ * directory has no unknown files. Nothing is removed unless {@link #begin} was called. A file lock
+ * on the receipt excludes concurrent first starts.
  */
 final class FirstStart implements Closeable {
     private final Path store;
@@ -73,7 +73,8 @@ final class FirstStart implements Closeable {
         Files.createDirectories(store.resolveSibling(""));
         oldReceipt = Files.exists(receipt()) ? Files.readAllBytes(receipt()) : null;
         FileChannel channel = FileChannel.open(receipt(), CREATE, WRITE);
-        // The lock's previous holder may have deleted the receipt, or created the store.
+        // Check again with the lock held: another server may just have deleted the receipt, or
+        // created the store.
         if (channel.tryLock() == null || !Files.exists(receipt()) || DiskStores.holdsStore(store)) {
             channel.close();
             throw CommandFailure.unusable("another server is creating the store " + store);
@@ -101,8 +102,8 @@ final class FirstStart implements Closeable {
     }
 
     /**
-     * Watches the open store for writes, since a client may write just before the start fails. Only
-     * a store without writes is removed. Close the result after the server, and before the store.
+     * Watches the open store for writes, so that a failed start removes the store only if no client
+     * has written to it. Close the result after the server, and before the store.
      */
     Closeable watch(LogKV db) {
         discardsStore = false;

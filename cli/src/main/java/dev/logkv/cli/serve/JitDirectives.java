@@ -7,14 +7,14 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 
 /**
- * Gives the JIT compilers the directives for a node, which are in a file beside the launcher's
- * {@code jit-commands}. The launcher cannot pass them, since it does not know whether a server is a
- * node, and a standalone one needs the optimizing compiler for some of that code.
+ * Installs the JIT compiler directives for a cluster node, from a file beside the launcher's {@code
+ * jit-commands}. They keep some code from being optimized, which would slow down a standalone
+ * server. The launcher therefore cannot pass them: it does not know whether a server is a node.
  */
 final class JitDirectives {
     private JitDirectives() {}
 
-    /** Does nothing in a JVM that the launcher has not started. A failure costs only speed. */
+    /** Installs the directives if the launcher has started this JVM. A failure is only logged. */
     static void addForNode() {
         try {
             String commands =

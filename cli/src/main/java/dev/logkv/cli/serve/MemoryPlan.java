@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param heap the maximum heap size, which covers the block cache, requests and the transfers of
  *     backups
  * @param replicas the number of shard replicas on a cluster node, or 0 for a standalone server
- * @param script the limit of one script, or 0 without scripts
+ * @param script the memory limit of one script, or 0 without scripts
  */
 record MemoryPlan(
         long limit, long heap, long memtables, int replicas, boolean usesS3, long script) {
@@ -51,12 +51,12 @@ record MemoryPlan(
         return new MemoryPlan(limit, heap, memtables, replicas, usesS3, bytes);
     }
 
-    /** Returns the plan with the largest limit for scripts that fits, up to the usual default. */
+    /** Returns this plan with the largest script memory limit that fits, up to 128 MiB. */
     MemoryPlan withDefaultScript() {
         return withScriptUpTo(SCRIPT_BYTES_DEFAULT);
     }
 
-    /** Returns the plan with the largest limit for scripts that fits. */
+    /** Returns this plan with the largest script memory limit that fits, up to 2 GiB. */
     MemoryPlan withLargestScript() {
         MemoryPlan largest = withScriptUpTo(SCRIPT_BYTES_MAX);
         return largest.fits() ? largest : withDefaultScript();

@@ -26,17 +26,18 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the cluster options of the {@code serve} command, and passes them on to the server's. */
+/** Checks the cluster options of {@code serve}, and copies them to the {@link ServerOptions}. */
 final class NodeOptions {
 
     private NodeOptions() {}
 
     /**
-     * Adds the options. Those that depend on the node's recorded address are checked by the server.
+     * Adds the cluster options to {@code options}. Checks that need the address stored in the
+     * node's directory are left to the server.
      *
-     * @param bind null if not given
+     * @param bind the address of {@code --bind}, or null if none is given
      * @param isMember whether the directory already belongs to a cluster
-     * @param password the node's own, if it has one
+     * @param password this node's password, or null if it has none
      */
     static void add(
             ServeArguments given,
@@ -61,7 +62,8 @@ final class NodeOptions {
             Endpoint member = Endpoint.parse(given.get(JOIN, String.class));
             options.join(member.host(), member.port());
         }
-        // The file may be gone once it has served its purpose.
+        // A member ignores the join credentials, since their file may have been deleted after the
+        // join.
         if (!isMember && (given.has(JOIN_USER) || given.has(JOIN_PASSWORD_FILE))) {
             options.joinAs(
                     given.orElse(JOIN_USER, "default"),
@@ -77,7 +79,10 @@ final class NodeOptions {
         }
     }
 
-    /** Fails unless the options agree with each other and the directory on how the node starts. */
+    /**
+     * Throws if the options for creating, joining or recovering a cluster contradict each other or
+     * the state of the directory.
+     */
     static void checkStart(ServeArguments given, boolean isMember) {
         if (given.has(CLUSTER_INIT) && given.has(JOIN)) {
             throw CommandFailure.usage("give either --cluster-init or --join, not both");

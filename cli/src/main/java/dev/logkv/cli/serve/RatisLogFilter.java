@@ -24,7 +24,10 @@ final class RatisLogFilter implements Filter {
 
     private static final Duration REPEAT_INTERVAL = Duration.ofMinutes(1);
 
-    /** The recently shown messages, with their logger and without numbers, and their times. */
+    /**
+     * When each recent message was last shown. The key is the logger's name plus the message
+     * without its digits.
+     */
     private final Map<String, Instant> shown = new HashMap<>();
 
     @Override

@@ -84,7 +84,9 @@ final class RedisFiles {
                                                 .formatted(directory)));
     }
 
-    /** Returns Redis's snapshot and the parts of its append-only file, as far as they exist. */
+    /**
+     * Returns all existing data files of Redis: its snapshot and the parts of its append-only file.
+     */
     static List<Path> all(RedisSettings redis) throws IOException {
         return Stream.concat(snapshot(redis).stream(), appendOnly(redis).stream()).toList();
     }
@@ -149,7 +151,8 @@ final class RedisFiles {
             entries.forEach(files::add);
             files.removeIf(file -> LogKV.isSystemFile(file.toFile().getName()));
         } catch (IOException | DirectoryIteratorException _) {
-            // The directory may be new, and the server need not be allowed to list its parent.
+            // Ignored: the directory may not exist yet, or may be a parent directory that the
+            // server cannot list.
         }
         files.sort(null);
         return files;

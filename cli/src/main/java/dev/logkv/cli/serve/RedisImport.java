@@ -75,8 +75,8 @@ final class RedisImport {
     /**
      * Creates the store from the {@link #filesToLoad}.
      *
-     * @param options for the store and a scratch server
-     * @throws Interruption if the streams are interrupted; there is no store then
+     * @param options the options of the temporary server that loads the data, and of its store
+     * @throws Interruption if the streams are interrupted; no store is created then
      */
     void load(List<Path> files, ServerOptions.Builder options, Streams streams) throws IOException {
         ServerLog.info("loading the data of Redis from " + files);

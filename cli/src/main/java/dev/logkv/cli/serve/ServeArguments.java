@@ -32,7 +32,12 @@ final class ServeArguments {
     private final @Nullable RedisSettings redis;
     private @Nullable Backup repository;
 
-    /** The password is from the environment or the configuration file; it has no flag. */
+    /**
+     * Wraps a parsed command.
+     *
+     * @param password the password from the environment or the configuration file, or null; there
+     *     is no flag for it
+     */
     ServeArguments(CommandSpec command, @Nullable String password, @Nullable RedisSettings redis) {
         this.command = command;
         this.password = password;
@@ -43,12 +48,15 @@ final class ServeArguments {
         return type.cast(option.valueIn(command));
     }
 
-    /** Returns an option that is given or shared. */
+    /**
+     * Returns the value of an option that must have one: either it was given, or its value is a
+     * picocli mixin, which always exists.
+     */
     <T> T get(ServeOption option, Class<T> type) {
         return Objects.requireNonNull(find(option, type));
     }
 
-    @SuppressWarnings("unchecked") // the default has the type of the row
+    @SuppressWarnings("unchecked") // callers pass a default of the option's type
     <T> T orElse(ServeOption option, T ifAbsent) {
         return (T) Objects.requireNonNullElse(option.valueIn(command), ifAbsent);
     }
@@ -70,12 +78,15 @@ final class ServeArguments {
         return has(CLUSTER_INIT) || has(JOIN) || has(CLUSTER_PEERS);
     }
 
-    /** Returns whether an option is given that any start of a node may have. */
+    /**
+     * Returns whether an option for cluster nodes only, such as {@code --raft-port}, is given.
+     * Options that create, join or recover a cluster do not count.
+     */
     boolean describesNode() {
         return Stream.of(ServeOption.values()).filter(ServeOption::isOfNode).anyMatch(this::has);
     }
 
-    /** Checks all that the rows declare, and calls their setters. */
+    /** Checks each option's dependencies and range, and passes its value to the builder. */
     void passTo(ServerOptions.Builder options) {
         Stream.of(ServeOption.values()).forEach(option -> option.checkNeeded(command));
         Stream.of(ServeOption.values()).forEach(option -> option.pass(command, options));

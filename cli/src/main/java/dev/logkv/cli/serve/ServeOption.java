@@ -23,10 +23,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * The options of {@code serve}, in the order of the help. The row {@code MAX_DISK} gives the flag
- * {@code --max-disk}, the variable {@code LOGKV_MAX_DISK}, the line {@code max-disk} of the
+ * The options of {@code serve}, in the order of the help. The constant {@code MAX_DISK} gives the
+ * flag {@code --max-disk}, the variable {@code LOGKV_MAX_DISK}, the line {@code max-disk} of the
  * configuration file, and the entries in the help and in {@code --check}. {@link ServerSettings}
- * passes on those that set nothing by themselves. Each parsed command keeps its own values.
+ * applies the options that declare no setter. Values are stored in the parsed command, not in these
+ * constants.
  */
 enum ServeOption {
     PORT(
@@ -203,27 +204,33 @@ enum ServeOption {
             return this;
         }
 
-        /** Sets the range of an integer. Without one, the server's range applies. */
+        /**
+         * Sets the valid range of an integer option. By default, only the server checks the value.
+         */
         Rules<T> between(int least, int most) {
             min = least;
             max = most;
             return this;
         }
 
-        /** Refuses the option without another. */
+        /** Makes the option valid only together with {@code other}. */
         Rules<T> needs(ServeOption other) {
             needed = other;
             return this;
         }
 
-        /** Sets what a message calls the options that need this one, instead of listing them. */
+        /**
+         * Sets a phrase that error messages use in place of the list of options that need this
+         * option.
+         */
         Rules<T> neededBy(String summary) {
             dependents = summary;
             return this;
         }
 
         /**
-         * Sets the method that gets the value. The supplier keeps the help from loading the server.
+         * Sets the builder method that receives the option's value. The method is wrapped in a
+         * supplier, so that printing the help loads no server classes.
          */
         Rules<T> sets(Supplier<BiConsumer<ServerOptions.Builder, T>> method) {
             setter = method;
@@ -238,7 +245,7 @@ enum ServeOption {
         }
     }
 
-    @SuppressWarnings("ImmutableEnumChecker") // only the row's own expression changes them
+    @SuppressWarnings("ImmutableEnumChecker") // modified only while the constant is built
     private final Rules<?> rules;
 
     private final String help;
@@ -249,7 +256,9 @@ enum ServeOption {
         this.help = help;
     }
 
-    /** For a {@linkplain #shared shared} option, whose mixin has the help. */
+    /**
+     * Creates a {@linkplain #shared shared} option, whose help text comes from its picocli mixin.
+     */
     ServeOption(Rules<?> rules) {
         this(rules, "");
     }
@@ -268,19 +277,25 @@ enum ServeOption {
         }
     }
 
-    /** Returns null if the option is absent. The value of a shared option is its mixin. */
+    /**
+     * Returns the option's value, or null if it is absent. For a {@linkplain #shared shared}
+     * option, returns the mixin object.
+     */
     @Nullable Object valueIn(CommandSpec command) {
         CommandSpec mixin = command.mixins().get(flag);
         return mixin == null ? specIn(command).getValue() : mixin.userObject();
     }
 
-    /** A switch that is off counts as absent. */
+    /** Returns whether the option is given. A boolean option that is false counts as absent. */
     boolean isGivenIn(CommandSpec command) {
         Object value = specIn(command).getValue();
         return value != null && !value.equals(false);
     }
 
-    /** Avoids {@code findOption}, which interpolates the names of all options in each call. */
+    /**
+     * Returns picocli's model of this option. Avoids {@code findOption}, which is slow because each
+     * call expands the variables in all option names.
+     */
     private OptionSpec specIn(CommandSpec command) {
         return Objects.requireNonNull(command.optionsMap().get(flag), flag);
     }
@@ -308,12 +323,16 @@ enum ServeOption {
         blame(() -> rules.set(options, specIn(command)));
     }
 
-    /** Names this option if the server refuses a value, since its messages do not know the flag. */
+    /**
+     * Runs a setter, and turns its {@link IllegalArgumentException} into a usage error that names
+     * this option's flag.
+     */
     void blame(Runnable setting) {
         try {
             setting.run();
         } catch (IllegalArgumentException e) {
-            // Some messages begin with the name of the builder's method.
+            // If the message begins with the name of the builder's method, replace that name with
+            // the flag.
             String message = String.valueOf(e.getMessage());
             throw CommandFailure.usage(
                     flag + (": " + message).replaceFirst("^: [a-z]+[A-Z]\\w* is ", " is "));
@@ -353,7 +372,9 @@ enum ServeOption {
         return new Rules<Boolean>().with(option -> option.type(Boolean.class));
     }
 
-    /** Returns the rules of an option that other commands have too, and a mixin declares. */
+    /**
+     * Returns the rules of an option that is shared with other commands through a picocli mixin.
+     */
     private static <T> Rules<T> shared(Supplier<T> mixin) {
         var rules = new Rules<T>();
         rules.mixin = mixin;

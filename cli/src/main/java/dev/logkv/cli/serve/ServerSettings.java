@@ -63,8 +63,8 @@ record ServerSettings(
     private static final long DESCRIPTORS_OF_READS_MIN = 128;
 
     /**
-     * If the limit on open files exceeds this value, the engine uses a quarter of the excess for
-     * reads too, up to {@link #DESCRIPTORS_OF_READS_MAX}.
+     * If the limit on open files exceeds this value, a quarter of the excess is also reserved for
+     * disk reads, up to {@link #DESCRIPTORS_OF_READS_MAX}.
      */
     private static final int DESCRIPTORS_LOW_LIMIT = 16_384;
 
@@ -166,7 +166,7 @@ record ServerSettings(
         if (!given.has(SCRIPTS) || given.has(SCRIPT_MEMORY)) {
             return plan;
         }
-        // Redis does not limit a script's memory, so its replacement gets the largest limit that
+        // Redis does not limit a script's memory, so --as-redis-server uses the largest limit that
         // fits.
         return given.redis().isPresent() ? plan.withLargestScript() : plan.withDefaultScript();
     }

@@ -13,14 +13,17 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
 
-/** Tells systemd that the server is ready. The JDK has no datagram sockets in the Unix domain. */
+/**
+ * Tells systemd that the server is ready. Calls the C library, because systemd expects a Unix
+ * domain datagram, which the JDK cannot send.
+ */
 final class ServiceManager {
     private static final short AF_UNIX = 1;
     private static final int SOCK_DGRAM = 2;
 
     private ServiceManager() {}
 
-    /** Does nothing unless the service manager has named its socket. */
+    /** Sends {@code READY=1} to the socket in {@code NOTIFY_SOCKET}, if that variable is set. */
     static void announceReady() {
         String socket = System.getenv().getOrDefault("NOTIFY_SOCKET", "");
         try {
@@ -46,7 +49,7 @@ final class ServiceManager {
         try (Arena arena = Arena.ofConfined()) {
             byte[] path =
                     socket.replaceFirst("^@", "\0")
-                            .getBytes(StandardCharsets.UTF_8); // @ is for an abstract name
+                            .getBytes(StandardCharsets.UTF_8); // @ means an abstract socket
             MemorySegment address = arena.allocate(Short.BYTES + path.length, Short.BYTES);
             address.set(JAVA_SHORT, 0, AF_UNIX);
             address.asSlice(Short.BYTES).copyFrom(MemorySegment.ofArray(path));

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Implements {@code --restore-if-empty}. Any doubt about the backups ends the start, because an
- * empty server would mislead its clients.
+ * Implements {@code --restore-if-empty}. If backups may exist but cannot be restored, the start
+ * fails, because an empty server would mislead its clients.
  */
 final class StartupRestore implements ProgressListener {
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -37,7 +37,8 @@ final class StartupRestore implements ProgressListener {
         Backup repository =
                 given.withProgress(new StartupRestore())
                         .allowingLoss(BackupText.LOSS_MAX, ServerLog::warn);
-        // A restart with a store must not depend on the repository.
+        // If the store exists, do not read the repository: a restart must work while it is
+        // unreachable.
         boolean hasStore = DiskStores.holdsFinishedStore(directory);
         if (!hasStore
                 && ShardRestore.shardsOf(repository, null).stream()

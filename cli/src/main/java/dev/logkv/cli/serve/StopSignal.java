@@ -4,8 +4,9 @@ import dev.logkv.cli.command.ExitCodes;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Turns SIGTERM, SIGINT and SIGHUP into a request to stop. Its shutdown hook waits until this is
- * closed, and then ends the process with the command's exit code instead of the signal's.
+ * Turns SIGTERM, SIGINT and SIGHUP into a request to stop. Its shutdown hook waits until the
+ * command has finished, and then ends the process with the command's exit code instead of the
+ * signal's.
  */
 final class StopSignal implements AutoCloseable {
 
@@ -42,7 +43,8 @@ final class StopSignal implements AutoCloseable {
 
     @Override
     public void close() {
-        exitCode.complete(ExitCodes.DEFECT); // has an effect only after an Error
+        // Takes effect only if an Error has prevented the call to exitWith.
+        exitCode.complete(ExitCodes.DEFECT);
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {

@@ -183,7 +183,7 @@ final class WarmUp implements AutoCloseable {
     /**
      * Runs the requests and the rehearsal, and returns the number of requests.
      *
-     * @param timeMax limits the requests, including the start of their server
+     * @param timeMax the time limit for starting the scratch server and sending the requests
      * @param isNeedless polled between groups of requests; true stops the requests
      */
     long runInScratchDirectory(

@@ -15,8 +15,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Sends the requests of a {@link WarmUp}: the common commands of each type, alone and in pipelines,
- * on a few connections at once. Its own code is tiny, because the compiler's time is for the
- * server.
+ * on a few connections at once. The client is kept tiny, so that the JIT compiler spends its time
+ * on the server's code.
  */
 final class WarmUpClient {
     private static final int CONNECTIONS = 4;
@@ -31,7 +31,10 @@ final class WarmUpClient {
     /** The reply to the {@code PING} that ends a pipeline. */
     private static final byte[] END = "+PONG\r\n".getBytes(StandardCharsets.US_ASCII);
 
-    /** A {@code #} stands for a random number, and a {@code V} for a value. */
+    /**
+     * Templates of the most frequent requests. A {@code #} stands for a random number, and a {@code
+     * V} for a value.
+     */
     private static final List<String> FREQUENT = List.of("GET k#", "SET k# V");
 
     private static final List<String> OTHERS =
@@ -75,9 +78,10 @@ final class WarmUpClient {
     }
 
     /**
-     * Sends some messages and reads their replies, and returns the number of requests.
+     * Sends about {@code count} messages, each a single request or a pipeline, and reads their
+     * replies. Returns the number of requests.
      *
-     * @param endNanos the {@link System#nanoTime} at which it stops early
+     * @param endNanos the deadline, as a {@link System#nanoTime} value
      */
     long run(int count, long endNanos, BooleanSupplier isStopping) throws IOException {
         var sockets = new ArrayList<Socket>();
@@ -135,7 +139,10 @@ final class WarmUpClient {
         receive(socket, greeting);
     }
 
-    /** The reply to a single request is small, so it arrives in one piece. */
+    /**
+     * Reads the replies to a message: for a pipeline, up to the final {@code PONG}. For a single
+     * request, one read is enough, because the reply is small.
+     */
     private void receive(Socket socket, Message message) throws IOException {
         int length = 0;
         do {

@@ -1,7 +1,8 @@
 /**
- * The {@code serve} command. The server and its libraries are on the module path only when this
- * command runs, so {@link dev.logkv.cli.serve.ServeCommand}, which every help text loads, must not
- * mention their types, and the rows of {@code ServeOption} only inside a supplier.
+ * The {@code serve} command. The server and its libraries are not on the module path of most other
+ * commands, yet every help text loads {@link dev.logkv.cli.serve.ServeCommand} and {@code
+ * ServeOption}. The command must therefore not refer to server types, and the option constants may
+ * do so only inside a supplier.
  */
 @NullMarked
 package dev.logkv.cli.serve;

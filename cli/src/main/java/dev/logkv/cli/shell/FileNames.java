@@ -30,7 +30,10 @@ final class FileNames {
         }
     }
 
-    /** Returns a candidate; a directory is incomplete, so no space is appended to it. */
+    /**
+     * Returns the completion for a file. No space follows a directory, so that the path can
+     * continue.
+     */
     private static Candidate candidate(String directory, Path file) {
         boolean isDirectory = Files.isDirectory(file);
         String value = directory + name(file) + (isDirectory ? "/" : "");

@@ -37,7 +37,7 @@ final class HistoryFile {
 
     static Path stateDirectory(Map<String, String> environment) {
         String given = environment.getOrDefault("XDG_STATE_HOME", "");
-        if (Path.of(given).isAbsolute()) { // XDG: a relative one is to be ignored
+        if (Path.of(given).isAbsolute()) { // the XDG specification ignores relative paths
             return Path.of(given);
         }
         String windows = environment.get("LOCALAPPDATA");

@@ -59,7 +59,7 @@ final class Results {
 
     /** As in other shells, returns the exit code of the last program, unless the command failed. */
     private int throughPrograms(IntSupplier command, Typed.Programs programs) {
-        streams.out().flush(); // the last program writes to the same place
+        streams.out().flush(); // the last program shares our standard output
         List<Process> started = start(programs);
         int exitCode;
         try (OutputStream input = new Pipe(started.getFirst().getOutputStream())) {

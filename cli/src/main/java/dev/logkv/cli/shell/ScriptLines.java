@@ -16,7 +16,7 @@ final class ScriptLines {
     /** Room for a command with the longest value. */
     private static final int LINE_CHARS_MAX = LogKV.VALUE_BYTES_MAX + (1 << 20);
 
-    /** Some editors put it at the beginning of a file. */
+    /** The byte order mark, which some editors put at the beginning of a file. */
     private static final String BYTE_ORDER_MARK = "\ufeff";
 
     private final Reader in;

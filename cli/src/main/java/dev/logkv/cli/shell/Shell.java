@@ -130,7 +130,7 @@ final class Shell {
             return run(new Typed(command.asText(), new Typed.Output()), quick);
         }
         if (!isPlain && isScript) {
-            // Otherwise an unquoted value could start programs or overwrite files.
+            // Scripts may not redirect: an unquoted value could start programs or overwrite files.
             streams.say(
                     "in a script, results go to standard output; quote '>' and '|'"
                             + " if they belong to a value: "

@@ -48,7 +48,7 @@ public final class ShellCommand implements Callable<Integer> {
         try (Terminal terminal =
                 TerminalBuilder.builder()
                         .system(true)
-                        .encoding(StandardCharsets.UTF_8) // as everything else, in any locale
+                        .encoding(StandardCharsets.UTF_8) // regardless of the locale
                         .dumb(true)
                         .nativeSignals(true)
                         .graphemeCluster(false)

@@ -106,7 +106,11 @@ final class ShellCommands {
         return parameter.paramLabel().equals(StoreDirectory.DIRECTORY);
     }
 
-    /** Hides the directory and the options for reaching a store in the help; all are parsed. */
+    /**
+     * Removes from a command's help what the shell does not need: the directory, the options for
+     * opening a store or reaching a server, and the word {@code logkv}. Hidden arguments are still
+     * parsed.
+     */
     private static void hideBeginning(CommandLine command) {
         CommandSpec spec = command.getCommandSpec();
         for (PositionalParamSpec parameter : List.copyOf(spec.positionalParameters())) {

@@ -84,8 +84,8 @@ import picocli.CommandLine.Spec;
 public final class ExportCommand implements Callable<Integer> {
 
     /**
-     * Names of standard output. It may be redirected to a file with other content, which must not
-     * be replaced.
+     * File names that mean standard output. They are not replaced like ordinary files, because
+     * standard output may be redirected to a file that has other content.
      */
     private static final Set<String> STANDARD_OUTPUT = Set.of("-", "/dev/stdout", "/dev/fd/1");
 
@@ -227,8 +227,9 @@ public final class ExportCommand implements Callable<Integer> {
                         progress.update(entries.incrementAndGet());
                         context.streams().checkInterrupted();
                     });
-            // End by dropping the replication state, so that applying the export creates an
-            // independent store, not a replica that a later apply could replace.
+            // End by dropping the bucket in which 'logkv apply' records its progress. Applying the
+            // export then creates an independent store, not a replica that a later apply could
+            // replace.
             lines.change(new Change.DropBucket(AppliedChanges.BUCKET));
             lines.commit(snapshot.sequence(), snapshot.sequence(), false, db.storeId(), null);
         }

@@ -14,8 +14,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the bucket of each imported record: that of {@code --bucket}, else the one named like its
- * database in the file, else the default bucket. Two databases are never merged. Not thread-safe.
+ * Chooses the bucket of each imported record. That is {@code --bucket} if given. Otherwise, a
+ * record of a named database in an LMDB dump goes to the bucket of that name, and any other record
+ * to the default bucket. Two databases are never merged. Not thread-safe.
  */
 final class ImportBuckets {
 
@@ -26,7 +27,7 @@ final class ImportBuckets {
     private @Nullable String database;
     private Bucket current;
 
-    /** Creates the bucket of the first file's first records. */
+    /** Opens or creates the bucket for the import's first record. */
     ImportBuckets(LogKV db, BucketArguments chosen, boolean isBulk, RecordReader first) {
         this.db = db;
         this.chosen = chosen;
@@ -75,7 +76,7 @@ final class ImportBuckets {
         }
     }
 
-    /** Returns the buckets that were named by the files. */
+    /** Returns the names of the buckets that were chosen by a database name in the input. */
     List<String> named() {
         return List.copyOf(named);
     }

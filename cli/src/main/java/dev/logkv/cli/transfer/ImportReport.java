@@ -32,7 +32,7 @@ final class ImportReport {
         this.importer = importer;
     }
 
-    /** Called when every record of a file has been stored or skipped. */
+    /** Prints the warnings of a fully imported file, and saves its remarks for the summary. */
     void fileEnd(ImportedFile file) {
         List<String> seen = file.content().remarks();
         if (!seen.isEmpty()) {

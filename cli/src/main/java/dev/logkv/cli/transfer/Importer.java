@@ -75,7 +75,7 @@ final class Importer {
      *
      * @param buckets chooses the bucket of each record
      * @param target stores the records in the current bucket
-     * @param overwrites receives each record and each commit
+     * @param overwrites the tracker of overwritten entries, which is told of each record and commit
      * @param guards creates the duplicate check, given the keys of the pending batch; null to
      *     overwrite without checking
      * @param skipsBad whether malformed records are skipped and counted
@@ -141,7 +141,7 @@ final class Importer {
     private boolean add(RecordReader records) throws BadRecordException {
         byte[] value = records.value();
         if (value.length >= BATCH_BYTES) {
-            commit(); // first, so that a failure on the large value loses no earlier record
+            commit(); // Commit first, so that a failure on the large value loses no earlier record.
             BadRecordException.checkValue(records.place(), value.length);
         }
         if (buckets.changesAt(records)) {

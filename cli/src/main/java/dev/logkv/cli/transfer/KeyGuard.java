@@ -55,7 +55,7 @@ final class KeyGuard {
         readBounds();
     }
 
-    /** Switches to another bucket. No key may be pending. */
+    /** Switches to another bucket. The pending batch must be stored first. */
     void moveTo(Bucket next) {
         bucket = next;
         seen = new SeenKeys();
@@ -154,7 +154,7 @@ final class KeyGuard {
     /** Returns the report on duplicate keys, or null if there were none. */
     @Nullable String report() {
         long count = inImport + inStore;
-        if (count == 0 || rule == OnDuplicate.REFUSE) { // the failure reports it
+        if (count == 0 || rule == OnDuplicate.REFUSE) { // REFUSE has reported it as an error
             return null;
         }
         String what =

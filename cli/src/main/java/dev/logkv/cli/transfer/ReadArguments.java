@@ -85,7 +85,7 @@ final class ReadArguments {
                             + " 7d, or never with 'none'.")
     private @Nullable Duration ldbTtl;
 
-    /** Reads the TTL of a RocksDB database, which is an int of seconds; zero is unlimited. */
+    /** Parses the TTL of a RocksDB database. Its seconds must fit an int; zero means no expiry. */
     static final class TtlConverter implements ITypeConverter<Duration> {
 
         @Override

@@ -6,8 +6,8 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * A set of 32-bit key hashes that saves an import most lookups for duplicates. It has false
- * positives, but no false negatives. Not thread-safe.
+ * A set of 32-bit key hashes that lets an import skip most store lookups when it checks for
+ * duplicate keys. It has false positives, but no false negatives. Not thread-safe.
  *
  * <p>Many files are sorted by key. While the keys ascend, each one is known to be new, and its hash
  * is only appended to a list.
@@ -21,7 +21,8 @@ final class SeenKeys {
     private final int slotsMax;
 
     /**
-     * A plain list while the keys ascend; afterwards an open-addressing table, at most half full.
+     * The hashes: a plain list while the keys ascend, and afterwards an open-addressing table that
+     * is at most half full.
      */
     private int[] slots = new int[1 << 10];
 
@@ -96,7 +97,7 @@ final class SeenKeys {
         }
     }
 
-    /** Never 0, which marks a free slot. */
+    /** Returns the key's hash, which is never 0, because 0 marks a free slot. */
     private static int hash(byte[] key) {
         long hash = key.length;
         int i = 0;

@@ -56,7 +56,8 @@ sealed interface TimeFormat {
         @Override
         public Instant parse(String text) {
             BigDecimal count = number(text);
-            // A comma before groups of three digits may separate thousands.
+            // Reject a comma among the first five characters: it may be a thousands separator
+            // instead of a decimal comma.
             if (count == null || (text.indexOf(',') >= 0 && text.indexOf(',') < 5)) {
                 throw refusal(text, "is not a number of " + this + " since 1970");
             }
@@ -115,7 +116,10 @@ sealed interface TimeFormat {
     /** Reads the argument of {@code --time-format}. */
     final class Converter implements ITypeConverter<TimeFormat> {
 
-        /** A time whose fields all differ, in the afternoon. */
+        /**
+         * The time with which a pattern is tested. Its fields all differ and its hour is after
+         * noon, so a pattern that loses information fails the round trip.
+         */
         private static final Instant SAMPLE = Instant.parse("2026-11-23T15:47:38.123456789Z");
 
         @Override
@@ -136,7 +140,10 @@ sealed interface TimeFormat {
             return format;
         }
 
-        /** Returns null for a pattern that loses fields, as hh does without AM or PM. */
+        /**
+         * Compiles a pattern. Returns null if it is invalid or loses information, as {@code hh}
+         * does without AM or PM.
+         */
         private static @Nullable Patterned patterned(String pattern) {
             try {
                 DateTimeFormatter formatter =

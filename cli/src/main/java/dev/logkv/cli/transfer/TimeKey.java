@@ -21,9 +21,10 @@ import picocli.CommandLine.TypeConversionException;
  * Writes the times of one column in UTC with nine decimals, so that they sort in time order.
  *
  * <p>Without a format, a time is an ISO 8601 date or a count since 1970 whose number of digits
- * gives the unit. A count that is also a date, such as 2024010122, is accepted only after the
- * column has had one that is not. Other forms of dates match too many counts to refuse them, so
- * they get a warning if the whole column fits one. Not thread-safe.
+ * gives the unit. The column's first count is rejected if it also reads as a date with the full
+ * year first, such as 2024010122. Other date patterns, such as {@code ddMMyyHHmm}, match many real
+ * counts, so they only cause a warning, and only if every count in the column matches. Not
+ * thread-safe.
  */
 final class TimeKey implements KeyRule.Form {
 
@@ -37,7 +38,7 @@ final class TimeKey implements KeyRule.Form {
     private static final String MONTH = "(0[1-9]|1[0-2])";
     private static final String HOUR = "([01]\\d|2[0-3])";
 
-    /** Patterns of ten digits, the length of a count of seconds. */
+    /** Date patterns of ten digits, which can be mistaken for seconds since 1970. */
     private static final List<Lookalike> LOOKALIKES =
             Stream.of("yyMMddHHmm", "ddMMyyyyHH", "MMddyyyyHH", "ddMMyyHHmm", "MMddyyHHmm")
                     .map(Lookalike::of)
@@ -71,13 +72,17 @@ final class TimeKey implements KeyRule.Form {
 
     private final @Nullable TimeFormat format;
 
-    /** The patterns that all counts so far fit. */
+    /** The date patterns that have matched every count in the column so far. */
     private final List<Lookalike> lookalikes = new ArrayList<>(LOOKALIKES);
 
     /** How the first count was read, or null if there has been none. */
     private @Nullable String remark;
 
-    /** Takes the format that the user has given, or null to detect it. */
+    /**
+     * Creates the converter for one column.
+     *
+     * @param format the format that the user has given, or null to detect it
+     */
     TimeKey(@Nullable TimeFormat format) {
         this.format = format;
     }

@@ -6,9 +6,10 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Tracks whether a node is idle, so that its periodic tasks can run less often. A node becomes idle
- * after two seconds without a command that uses data, a change in a node's status report or a
- * problem in the cluster. Any of these events wakes the tasks, which then run at their usual rate.
- * Time is counted in <i>ticks</i>, the runs of the node's main periodic task. Thread-safe.
+ * after two seconds without any of these events: a command reads or writes data, a node's status
+ * report changes, or the cluster has a problem. Any of these events wakes the tasks, which then run
+ * at their usual rate. Time is counted in <i>ticks</i>, the runs of the node's main periodic task.
+ * Thread-safe.
  */
 public final class Activity {
     /**

@@ -23,10 +23,10 @@ public final class Decoder {
     private final ByteBuffer buffer;
 
     /**
-     * Checks the version.
+     * Reads and checks the format version in the first byte.
      *
-     * @param subject names the bytes in an error message
-     * @throws LogKVException.UnsupportedFormat if a newer release wrote them
+     * @param subject a description of the bytes, for error messages
+     * @throws LogKVException.UnsupportedFormat if a newer release wrote the bytes
      */
     public Decoder(ByteBuffer buffer, String subject) {
         this.buffer = buffer;
@@ -40,7 +40,9 @@ public final class Decoder {
         this(ByteBuffer.wrap(bytes), subject);
     }
 
-    /** Returns whether there is another field, which an earlier release did not write. */
+    /**
+     * Returns whether bytes remain. Used before reading a field that earlier releases do not write.
+     */
     public boolean hasMore() {
         return buffer.hasRemaining();
     }
@@ -90,7 +92,7 @@ public final class Decoder {
         return new NodeAddress(getString(), getInt(), getInt());
     }
 
-    /** Reads a count, and that many names with a value each. */
+    /** Reads a map: the number of entries, then each entry's string key and value. */
     public <T> Map<String, T> getMap(Supplier<T> reader) {
         return getAll(() -> Map.entry(getString(), reader.get())).stream()
                 .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));

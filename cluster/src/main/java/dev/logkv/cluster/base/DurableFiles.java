@@ -97,7 +97,10 @@ public final class DurableFiles {
         }
     }
 
-    /** Deletes a directory, if it exists. A crash leaves all or nothing under its name. */
+    /**
+     * Deletes a directory tree, if it exists. The directory is renamed first, so a crash cannot
+     * leave a partial tree under its name.
+     */
     public static void deleteTree(Path directory) throws IOException {
         Path doomed = directory.resolveSibling(directory.getFileName() + ".deleted");
         deleteRecursively(doomed);

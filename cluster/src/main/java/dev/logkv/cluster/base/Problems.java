@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** Logs a problem that is retried often, once a minute or when it changes. Thread-safe. */
+/**
+ * Logs warnings about recurring problems, each distinct message at most once a minute. Thread-safe.
+ */
 public final class Problems {
     public static final System.Logger LOG = System.getLogger("dev.logkv.cluster");
 
@@ -28,7 +30,9 @@ public final class Problems {
         }
     }
 
-    /** Logs a rare event without waiting for the log, which may be on a disk that hangs. */
+    /**
+     * Logs a rare event on a new thread, so that the caller does not block if the log's disk hangs.
+     */
     public static void logLater(Level level, String message) {
         Shortage.start(
                 Thread.ofPlatform().daemon()::start,

@@ -20,7 +20,10 @@ public final class RetryException extends IllegalStateException {
         LockSupport.parkNanos(PAUSE_NANOS);
     }
 
-    /** Repeats a request until it succeeds, fails otherwise, or some time has passed. */
+    /**
+     * Runs a request, and repeats it after each {@code RetryException} until the timeout {@code
+     * patience} has passed or the thread is interrupted.
+     */
     public static <T> T retry(NodeClock clock, Duration patience, Supplier<T> request) {
         long start = clock.nanos();
         while (true) {

@@ -32,12 +32,14 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the placement. Any node accepts a request, and passes it to the leader of shard 0, which
- * commits the next version. The methods block. Thread-safe.
+ * Changes the {@link Placement}, which lists the cluster's members and assigns replicas to them.
+ * Any node accepts a request and forwards it to the leader of shard 0, which commits the
+ * placement's next version. The methods block. Thread-safe.
  *
- * <p>That leader plans from the placement in its store. If it was deposed meanwhile, or another
- * version came first, its entry fails or is skipped, and the request is planned again. A request
- * whose reply was lost is repeated too, so it may be planned on its own result.
+ * <p>The leader computes the change from the placement in its store. If the leader is deposed
+ * meanwhile, or another version commits first, the log entry fails or is skipped, and the request
+ * is retried. A request whose reply was lost is retried too, so it may run on a placement that
+ * already includes its change.
  */
 final class Administration {
     /** How long a request waits for shard 0 to elect a leader. */
@@ -53,7 +55,7 @@ final class Administration {
      * Creates the administration of a node.
      *
      * @param replicas returns the node's running replica of a shard, or null
-     * @param onPlacement is given committed placements, which may be old
+     * @param onPlacement the listener for committed placements; it may receive outdated versions
      */
     Administration(
             ClusterView view,
@@ -68,7 +70,11 @@ final class Administration {
         this.onPlacement = onPlacement;
     }
 
-    /** Serves the requests. The supplier measures the shards' sizes. */
+    /**
+     * Registers the handlers of administrative requests.
+     *
+     * @param sizes measures the live bytes of each shard, for rebalancing
+     */
     void start(Supplier<IntToLongFunction> sizes) {
         peers.serve(PeerNetwork.Method.RECOVER, this::answerRecovery);
         peers.network().serve(PeerNetwork.Method.JOIN, this::join);
@@ -94,7 +100,9 @@ final class Administration {
                                         planner.weighing(sizes.get()).rebalance(), "")));
     }
 
-    /** Asks a member to add a node. Returns the placement that has it. */
+    /**
+     * Asks a member to add a node to the cluster, and returns the placement that includes the node.
+     */
     static Placement requestJoin(
             PeerNetwork network, String member, String id, NodeAddress address, String zone) {
         return Placement.decode(
@@ -121,7 +129,11 @@ final class Administration {
         ask(PeerNetwork.Method.CONFIGURE, peers.request().putString(name).putString(value));
     }
 
-    /** Shard 0 cannot commit its own recovery, so its survivor decides that. */
+    /**
+     * Recovers a shard that has lost its majority, from the replica on the node {@code survivor}.
+     * The leader of shard 0 normally commits the recovery. If shard 0 itself is lost, the survivor
+     * issues the new placement alone.
+     */
     void recover(int shard, String survivor) {
         ask(
                 shard == 0 ? () -> view.placement().member(survivor) : this::leader,
@@ -129,14 +141,18 @@ final class Administration {
                 peers.request().putInt(shard).putString(survivor));
     }
 
-    /** Returns whether {@link #recordSplit} is due. This never blocks. */
+    /**
+     * Returns whether this node leads shard 0 and knows of a split that the placement lacks, so
+     * that it should call {@link #recordSplit}. Never blocks.
+     */
     boolean knowsUnrecordedSplit() {
         return leaderOfShard0() != null
                 && view.reports().unrecordedSplit(view.placement()).isPresent();
     }
 
     /**
-     * Gives a number to the shard that a split has made. Its slots and its parent's wait for that.
+     * Adds the shard that a split has created to the placement, which gives the shard its number.
+     * Requests for both halves wait until then.
      */
     void recordSplit() {
         change(
@@ -160,16 +176,18 @@ final class Administration {
     }
 
     /**
-     * Makes the changes that need no operator, if this node leads shard 0.
+     * Makes the automatic placement changes, if this node leads shard 0: updates the members'
+     * details, and reassigns the replicas of lost members.
      *
-     * @param repairAfter how long a member may be silent before it loses its replicas
+     * @param repairAfter how long a member may be unresponsive before its replicas are reassigned
      */
     void maintain(Duration repairAfter) {
         ShardReplica replica = leaderOfShard0();
         if (replica == null) {
             return;
         }
-        // Its proposer may have given up or crashed before it was committed.
+        // Publish the stored placement. The node that proposed it may have timed out or crashed
+        // before the commit, and so never published it.
         onPlacement.accept(Objects.requireNonNull(ReplicaStore.placement(replica.store())));
         changeIfNeeded(this::tidy);
         var repair = new AtomicReference<@Nullable String>();
@@ -191,7 +209,10 @@ final class Administration {
         return leader == null ? Long.MAX_VALUE : leader.copy().bytes();
     }
 
-    /** Records the members' zones and format, and drops those that have left. */
+    /**
+     * Records each member's zone, raises the cluster's format once all members support it, and
+     * drops the leaving members that no longer vote in any shard.
+     */
     private void tidy(Planner planner) {
         Placement placement = view.placement();
         int format = Encoder.FORMAT;
@@ -260,7 +281,10 @@ final class Administration {
         reply.putArray(view.placement().encode());
     }
 
-    /** A member that no other can reach would only weaken its shards. */
+    /**
+     * Adds a node to the placement, after checking that it answers at its address. An unreachable
+     * member would reduce the fault tolerance of its shards.
+     */
     private void addMember(String id, NodeAddress address, String zone) {
         String answering;
         try {
@@ -282,7 +306,8 @@ final class Administration {
         try {
             change(planner -> planner.join(id, address, zone));
         } catch (IllegalStateException e) {
-            throw new RetryException(String.valueOf(e.getMessage())); // the other nodes may return
+            // Let the joining node retry: the refusal may end when unreachable members return.
+            throw new RetryException(String.valueOf(e.getMessage()));
         }
     }
 
@@ -303,7 +328,10 @@ final class Administration {
         void plan(Decoder request, Planner planner, Encoder reply);
     }
 
-    /** The reply ends with the placement, so that the asking node knows it at once. */
+    /**
+     * Registers the handler of a request that changes the placement. The reply includes the new
+     * placement, so that the requesting node learns of it at once.
+     */
     private void serve(PeerNetwork.Method method, Change change) {
         peers.serve(
                 method,
@@ -339,7 +367,10 @@ final class Administration {
         return method == PeerNetwork.Method.JOIN ? reply : new Decoder(reply.getArray(), "a reply");
     }
 
-    /** Commits a change. Without one, a barrier proves that the placement was the current one. */
+    /**
+     * Computes and commits the next placement. If nothing changes, commits a no-op entry instead,
+     * which confirms that this node still leads and has read the current placement.
+     */
     private synchronized void change(Consumer<Planner> change) {
         ShardReplica replica = leaderOfShard0();
         if (replica == null || !view.reports().isComplete(view.placement())) {

@@ -23,27 +23,33 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes an empty node a member of its peers' cluster, which it founds with them if there is none.
+ * Implements {@code --cluster-peers} for a node with an empty directory. The node joins the cluster
+ * of the listed peers, or founds (creates) one with them if there is none. The protocol must never
+ * create two clusters.
  *
- * <p>Only the first peer founds, and only after two polls in a row in which all peers have answered
- * as empty, with the same ids and the same intent. A node stops answering as empty <i>before</i> it
- * asks to become a member, and an id that has been a member's is never empty again. Between those
- * polls there was thus an instant at which no peer had a cluster or was about to get one.
+ * <p>Each node polls all peers with a {@link Hello}. Only the first peer in the list may found the
+ * cluster. It needs two consecutive polls in which all peers answer {@code EMPTY}, with unchanged
+ * ids and with the same peer list and shard count. A node stops answering {@code EMPTY}
+ * <i>before</i> it asks to join a cluster, and never gives that answer under an id that has been a
+ * member's. So at some instant between the two polls, no peer belonged to a cluster or was about to
+ * join one.
  *
- * <p>A cluster may also live on in nodes that are not listed. They keep asking all members for
- * reports, so the founder first waits, and a peer that gets such a request does not answer as
- * empty. A single peer never founds, because the loss of one disk would then be enough for a second
- * cluster.
+ * <p>An old cluster may still run on nodes that are not listed. Those nodes keep requesting status
+ * reports from all its members. The founder therefore waits a few seconds first, and a peer that
+ * receives such a request does not answer {@code EMPTY}. A list with a single peer never founds a
+ * cluster, because losing that peer's disk would then create a second cluster.
  *
- * <p>The founder writes a {@link Charter} that names the peers by their ids, and each starts from
- * it. A node keeps its id through restarts, so only the loss of a disk costs the new cluster a
- * vote. A node that the charter does not name joins like any other.
+ * <p>The founder writes a {@link Charter}, the cluster's initial state, which lists the peers by
+ * id. Each peer creates its replicas from the charter. A node keeps its id across restarts, so the
+ * new cluster loses a voter only if a disk is lost. A node that is not in the charter joins in the
+ * usual way.
  */
 final class Bootstrap {
-    /** How often the peers are asked, in pauses of {@link RetryException#pause}. */
+    /** The number of {@link RetryException#pause} calls between two polls of the peers. */
     private static final int PAUSES = 2;
 
-    // How long the founder listens after its start, and after each request from a cluster.
+    // The minimum wait before founding a cluster: after this node's start, and after the last
+    // request from an existing cluster.
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long REQUEST_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -83,7 +89,10 @@ final class Bootstrap {
                         + given.shards();
     }
 
-    /** Returns when the node is a member. Only an interrupt ends the wait. */
+    /**
+     * Polls the peers until this node has joined or founded a cluster, and returns its identity.
+     * There is no timeout, but an interrupt ends the wait.
+     */
     Identity run() throws IOException {
         directory.becomeCandidate(id);
         announce(Hello.State.EMPTY);
@@ -159,7 +168,12 @@ final class Bootstrap {
         return founds ? found(answers) : null;
     }
 
-    /** Returns the address of a node that has not found itself among the peers. */
+    /**
+     * Returns the address with which this node joins if none of the peer addresses has answered
+     * with its id.
+     *
+     * @param silences the error messages of the peers that did not answer
+     */
     private NodeAddress fallback(List<String> silences) {
         NodeAddress address = given.fallback();
         if (address != null && (given.isFallbackGiven() || silences.isEmpty())) {
@@ -199,7 +213,10 @@ final class Bootstrap {
         return request != null && clock.nanos() - request.nanos() < REQUEST_NANOS ? request : null;
     }
 
-    /** A name may have resolved to an address that another node has now. */
+    /**
+     * Throws if two peer addresses lead to the same node. The cause may be a stale DNS result, so
+     * both connections are dropped, which makes the next poll resolve the names again.
+     */
     private void checkDistinct(Map<NodeAddress, Hello> answers) {
         var seen = new LinkedHashMap<String, NodeAddress>();
         answers.forEach(
@@ -230,7 +247,7 @@ final class Bootstrap {
         peers.forEach((address, hello) -> planner.join(hello.id(), address, hello.zone()));
         planner.setZone(id, node.policy().zone());
         while (planner.rebalance() != null) {
-            // Nothing has to be copied yet.
+            // Balance completely: moves are free while the shards have no data.
         }
         Placement placement = planner.result().inNewestFormat();
         return start(

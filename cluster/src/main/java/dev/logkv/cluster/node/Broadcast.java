@@ -20,10 +20,13 @@ import java.util.function.Consumer;
  * is in flight, and at most once because a failed batch is not repeated. Thread-safe.
  */
 final class Broadcast {
-    /** A batch ends with the message that reaches this size. */
+    /** No more messages are added to a batch once it has reached this size. */
     private static final long BATCH_BYTES = 1 << 20;
 
-    /** A node that is this far behind misses messages. The queues share their messages. */
+    /**
+     * The size limit of one member's queue, beyond which messages to that member are dropped. All
+     * queues refer to the same message objects.
+     */
     private static final long QUEUE_BYTES_MAX = 16 << 20;
 
     private static final int MESSAGE_OVERHEAD_BYTES = 96;
@@ -59,8 +62,8 @@ final class Broadcast {
             links.keySet().retainAll(members);
         }
         for (Placement.Member member : members) {
-            // A leaving member's address may be its successor's, which would get each message
-            // twice.
+            // Skip a leaving member that is unreachable. A new node may have taken over its
+            // address, and would get each message twice.
             if (!member.id().equals(view.id())
                     && (!member.isLeaving() || view.reports().isReachable(member.id()))) {
                 links.computeIfAbsent(member, Link::new).add(publication);

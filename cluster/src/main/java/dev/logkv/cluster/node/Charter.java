@@ -20,13 +20,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first state of a cluster that several peers found together. All its replicas start from it,
- * so no shard ever depends on fewer voters than it is assigned.
+ * The initial state of a cluster that several peers create together. Every replica starts from this
+ * state, so each shard has all its voters from the beginning.
  *
- * @param content that of each shard's store, which has random parts
+ * @param content the initial entries of each shard's store. Some are random, so the peers cannot
+ *     generate them independently
  */
 record Charter(Placement placement, List<Effects.Changes> content) {
-    /** Returns a charter with what a preparer writes to an empty store, in a scratch directory. */
+    /**
+     * Creates a charter by running {@code preparer} on an empty scratch store and copying its
+     * entries.
+     */
     static Charter draft(Placement placement, Consumer<LogKV> preparer, Path scratch)
             throws IOException {
         DurableFiles.deleteRecursively(scratch);

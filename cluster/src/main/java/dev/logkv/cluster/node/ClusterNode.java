@@ -65,7 +65,8 @@ final class ClusterNode implements Cluster, ReplicaListener {
 
     /**
      * The age at which the published topology is stale, as after a JVM pause or a blocked tick.
-     * {@link #topology()} then shows no replica as up to date, so that it does not look healthy.
+     * {@link #topology()} then shows no replica as up to date, so that stale information does not
+     * make the cluster look healthy.
      */
     private static final long TOPOLOGY_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
 
@@ -302,8 +303,8 @@ final class ClusterNode implements Cluster, ReplicaListener {
 
     /**
      * Schedules an immediate tick, which reports a replica's new Raft role to the server. The other
-     * nodes are told one tick interval later: the voters already know, and exchanging reports would
-     * take more CPU time than the election for which clients are waiting.
+     * nodes are told one tick interval later: the voters already know, and exchanging reports is
+     * costly and would delay the election, for which clients are waiting.
      */
     @Override
     public void roleChanged() {

@@ -20,15 +20,20 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
- * Turns a directory into a node's, before the node founds or joins a cluster. Layout:
- * docs/format/cluster.md.
+ * Converts a directory to the layout of a cluster node, before the node founds or joins a cluster.
+ * Layout: docs/format/cluster.md.
  *
- * <p>The marker is durable before any file of a store moves, and the store gets its final name only
- * when it is complete. So no open sees a partial store, and the same call resumes after a crash.
+ * <p>A standalone store in the directory becomes shard 0. First a <i>marker</i> file is made
+ * durable, which keeps the engine from opening the directory as a store. The store's files then
+ * move to a temporary subdirectory, which gets its final name only when it is complete. So a
+ * partial store can never be opened, and after a crash, repeating the call finishes the conversion.
  * The files are renamed, not copied, which keeps the store's id, backup holds and named feeds.
  */
 final class DirectoryConversion {
-    /** Named like the newest possible manifest. On disk: never change. */
+    /**
+     * The name of the marker file. The engine takes it for the newest manifest, finds its format
+     * unsupported, and refuses to open the directory. On disk: never change.
+     */
     static final String MARKER = "999999999999.manifest";
 
     /** A manifest header of format version 65535, which no release reads. On disk: never change. */
@@ -45,12 +50,15 @@ final class DirectoryConversion {
     private static final String UNFINISHED_MARKER = "marker" + UNFINISHED;
     static final String UNFINISHED_RESTORE = "shards.tmp-restore";
 
-    /** Segments, tables, manifests and loads, which are numbered, and holds. */
+    /**
+     * Matches a store's files: numbered segments, tables, manifests and bulk load files, and the
+     * {@code .hold} files that pin log segments.
+     */
     private static final Pattern STORE_FILE =
             Pattern.compile(
                     "(\\p{Nd}{12}\\.(log|values|table|manifest|load|unload|loaded)|.+\\.hold)(\\..+)?");
 
-    /** Names that say nothing about what a directory is used for. */
+    /** Matches the file names that a directory may contain and still count as unused. */
     private static final Pattern NEUTRAL =
             Pattern.compile("node|shards(\\.tmp.*)?|marker\\.tmp|LOCK(\\.new)?|READERS|\\..*");
 
@@ -71,8 +79,9 @@ final class DirectoryConversion {
      * Prepares a directory for founding a cluster. Afterwards every shard has a store, which is
      * empty in a new cluster.
      *
-     * @param shards 0 for as many as the directory has, and at least one
-     * @param preparer is given a store in the directory itself, before that store moves
+     * @param shards the number of shards, or 0 to use the directory's existing shards, or one shard
+     *     if it has none
+     * @param preparer runs on the directory's standalone store, if any, before it becomes shard 0
      * @return the number of shards
      * @throws IllegalStateException if the directory cannot found such a cluster
      */
@@ -83,7 +92,7 @@ final class DirectoryConversion {
     /**
      * Prepares a directory for joining a cluster.
      *
-     * @throws IllegalStateException if it has data or foreign files
+     * @throws IllegalStateException if it contains data or unknown files
      */
     static void forJoining(Path directory) {
         new DirectoryConversion(directory, () -> {}).join();
@@ -126,7 +135,9 @@ final class DirectoryConversion {
         }
     }
 
-    /** Checks that the directory has no store or shards, and is neither a node's nor inside one. */
+    /**
+     * Checks that the directory has no store or shards, and is not a node directory or inside one.
+     */
     void checkRestorable() throws IOException {
         if (Files.exists(directory.resolve(SHARDS))
                 || isMarked()
@@ -137,7 +148,9 @@ final class DirectoryConversion {
         checkNotNested();
     }
 
-    /** Moves the files of the store in the directory itself to the unfinished store. */
+    /**
+     * Moves the files of the directory's standalone store to the temporary directory of shard 0.
+     */
     private void convertStore(int shards, Consumer<LogKV> preparer) throws IOException {
         if (shards > 1) {
             throw new IllegalStateException(
@@ -260,8 +273,8 @@ final class DirectoryConversion {
     private void mark() throws IOException {
         DurableFiles.createDirectories(directory);
         if (isMarked()) {
-            DurableFiles.sync(
-                    directory); // the process that renamed it may have crashed before the sync
+            // A process may have crashed between renaming the marker and syncing the directory.
+            DurableFiles.sync(directory);
             return;
         }
         Path unfinished = directory.resolve(UNFINISHED_MARKER);
@@ -292,7 +305,10 @@ final class DirectoryConversion {
                 .toList();
     }
 
-    /** Renames within a directory, durably, and after the moves into what is renamed. */
+    /**
+     * Renames a file or directory durably. A directory is fsynced first, so that the files moved
+     * into it are durable before its new name is.
+     */
     private void rename(Path from, Path to) throws IOException {
         if (Files.isDirectory(from)) {
             DurableFiles.sync(from);

@@ -18,15 +18,15 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * Makes a directory that of a member. The identity is written last, so a crash leaves a directory
- * that is not a member of the new cluster, and the founding can be repeated.
+ * Writes the files that make a node a member of a cluster. The identity file is written last, so
+ * after a crash the node is not a member of the new cluster yet, and the operation can be repeated.
  */
 final class Founding {
     private Founding() {}
 
     /**
-     * Founds a cluster of one node. Its stores get a new cluster id and empty logs. With their old
-     * applied indexes, they would skip the new logs' entries.
+     * Founds a cluster of one node. Its stores get the new cluster id and empty Raft logs. Their
+     * applied indexes are reset, or they would skip the first entries of the new logs.
      *
      * @param settings the replicated parameters of {@code CONFIG}
      */

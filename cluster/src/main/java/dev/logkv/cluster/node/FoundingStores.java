@@ -30,9 +30,10 @@ final class FoundingStores {
     private FoundingStores() {}
 
     /**
-     * Checks that a store has the keys of the given shard, since any others could never be read.
+     * Checks that a store can be shard {@code index} of {@code count} equal shards. Keys of other
+     * hash slots could never be read in that shard.
      *
-     * @throws IllegalStateException if it does not
+     * @throws IllegalStateException if the store does not fit that position
      */
     static void checkPosition(LogKV store, Path path, int index, int count) {
         Applied applied = applied(store, path);
@@ -67,8 +68,9 @@ final class FoundingStores {
     }
 
     /**
-     * Returns the placement's settings with the slots of a directory's stores, or none unless one
-     * of them was split. A store from before a split loses the slots that another one has.
+     * Returns the placement settings that give each store in a directory its slot range. The result
+     * is empty if no shard was ever split, since the slots are then divided evenly. If a store
+     * predates a split and so overlaps a newer store, the newer store gets the shared slots.
      *
      * @throws IllegalStateException if some slots have no store
      */
@@ -109,7 +111,11 @@ final class FoundingStores {
         return divided;
     }
 
-    /** A shard's store from before a split can stand in for the half that it has given away. */
+    /**
+     * Returns {@code slots} without any shorter range in {@code all} that starts at the same slot.
+     * Such a range belongs to the same shard after a split. The store from before the split then
+     * supplies only the remaining upper slots.
+     */
     private static SlotRange withoutLaterStates(SlotRange slots, List<SlotRange> all) {
         return new SlotRange(
                 all.stream()
@@ -155,7 +161,7 @@ final class FoundingStores {
                                 Instant.ofEpochMilli(applied.millis()));
     }
 
-    /** Returns null for a store that was never a replica. */
+    /** Returns a store's replication state, or null if the store was never a replica. */
     private static @Nullable Applied applied(LogKV store, Path path) {
         Bucket state = store.findBucket(Replica.STATE_BUCKET);
         if (state == null || state.first() == null) {

@@ -28,17 +28,23 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exchanges reports with every other member, and fetches newer placements. Thread-safe.
+ * Exchanges status reports with every other member, and fetches newer placements. Thread-safe.
  *
  * <p>One request per member is in flight, so a silent member neither delays the others nor builds
- * up a queue. Only replies are used to compare clocks, because only there is the delay bounded by a
- * reading of this node's own clock.
+ * up a queue. Only replies are used to compare clocks, because the round-trip time bounds the age
+ * of a reply, whereas the age of an incoming request is unknown.
  */
 final class Gossip {
-    /** A node is logged as unreachable after this time; one that joins fails for a moment too. */
+    /**
+     * How long requests to a node must fail before it is logged as unreachable. Short outages are
+     * normal, for example while a node joins.
+     */
     private static final long LOGGED_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-    /** Ratis gets a new connection to a node that answers here, but not there, for this long. */
+    /**
+     * How long a follower may be silent on Ratis's connection, although it answers report requests,
+     * before that connection is replaced.
+     */
     private static final long RECONNECT_MILLIS = 4_000;
 
     /** How long a starting node waits to hear of a newer placement. */
@@ -54,7 +60,10 @@ final class Gossip {
     private final Consumer<Placement> onPlacement;
     private final Set<String> asking = ConcurrentHashMap.newKeySet();
 
-    /** The members for which there is news since their request in flight was sent. */
+    /**
+     * The members that get another report as soon as they answer, because this node's state changed
+     * after the pending request was sent.
+     */
     private final Set<String> outdated = ConcurrentHashMap.newKeySet();
 
     private final Runnable onNews;
@@ -65,9 +74,10 @@ final class Gossip {
     /**
      * Creates the gossip of a node.
      *
-     * @param own makes a current report of this node
-     * @param onPlacement is given the newer placements that others send
-     * @param onNews learns that another node has a newer placement, which the next exchange fetches
+     * @param own supplies the current report of this node
+     * @param onPlacement the listener for newer placements received from other nodes
+     * @param onNews called when another node reports a newer placement, which the next exchange
+     *     fetches
      */
     Gossip(
             ClusterView view,
@@ -86,13 +96,19 @@ final class Gossip {
         this.onPlacement = onPlacement;
     }
 
-    /** Returns a {@code REPORT} request from no member, which its receiver only answers. */
+    /**
+     * Returns a {@code REPORT} request with an empty sender id. The receiver answers it, but does
+     * not store the report in it.
+     */
     static Encoder strangersRequest(UUID cluster, long placementVersion) {
         return new Report("", 0, 0, Encoder.FORMAT, placementVersion, 0, 0, false, List.of())
                 .writeTo(new Encoder().putUuid(cluster));
     }
 
-    /** Asks the other members for a newer placement. Returns the first answer's, or null. */
+    /**
+     * Asks the other members for their placement. Returns the placement in the first reply if it is
+     * valid and newer than {@code known}, otherwise null.
+     */
     static @Nullable Placement newerPlacement(PeerNetwork network, Identity self, Placement known) {
         var first = new CompletableFuture<byte @Nullable []>();
         Encoder request = strangersRequest(self.cluster(), known.version());
@@ -131,7 +147,10 @@ final class Gossip {
     }
 
     /**
-     * Sends a report to the members that have answered the last one, and news to the others later.
+     * Sends this node's report to each member that has no request pending.
+     *
+     * @param isNews whether this node's state has changed; if so, the remaining members get a
+     *     report as soon as they answer
      */
     void exchange(Report report, boolean isNews) {
         Encoder request = requestOf(report);
@@ -147,8 +166,9 @@ final class Gossip {
     }
 
     /**
-     * Opens the connections that a replica needs for an election, before there is one. Replaces a
-     * leader's connections on which followers are silent, although their nodes work.
+     * Connects to a replica's other voters in advance, so that an election need not wait for
+     * connections. On a leader, also reconnects to each follower that is silent although its node
+     * is healthy.
      */
     void keepConnected(ShardReplica replica) {
         for (String voter : replica.configuration().voters()) {
@@ -176,7 +196,7 @@ final class Gossip {
         return report.details().writeTo(report.writeTo(peers.request()));
     }
 
-    /** Returns false if a request is in flight. */
+    /** Sends a report request to a member, or returns false if a request to it is still pending. */
     private boolean ask(Placement.Member member, Encoder request) {
         if (!asking.add(member.id())) {
             return false;
@@ -225,14 +245,16 @@ final class Gossip {
             view.reports().setAnswers(member.id(), true);
             Long run = runs.put(member.id(), theirs.run());
             if (run != null && run != theirs.run()) {
-                reconnect(member.id()); // its name may have a new address
+                // The node has restarted, so its host name may resolve to a new address.
+                reconnect(member.id());
             }
         }
         if (newer != null) {
             onPlacement.accept(Placement.decode(newer));
         }
         if (!isAsked) {
-            if (!member.isLeaving()) { // or else its successor answers, as expected
+            // Reconnect, unless the member is leaving: its replacement may then use its address.
+            if (!member.isLeaving()) {
                 peers.network().disconnect(member.address().forNodes());
             }
             throw new RetryException(
@@ -256,7 +278,8 @@ final class Gossip {
             outages.remove(id);
             if (outage.isLogged()) {
                 Problems.info(member + " is reachable again");
-                // On the old connections, TCP and gRPC would wait up to as long again to retry.
+                // Reconnect now. TCP and gRPC have backed off on the old connections, and their
+                // next retry may be as far away as the outage was long.
                 reconnect(id);
             }
         } else if (!outage.isLogged() && nanos >= LOGGED_NANOS) {

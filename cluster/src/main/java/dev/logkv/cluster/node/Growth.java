@@ -35,14 +35,20 @@ import org.jspecify.annotations.Nullable;
  * request that is lost has changed nothing. The methods block. Thread-safe.
  */
 final class Growth {
-    /** What a slot weighs apart from its data, so that small shards are split by their width. */
+    /**
+     * The size added per hash slot when choosing the shard to split, so that among nearly empty
+     * shards the one with the most slots is chosen.
+     */
     private static final long SLOT_BYTES = 1 << 10;
 
     /**
-     * The members' answers, which are newer than their reports.
+     * The members' combined answers to a {@code SURVEY} request, which are fresher than their
+     * periodic reports.
      *
-     * @param liveBytes by shard, from its leader
-     * @param isSplitting whether a split is unfinished, or the placement is not known everywhere
+     * @param liveBytes each shard's live data size, as measured by its leader
+     * @param objections the reasons why members cannot split a shard
+     * @param isSplitting whether a split is unfinished, or some member has another placement
+     *     version
      */
     private record Survey(
             Map<Integer, Long> liveBytes, List<String> objections, boolean isSplitting) {
@@ -92,7 +98,10 @@ final class Growth {
                 });
     }
 
-    /** Returns the live data of each shard. All count as empty if some member cannot be asked. */
+    /**
+     * Returns a function from shard number to live bytes. It gives 0 for all shards if some member
+     * is unavailable, or the cluster still has format 1.
+     */
     IntToLongFunction sizes() {
         Placement placement = view.placement();
         return placement.format() >= 2
@@ -141,7 +150,8 @@ final class Growth {
                         .toList();
         holders.forEach(member -> checkRoom(member, shard, survey.bytesOf(shard)));
         SlotRange slots = placement.slots(shard);
-        for (boolean begins : List.of(false, true)) { // all flush first
+        // The first pass makes all replicas flush, and the second starts the split.
+        for (boolean begins : List.of(false, true)) {
             askAll(
                     holders,
                     PeerNetwork.Method.SPLIT,
@@ -164,7 +174,10 @@ final class Growth {
                 : "";
     }
 
-    /** A file that the halves share is deleted only when both have rewritten their part of it. */
+    /**
+     * Throws unless a member has disk space for a second copy of the shard. After a split, both
+     * halves share the old files, which are deleted only when both have rewritten their part.
+     */
     private void checkRoom(Placement.Member member, int shard, long bytes) {
         Report report = view.reports().recent(member.id());
         if (report != null && report.headroomBytes() - ShardReplica.RESERVE_BYTES < bytes) {

@@ -8,12 +8,14 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node tells anyone about itself, also before it belongs to a cluster.
+ * The reply to a {@code HELLO} request, in which a node describes itself. A node answers even
+ * before it belongs to a cluster.
  *
- * @param id empty for a node of format 1, which lacks the request
- * @param cluster the id of a member's cluster; otherwise empty
- * @param intent the peers and shards with which an empty node would found a cluster
- * @param charter a member's, if peers founded its cluster with it
+ * @param id the node's id; empty if it runs a release with cluster format 1, which lacks this
+ *     request
+ * @param cluster the id of the node's cluster; empty if it is not a member
+ * @param intent the peer list and shard count with which an empty node would create a cluster
+ * @param charter the cluster's initial state, if the node was one of the peers that created it
  */
 record Hello(
         String id,
@@ -22,15 +24,18 @@ record Hello(
         String zone,
         String intent,
         @Nullable Charter charter) {
-    /** On the wire: never reorder. */
+    /** A node's membership state. The ordinals are sent on the wire: never reorder. */
     enum State {
         EMPTY,
-        /** It may become a member without asking again, or a cluster still contacts it. */
+        /**
+         * The node is joining a cluster, or an existing cluster still sends requests to its
+         * address. Its peers must not create a new cluster.
+         */
         JOINING,
         MEMBER
     }
 
-    /** Asks a Raft address. The result fails like that of {@link PeerNetwork#send}. */
+    /** Sends a {@code HELLO} request to a Raft address. Fails as {@link PeerNetwork#send} does. */
     static CompletableFuture<Hello> ask(PeerNetwork network, String address) {
         return network.send(address, PeerNetwork.Method.HELLO, new Encoder())
                 .thenApply(Hello::readFrom)
@@ -42,7 +47,7 @@ record Hello(
                                         : CompletableFuture.failedFuture(failure));
     }
 
-    /** Asks a Raft address, and waits for the answer. */
+    /** Sends a {@code HELLO} request to a Raft address, and waits for the reply. */
     static Hello of(PeerNetwork network, String address) {
         try {
             return ask(network, address).join();
@@ -51,7 +56,7 @@ record Hello(
         }
     }
 
-    /** Makes this the node's answer from now on. */
+    /** Makes the node answer all further {@code HELLO} requests with this record. */
     void offer(PeerNetwork network) {
         network.serve(PeerNetwork.Method.HELLO, (_, reply) -> writeTo(reply));
     }

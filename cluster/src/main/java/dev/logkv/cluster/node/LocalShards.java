@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shards of which this node has a replica. Only the thread of the ticks adds or removes any.
+ * The shards of which this node has a replica. Only the node's tick thread adds or removes shards.
  */
 final class LocalShards {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
@@ -112,7 +112,11 @@ final class LocalShards {
         }
     }
 
-    /** A node with a clone may be one of the shard's voters, even if it is not assigned. */
+    /**
+     * Starts the shards that are assigned to this node, and forgets stopped shards that are not.
+     * Also starts a shard if a split has left a copy of its store here (see {@link Clones}),
+     * because this node may then be a voter without being assigned.
+     */
     void startAssigned(Placement placement, BooleanSupplier hasEnded) {
         for (int index = 0;
                 index < placement.replicas().size() && !hasEnded.getAsBoolean();

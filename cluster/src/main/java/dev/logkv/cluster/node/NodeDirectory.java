@@ -52,7 +52,10 @@ final class NodeDirectory implements Closeable {
         return bytes == null ? null : Identity.decode(bytes);
     }
 
-    /** Returns the id under which an empty node has answered its peers, or null. */
+    /**
+     * Returns the id that a node has saved while waiting for its peers in {@link Bootstrap}, or
+     * null.
+     */
     static @Nullable String candidate(Path root) throws IOException {
         byte[] bytes = DurableFiles.read(candidateFile(root));
         return bytes == null ? null : new Decoder(bytes, "the node's id").getString();
@@ -79,7 +82,10 @@ final class NodeDirectory implements Closeable {
         return new ShardDirectory(root.resolve("shards", Integer.toString(shard.index())), shard);
     }
 
-    /** Records an empty node's id. Any replicas are from a founding that it has not finished. */
+    /**
+     * Saves the id of a node that is not a member yet. Deletes any replicas and charter left by an
+     * unfinished attempt to create a cluster.
+     */
     void becomeCandidate(String id) throws IOException {
         for (String name : DurableFiles.list(root.resolve("shards"))) {
             if (Character.isDigit(name.charAt(0))) {
@@ -90,7 +96,10 @@ final class NodeDirectory implements Closeable {
         DurableFiles.write(candidateFile(root), new Encoder().putString(id).toBytes());
     }
 
-    /** Ends a member's candidacy, before it votes. Its id must never count as empty again. */
+    /**
+     * Deletes the id saved by {@link #becomeCandidate}. Must be called before the new member votes,
+     * so that it can never again present itself as an empty node under that id.
+     */
     void endCandidacy() throws IOException {
         if (Files.deleteIfExists(candidateFile(root))) {
             DurableFiles.sync(node());
@@ -101,7 +110,10 @@ final class NodeDirectory implements Closeable {
         DurableFiles.write(charterFile(root), charter.encode());
     }
 
-    /** Returns the charter of a member's cluster, if it has one. A recovery leaves an old one. */
+    /**
+     * Returns the stored charter if it belongs to the member's cluster, otherwise null. After a
+     * recovery, the file may still hold the lost cluster's charter.
+     */
     @Nullable Charter charter(Identity member) throws IOException {
         Charter charter = Charter.decodeOptional(DurableFiles.read(charterFile(root)));
         return charter != null && charter.placement().cluster().equals(member.cluster())

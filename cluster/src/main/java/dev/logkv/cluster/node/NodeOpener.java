@@ -27,7 +27,7 @@ import java.util.UUID;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Opens a node's directory, and founds or joins a cluster if it is not a member's yet. */
+/** Opens a node's directory, and founds or joins a cluster if the node is not a member yet. */
 public final class NodeOpener {
     /** How long a joining node waits for the cluster, which may be starting at the same time. */
     private static final Duration JOIN_PATIENCE = Duration.ofSeconds(60);
@@ -62,7 +62,8 @@ public final class NodeOpener {
                             : recorded.id();
             var network = new PeerNetwork(settings.credentials());
             opened.push(network);
-            // Before the directory changes, so that a port in use leaves it as it was.
+            // Bind the Raft port first, so that the directory stays unchanged if the port is in
+            // use.
             var raft = new RaftHost(id, settings, network, clock);
             opened.push(raft);
             boolean resumes = candidate != null && NodeDirectory.isFounding(settings.directory());
@@ -158,7 +159,10 @@ public final class NodeOpener {
         }
     }
 
-    /** Returns the identity of a directory that is a member's. Only a recovery changes it. */
+    /**
+     * Prepares the restart of a member, and returns its identity: {@code recorded}, or a new
+     * identity if the node was told to recover the cluster.
+     */
     private static Identity resume(
             NodeDirectory directory,
             PeerNetwork network,
@@ -170,7 +174,8 @@ public final class NodeOpener {
             return new Recovery(directory, settings, () -> {}).run(recorded, cluster, id, network);
         }
         Recovery.checkFinished(directory, recorded);
-        // A node that was removed while it was down should know that before it serves.
+        // Fetch the newest placement before serving, in case this node was removed while it was
+        // down.
         Placement newer = Gossip.newerPlacement(network, recorded, directory.placement());
         if (newer != null) {
             directory.save(newer);
@@ -178,7 +183,10 @@ public final class NodeOpener {
         return recorded;
     }
 
-    /** Returns the number of shards of a new cluster, or 0 for a node that joins. */
+    /**
+     * Converts the directory to a node's layout. Returns the number of shards if this node creates
+     * a cluster alone, otherwise 0.
+     */
     private static int prepare(NodeSettings settings) {
         if (settings.start() instanceof NodeSettings.Found(int shards)) {
             checkHeap(shards);

@@ -30,20 +30,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * Founds a new cluster from the directory of a node whose cluster has lost its majority for good.
  *
- * <p>All entries of the Raft logs are applied, since an acknowledged write may be only there. Some
- * may never have been committed, so the stores must not return to the old cluster. A file with the
- * {@link Stage} is therefore written first, and the node does not start otherwise while it exists.
- * The same call resumes after a crash.
+ * <p>All entries of the Raft logs are applied, since an acknowledged write may not have reached the
+ * store. Some entries may never have been committed, so the stores must not return to the old
+ * cluster. A file with the {@link Stage} is therefore written first, and it prevents a normal start
+ * of the node. After a crash, running the recovery again resumes it.
  */
 final class Recovery {
-    /** The file by which the operator gives up a shard of which no copy is left. */
+    /**
+     * The name of a file that the operator puts in a shard's directory to let the shard start
+     * empty, if no copy of its data is left.
+     */
     private static final String ABANDONED = "abandoned";
 
     /**
      * How far a recovery has come.
      *
-     * @param placement of the old cluster
-     * @param isReplayed whether the stores have all entries durably, so that the logs may be gone
+     * @param placement the old cluster's placement
+     * @param isReplayed whether the stores have all entries durably, so that the logs may be
+     *     deleted
      */
     record Stage(Placement placement, boolean isReplayed) {
         byte[] encode() {
@@ -109,7 +113,8 @@ final class Recovery {
         for (int index = 0; index < old.replicas().size(); index++) {
             Files.deleteIfExists(directory.shard(old.shard(index)).root().resolve(ABANDONED));
         }
-        // The upper half of the id entitles the new cluster to continue the old one's backups.
+        // Keep the upper 64 bits of the cluster id. Backups use them to recognize the new cluster
+        // as the old cluster's successor, which may continue its backups.
         var successor =
                 new UUID(
                         old.cluster().getMostSignificantBits(),
@@ -127,7 +132,10 @@ final class Recovery {
         return identity;
     }
 
-    /** Returns null if no recovery of this cluster has begun. The file may be an earlier one's. */
+    /**
+     * Returns the saved progress of this cluster's recovery, or null if none has begun. Ignores a
+     * file left by the recovery of an earlier cluster.
+     */
     private static @Nullable Stage stage(NodeDirectory directory, Identity recorded)
             throws IOException {
         byte[] bytes = DurableFiles.read(file(directory));
@@ -147,7 +155,10 @@ final class Recovery {
         return directory.node().resolve("recovery");
     }
 
-    /** Any running member may still serve a shard, whose writes the new cluster would lack. */
+    /**
+     * Throws if another member of the old cluster answers. It might still accept writes, which the
+     * new cluster would lack.
+     */
     private static void checkStopped(Placement old, Identity self, PeerNetwork network) {
         Encoder request = Gossip.strangersRequest(old.cluster(), Long.MAX_VALUE);
         var answers = new LinkedHashMap<Placement.Member, CompletableFuture<Boolean>>();
@@ -181,7 +192,9 @@ final class Recovery {
             }
             clones.moveTo(Clones.Name.of(old, index), directory.shard(old.shard(index)));
             if (!hasStore(old, index) && held.stream().anyMatch(slots -> slots.contains(slot))) {
-                continue; // the split may be in its parent's log
+                // Replaying the parent shard's log may still apply the split that creates this
+                // store.
+                continue;
             }
             try (ReplicaStore store = open(old, index)) {
                 held.add(store.applied().slots());
@@ -214,7 +227,11 @@ final class Recovery {
         return Files.exists(directory.shard(placement.shard(index)).store());
     }
 
-    /** Returns the files of a store's group. A clone of the shard's parent has none there. */
+    /**
+     * Returns the files of the Raft group that a store names, within a shard's directory. If the
+     * store is a copy of the parent shard, it names the parent's group, and these files do not
+     * exist.
+     */
     private RaftDirectory raftOf(ReplicaStore store, ShardId shard) {
         return new RaftDirectory(directory.shard(shard).raft().root(), store.applied().shard());
     }
@@ -238,7 +255,10 @@ final class Recovery {
         return store;
     }
 
-    /** Returns the newest placement, which may have been only in the log of shard 0. */
+    /**
+     * Applies each shard's Raft log to its store. Returns the newest placement, since the replay
+     * may reveal placement changes and splits that {@code old} lacks.
+     */
     private Placement replayAll(Placement old) throws IOException {
         Placement newest = old;
         var clones = new Clones(directory.node());

@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Reads replicas for the command line, which finds it as a service. */
+/**
+ * Reads the state of replicas from a node's files. The command line loads this class as a service.
+ */
 public final class ReplicaFiles implements ReplicaReader {
     /** For {@link java.util.ServiceLoader}. */
     public ReplicaFiles() {}

@@ -15,7 +15,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes the {@link Report}s of this node. Any thread may use it. */
+/** Builds this node's status {@link Report}s. Thread-safe. */
 final class Reporter {
     private final ClusterView view;
     private final LocalShards shards;

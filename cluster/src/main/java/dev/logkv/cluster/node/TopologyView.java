@@ -42,7 +42,7 @@ final class TopologyView {
                 placement.settings());
     }
 
-    /** Returns a topology in which no replica counts as current. */
+    /** Returns a copy of a topology with every replica marked as not up to date. */
     static Topology withoutProofs(Topology old) {
         return new Topology(
                 old.clusterId(),
@@ -104,8 +104,8 @@ final class TopologyView {
                 && (reports.works(view.id()) || view.id().equals(leader))
                 && own.configuration().voters().contains(view.id())
                 && (best == null || own.term() >= best.term())) {
-            // A voter notices a leader's silence, and its successor, before the reports show them,
-            // unless it waits for its disk.
+            // Prefer the local voter's view of the leader. Unless its disk hangs, it notices a lost
+            // or new leader before the reports do.
             String known = replica.group().leader();
             leader = known == null || (known.equals(view.id()) && !own.leads()) ? null : known;
         }

@@ -9,16 +9,16 @@
  * is written last, and until it exists the same command can be repeated. The id in it is random, so
  * a node that has lost its disk returns as a new member and never as a voter that has forgotten its
  * votes. {@code DirectoryConversion} and {@code Recovery} change existing data, so each first
- * writes a file that keeps the directory from being opened in the old way. {@code Bootstrap}
- * explains why nodes that start together create only one cluster.
+ * writes a file that keeps the directory from being opened as the former store or member. {@code
+ * Bootstrap} explains why nodes that start together create only one cluster.
  *
  * <h2>Running</h2>
  *
  * <p>No node directs another. The leader of shard 0 only commits the next placement, which assigns
- * replicas to nodes ({@code Administration}), and {@code Gossip} spreads it. Each node stores it,
- * and then starts the replicas that it is assigned; each shard's leader changes its own voters.
- * Moving a replica therefore needs no coordinator or progress record. Each step brings the actual
- * state closer to the placement, so an interrupted move needs no recovery.
+ * replicas to nodes ({@code Administration}), and {@code Gossip} spreads it. Each node stores the
+ * placement, and then starts the replicas that it is assigned; each shard's leader changes its own
+ * voters. Moving a replica therefore needs no coordinator or progress record. Each step brings the
+ * actual state closer to the placement, so an interrupted move needs no recovery.
  *
  * <p>The {@link dev.logkv.server.spi.Topology} by which the server routes is derived from the same
  * placement and reports. It may be stale without harm: a replica that does not lead refuses to
@@ -49,7 +49,8 @@
  * <p>An unreachable node or a missing leader is expected, and the work is tried again. A corrupt
  * store is replaced. Any other failure of the tick or of a replica, such as a log that cannot be
  * written, stops the whole node through {@code ClusterNode.fail}. Raft tolerates a member that has
- * stopped, but not one that continues with a state it cannot vouch for. An exhausted heap is such a
- * failure. A failure to start a thread is fatal only inside Ratis; the node's own tasks try again.
+ * stopped, but not one that continues with a possibly inconsistent state. An exhausted heap is such
+ * a failure. A failure to start a thread is fatal only inside Ratis; the node's own tasks try
+ * again.
  */
 package dev.logkv.cluster.node;

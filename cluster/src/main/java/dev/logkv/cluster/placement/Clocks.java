@@ -8,11 +8,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the time from this node's clock and those of the others. A leader whose clock ran ahead
- * would expire keys early on every replica, which cannot be undone. Thread-safe.
+ * Determines the time by comparing this node's clock with the other nodes' clocks. A leader whose
+ * clock ran ahead would otherwise expire keys early on every replica, which cannot be undone.
+ * Thread-safe.
  *
- * <p>The others' readings are extrapolated with the monotonic clock. A jump of this node's clock is
- * therefore noticed by the very round that reads it, and not only at the next report.
+ * <p>Each clock is stored as a <i>base</i>: its reading minus this node's monotonic clock, in
+ * milliseconds. That gives an estimate of every clock at any moment, so a jump of this node's clock
+ * is noticed at once, and not only at the next status report.
  */
 public final class Clocks {
     /** Clocks that differ by at most this much agree. */
@@ -20,17 +22,17 @@ public final class Clocks {
 
     private final NodeClock clock;
 
-    /** For each reachable node, its clock minus the monotonic one. */
+    /** The base of each reachable node's clock, by node id. */
     private final Map<String, Long> bases = new ConcurrentHashMap<>();
 
-    /** The same difference for the last time on which most clocks agreed; null before that. */
+    /** The base on which a majority of clocks last agreed, or null if they never have. */
     private volatile @Nullable Long agreedBase;
 
     /**
-     * The time as far as the clocks tell.
+     * The best estimate of the current time.
      *
-     * @param isAgreed whether most clocks show it now
-     * @param isOwn whether it is from this node's clock, and that can be trusted
+     * @param isAgreed whether a majority of clocks agree on this time now
+     * @param isOwn whether this node's clock is trusted, and is the source of this time
      */
     public record Time(long millis, boolean isAgreed, boolean isOwn) {}
 
@@ -39,8 +41,11 @@ public final class Clocks {
     }
 
     /**
-     * Records a reading that another node has taken since a {@link NodeClock#nanos}. Within that
-     * uncertainty it counts as close to this node's clock, so that a slow reply is no disagreement.
+     * Records another node's clock reading, which was taken at an unknown moment between the
+     * request and the reply. Assumes the moment that agrees best with this node's clock, so that a
+     * slow reply does not look like clock skew.
+     *
+     * @param sinceNanos the {@link NodeClock#nanos} at which the request was sent
      */
     public void add(String id, long millis, long sinceNanos) {
         long earliest = baseOf(millis);
@@ -59,12 +64,13 @@ public final class Clocks {
     }
 
     /**
-     * Returns the time at a current reading of this node's clock, or null if no other clock has
-     * been seen yet. It is that of most clocks. If they disagree, it continues the last time on
-     * which they agreed. If they never have, it is the earliest, so that keys expire late rather
-     * than early.
+     * Returns the time on which a majority of clocks agree. Without a majority, extrapolates from
+     * the last agreed time. If there has never been a majority, uses the earliest clock, so that
+     * keys expire late rather than early.
      *
-     * @param isAlone whether to trust the reading if no other clock is known
+     * @param millis the current reading of this node's clock
+     * @param isAlone whether to trust that reading if no other clock is known
+     * @return the time, or null if there is nothing to compare with and {@code isAlone} is false
      */
     public @Nullable Time time(long millis, boolean isAlone) {
         long own = baseOf(millis);
@@ -87,7 +93,10 @@ public final class Clocks {
                 millis + bases.values().stream().reduce(own, Math::min) - own, false, false);
     }
 
-    /** Returns the base of a clock with which most agree, preferably this node's; or null. */
+    /**
+     * Returns the base of a clock that agrees with a majority, preferring this node's clock, or
+     * null if there is no majority.
+     */
     private @Nullable Long majority(long own) {
         if (hasMajority(own, own)) {
             return own;

@@ -62,13 +62,19 @@ public final class ClusterView {
         return isStopping;
     }
 
-    /** Returns false if the other clocks do not confirm this node's. */
+    /**
+     * Returns whether this node's clock shows the cluster's agreed time, or is the only known
+     * clock.
+     */
     public boolean trustsClock() {
         Clocks.Time time = clocks.time(clock.millis(), true);
         return time != null && time.isOwn();
     }
 
-    /** Returns false if another node should lead: this one stops, or has a bad clock or disk. */
+    /**
+     * Returns whether this node is fit to lead: it is not stopping, its clock is trusted, and its
+     * disk is not slow.
+     */
     public boolean mayLead() {
         return !isStopping && trustsClock() && fsyncs.millis() < Topology.Member.SLOW_FSYNC_MILLIS;
     }

@@ -3,9 +3,10 @@ package dev.logkv.cluster.placement;
 import dev.logkv.server.spi.SlotRange;
 
 /**
- * The slots of a store.
+ * The range of hash slots that a shard's store covers.
  *
- * @param evenShards the number of equal shards of which it is one, or 0 after a split
+ * @param evenShards the number of shards if the range comes from dividing all slots evenly, or 0
+ *     after a split
  */
 public record Extent(SlotRange slots, int evenShards) {
     public static Extent even(int shard, int shards) {

@@ -8,10 +8,15 @@ import org.jspecify.annotations.Nullable;
 
 /** How long the fsyncs of this node's disk take. Thread-safe. */
 public final class FsyncLatency {
-    /** A single fsync counts once it has waited for this long, and until the next one ends. */
+    /**
+     * If the last or the pending fsync takes at least this long, it is reported without smoothing.
+     */
     private static final long OUTLIER_MILLIS = 2_000;
 
-    /** A single fsync that has ended, even with an error, does not show that the disk hangs. */
+    /**
+     * The cap on the last fsync's latency, so that a single finished or failed fsync cannot mark
+     * the disk as hung.
+     */
     private static final long LAST_MILLIS_MAX = Topology.Member.HUNG_FSYNC_MILLIS - 1;
 
     private final NodeClock clock;
@@ -27,7 +32,10 @@ public final class FsyncLatency {
         begunNanos = clock.nanos();
     }
 
-    /** Ends an fsync. One that has failed counts like one that hangs. */
+    /**
+     * Records the latency of the pending fsync. A failure is recorded as the latency of a hung
+     * disk.
+     */
     public synchronized void end(boolean hasFailed) {
         recentMillis[next] = hasFailed ? Topology.Member.HUNG_FSYNC_MILLIS : waitedMillis();
         next = (next + 1) % recentMillis.length;
@@ -35,8 +43,10 @@ public final class FsyncLatency {
     }
 
     /**
-     * Returns at least the median of the last three. Of the last and the current one, the shorter
-     * counts too, since the next median will be no less; or the longer, if it is an outlier.
+     * Returns the estimated latency, which is normally the median of the last three fsyncs. Two
+     * rules can raise it, so that a slowdown shows early. The estimate is at least the shorter of
+     * the last and the pending fsync, since the next median cannot be lower. And if the longer of
+     * these two reaches {@link #OUTLIER_MILLIS}, the estimate is at least that duration.
      */
     public synchronized long millis() {
         long median = Arrays.stream(recentMillis).sorted().toArray()[1];

@@ -35,7 +35,7 @@ public final class LostMajority {
                     placement.name(survivor) + " has no running replica of shard " + shard);
         }
         List<String> voters = copy.configuration().voters();
-        // A voter counts while it is heard, even if its answers are late.
+        // Count a voter as running if it has a recent report, even if it answers requests late.
         long running =
                 voters.stream()
                         .filter(id -> reports.fsyncMillis(id) < Topology.Member.HUNG_FSYNC_MILLIS)
@@ -52,7 +52,11 @@ public final class LostMajority {
         planner.recover(shard, survivor);
     }
 
-    /** The survivor drops the slots of a split that it has missed, and may have their last copy. */
+    /**
+     * Throws if the recovery would delete the last copy of another shard's data. A survivor that
+     * has missed a split still holds the slots of the new shard, and drops them during the
+     * recovery.
+     */
     private static void checkMissedSplits(Placement placement, Reports reports, Report.Split own) {
         var dropped = new SlotRange(placement.slots(own.shard()).last() + 1, own.lastSlot());
         for (int other = 0; other < placement.replicas().size(); other++) {

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param version increases by one with each change
  * @param replicas for each shard the assigned members, of which the first is the preferred leader
- * @param settings those of {@code CONFIG}, and the cluster's own. Every release preserves them
+ * @param settings the replicated {@code CONFIG} parameters, and internal settings such as zones and
+ *     slot ranges. A release preserves even the settings that it does not know
  */
 public record Placement(
         UUID cluster,
@@ -62,7 +63,10 @@ public record Placement(
                 .inNewestFormat();
     }
 
-    /** Returns this as the first version of a cluster whose members all run this release. */
+    /**
+     * Returns a copy for a new cluster: version 1, in this release's format, and without the
+     * settings about former members and Raft groups.
+     */
     public Placement inNewestFormat() {
         var kept = new TreeMap<>(settings);
         kept.keySet()
@@ -111,7 +115,7 @@ public record Placement(
                                                         .allMatch(id -> other.member(id) != null));
     }
 
-    /** Returns whether a setting is about a node that is no member. */
+    /** Returns whether a setting is the zone of a node that is not a member. */
     boolean isOrphan(String setting) {
         return setting.startsWith(ZONE_PREFIX)
                 && member(setting.substring(ZONE_PREFIX.length())) == null;
@@ -124,7 +128,10 @@ public record Placement(
                 Integer.parseInt(settings.getOrDefault(GENERATION_PREFIX + index, "0")));
     }
 
-    /** Returns a shard's slots. They are stored from the first split on. */
+    /**
+     * Returns a shard's slot range. Until the cluster's first split, the slots are divided evenly;
+     * afterwards, the ranges are stored in the settings.
+     */
     public Extent extent(int shard) {
         String stored = settings.get(SLOTS_PREFIX + shard);
         if (stored == null) {
@@ -139,7 +146,7 @@ public record Placement(
         return extent(shard).slots();
     }
 
-    /** Returns the settings that give shards these slots. */
+    /** Returns the settings that record the given slot ranges, which are indexed by shard. */
     public static Map<String, String> settingsOf(List<SlotRange> slots) {
         return IntStream.range(0, slots.size())
                 .boxed()
@@ -149,12 +156,18 @@ public record Placement(
                                 shard -> slots.get(shard).toString()));
     }
 
-    /** Returns the generation of the group whose split has made a shard's current group, or -1. */
+    /**
+     * Returns the {@linkplain ShardId#generation generation} that a shard's parent had when the
+     * shard was split off, or -1 if the shard's current Raft group did not come from a split.
+     */
     public int parentGeneration(int shard) {
         return Integer.parseInt(settings.getOrDefault(PARENT_PREFIX + shard, "-1"));
     }
 
-    /** Returns whether a newer placement is from another recovery of shard 0. */
+    /**
+     * Returns whether {@code newer} results from a recovery of shard 0 that this placement
+     * predates.
+     */
     public boolean isSupersededBy(Placement newer) {
         return newer.cluster.equals(cluster)
                 && newer.hasValidShards()
@@ -170,13 +183,16 @@ public record Placement(
         return members.stream().filter(member -> member.id().equals(id)).findAny().orElse(null);
     }
 
-    /** Returns how messages name a node, which need not be a member. */
+    /** Returns a node's name for messages. The node need not be a member. */
     public String name(String id) {
         Member member = member(id);
         return member == null ? Identity.shorten(id) : member.toString();
     }
 
-    /** Returns the member that should lead a shard. One shard has none until it is chosen. */
+    /**
+     * Returns the member that should lead a shard. In a cluster with a single shard, returns null
+     * until the operator has chosen a leader.
+     */
     public @Nullable String preferredLeader(int shard) {
         return replicas.size() > 1 || settings.containsKey(PREFERS_LEADER)
                 ? replicas.get(shard).getFirst()

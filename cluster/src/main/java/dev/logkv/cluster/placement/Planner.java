@@ -21,22 +21,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the next version of a placement. It has no effects, so a plan that loses the race for
- * its version is simply dropped. A refusal is an {@link IllegalStateException}. Not thread-safe.
+ * Computes the next version of a placement. Planning has no side effects, so a plan can be
+ * discarded if another change commits first. A change that is not allowed throws an {@link
+ * IllegalStateException}. Not thread-safe.
  */
 public final class Planner {
     static final int REPLICAS = 3;
 
     /**
-     * What a replica weighs apart from its data, so that small shards are spread by their number.
+     * The size added to each replica's data when computing a member's load, so that nearly empty
+     * replicas are balanced by count.
      */
     private static final long REPLICA_BYTES = 16 << 20;
 
-    /** A move must close a gap of this many times the replica's weight; sizes are estimates. */
+    /**
+     * A replica moves only if the loads of the two members differ by more than this multiple of its
+     * size. The margin allows for errors in the size estimates.
+     */
     private static final double GAP_FACTOR = 1.25;
 
     /**
-     * A recovery skips these versions, of which the lost replicas of shard 0 may have used some.
+     * How far a recovery of shard 0 advances the version. The lost replicas may have committed
+     * newer versions, whose numbers must not be reused.
      */
     private static final long SKIPPED_VERSIONS = 1_000_000;
 
@@ -57,12 +63,13 @@ public final class Planner {
     /**
      * Creates a planner.
      *
-     * @param voters returns those of a shard, or none if it has no leader
+     * @param voters returns a shard's current voters, or an empty list if it has no leader
      */
     public Planner(
             Placement current, Predicate<String> isReachable, IntFunction<List<String>> voters) {
         this.current = current;
-        this.isReachable = id -> current.member(id) == null || isReachable.test(id); // or it joins
+        // A node that is not a member yet is joining, and counts as reachable.
+        this.isReachable = id -> current.member(id) == null || isReachable.test(id);
         this.voters = voters;
         members = new ArrayList<>(current.members());
         current.replicas().forEach(assigned -> replicas.add(new ArrayList<>(assigned)));
@@ -70,9 +77,8 @@ public final class Planner {
     }
 
     /**
-     * Returns the next version, or the current one if nothing was changed. Every change passes the
-     * same check here: a shard gives up a member only while it has a working majority, and only if
-     * it will have one afterwards.
+     * Returns the next version, or the current one if nothing was changed. Throws if the plan takes
+     * a member from a shard that lacks a reachable majority before or after the change.
      */
     public Placement result() {
         for (int shard = 0; shard < current.replicas().size(); shard++) {
@@ -92,8 +98,9 @@ public final class Planner {
     }
 
     /**
-     * Adds a node. It takes over from a member at its address, which seems to have lost its disk.
-     * That one only begins to leave, so it can still vote if it returns before it was replaced.
+     * Adds a node. If a member has the same address, it has presumably lost its disk, and the new
+     * node takes over its replicas. The old member is only marked as leaving, so it can still vote
+     * if it returns before the replacement is complete.
      */
     public void join(String id, NodeAddress address, String zone) {
         if (current.member(id) == null) {
@@ -104,14 +111,17 @@ public final class Planner {
         }
     }
 
-    /** Assigns a member's replicas to others. */
+    /** Marks a member as leaving, and assigns its replicas to other members. */
     public void remove(String id) {
         setLeaving(id, true);
         replicas.forEach(assigned -> assigned.remove(id));
         fill();
     }
 
-    /** Keeps a leaving member. It gets back the replicas whose successors do not vote yet. */
+    /**
+     * Cancels a member's removal. The member gets back each shard in which it still votes and its
+     * replacement does not vote yet.
+     */
     public void cancelRemoval(String id) {
         if (!existing(id).isLeaving()) {
             return;
@@ -135,10 +145,12 @@ public final class Planner {
     }
 
     /**
-     * Gives the replicas of one lost member to spare ones, unless replicas are still being copied.
-     * It remains a member. Returns a description, or null if nothing can be done.
+     * Reassigns the replicas of one lost member to other members, unless some replica is still
+     * being copied. The lost node remains a member. Returns a description, or null if nothing can
+     * be done.
      *
-     * @param roomBytes how much more a member can store. A full one would stop its shards' writes
+     * @param roomBytes returns a member's free space. A member without room for a shard is skipped,
+     *     because a full disk would stop writes to its shards
      */
     public @Nullable String repair(
             Predicate<String> isLost,
@@ -181,10 +193,10 @@ public final class Planner {
     }
 
     /**
-     * Adds the shard that has the slots after a parent's new last one, on the same members. A plan
-     * has at most one such change.
+     * Records a split: the parent shard now ends at {@code lastSlot}, and a new shard on the same
+     * members gets the remaining slots. Must be called at most once per planner.
      *
-     * @param leader the parent's, which then leads both; or null
+     * @param leader the parent's leader, which becomes the preferred leader of both shards; or null
      */
     public void recordSplit(int parent, int lastSlot, @Nullable String leader) {
         var slots =
@@ -220,12 +232,14 @@ public final class Planner {
         }
     }
 
-    /** Returns the placement from which it plans. */
+    /** Returns the original placement, without the planned changes. */
     public Placement current() {
         return current;
     }
 
-    /** Sets the live data of each shard, by which replicas are spread. */
+    /**
+     * Sets the function that gives each shard's live bytes, so that replicas are balanced by size.
+     */
     public Planner weighing(IntToLongFunction bytes) {
         liveBytes = bytes;
         return this;
@@ -252,7 +266,7 @@ public final class Planner {
         }
     }
 
-    /** Drops a leaving member that no shard counts on any more. */
+    /** Removes a leaving member from the placement. The member must no longer vote in any shard. */
     public void forget(String id) {
         members.removeIf(member -> member.id().equals(id) && member.isLeaving());
         if (members.stream().noneMatch(member -> member.id().equals(id))) {
@@ -316,7 +330,10 @@ public final class Planner {
                         .anyMatch(id -> isReachable.test(id) && !voting.contains(id));
     }
 
-    /** Gives a node the replicas of the other members at its address, which must be down. */
+    /**
+     * Transfers to node {@code id} the replicas of any other member with the same address, and
+     * marks that member as leaving. Throws if that member is reachable.
+     */
     private void displace(String id, NodeAddress address) {
         for (Placement.Member former : current.members()) {
             boolean collides =
@@ -351,7 +368,10 @@ public final class Planner {
         members.replaceAll(member -> member.id().equals(id) ? changed : member);
     }
 
-    /** Returns the best member to add to a shard: a running one, in another zone, and idle. */
+    /**
+     * Returns the best member to add to a shard. Prefers reachable members, then zones with the
+     * fewest replicas of the shard, then the lowest load.
+     */
     private Optional<String> candidate(List<String> assigned, @Nullable String replaced) {
         return candidates(assigned, replaced).findFirst();
     }
@@ -365,7 +385,10 @@ public final class Planner {
                                 .thenComparingLong(this::load));
     }
 
-    /** Returns how many other assigned members, apart from one, are in a member's zone. */
+    /**
+     * Counts the assigned members in the zone of {@code id}, excluding {@code id} and {@code
+     * except}.
+     */
     private long neighbors(String id, List<String> assigned, @Nullable String except) {
         String zone = settings.get(Placement.ZONE_PREFIX + id);
         return assigned.stream()
@@ -377,7 +400,10 @@ public final class Planner {
                 .count();
     }
 
-    /** Gives every shard as many replicas as possible. */
+    /**
+     * Assigns members to each shard until it has {@link #REPLICAS} replicas or no candidate is
+     * left.
+     */
     private void fill() {
         boolean added = false;
         for (List<String> assigned : replicas) {
@@ -386,7 +412,7 @@ public final class Planner {
             }
         }
         while (added && moveLeader() != null) {
-            // Unlike a replica, a leader moves without copying data.
+            // Balance the leaders completely, since moving a leader copies no data.
         }
     }
 
@@ -417,7 +443,11 @@ public final class Planner {
         return null;
     }
 
-    /** Among the shards that can move, prefers one that then has a leader on an idle member. */
+    /**
+     * Returns a shard whose replica can move between two members to even out their load. Prefers a
+     * shard that {@code from} leads if that also evens out their leader counts, and otherwise a
+     * shard that it does not lead.
+     */
     private Optional<Integer> movable(String from, String to) {
         long gap = load(from) - load(to);
         boolean movesLeader = leaderCount(from) > leaderCount(to) + 1;
@@ -453,8 +483,13 @@ public final class Planner {
     }
 
     /**
-     * Makes the last move of a shortest chain that passes one leadership from a member to another
-     * with at least two fewer. The rest of the chain follows in later calls.
+     * Changes one preferred leader to even out the leader counts. Returns a description, or null if
+     * no change helps.
+     *
+     * <p>The goal is to shift one leadership from a busy member A to a member C that leads at least
+     * two fewer shards. If C has no replica of a shard that A leads, this takes a chain, such as A
+     * to B and B to C. This method finds a shortest chain and makes only its last move; later calls
+     * make the other moves.
      */
     private @Nullable String moveLeader() {
         List<String> byLoad =

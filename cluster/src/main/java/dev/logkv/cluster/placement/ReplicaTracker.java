@@ -10,19 +10,24 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the reports have proven over time: which replicas keep up, and for how long a member has
- * been silent. Thread-safe.
+ * Derives from the nodes' status reports which replicas keep up with their leaders, and for how
+ * long each member has been unresponsive. Thread-safe.
  *
- * <p>A replica is given its leader's applied index as a goal. When it reports that index, it has
- * proven that it had caught up with the time of the goal, and gets the next. A lag in entries could
- * not show that: it is 0 for a replica that is cut off from an idle leader, and large for one that
- * keeps up with a busy one.
+ * <p>For each replica, the tracker notes the leader's applied index as a <i>goal</i>, with the
+ * current time. Once the replica reports that index, it is known to have all writes up to that
+ * time, and gets a new goal. Counting missing entries would mislead: the count is 0 for a replica
+ * that is cut off from an idle leader, and large for a replica that keeps up with a busy leader.
  */
 public final class ReplicaTracker {
-    /** A replica is current if it has caught up with a time within this many report intervals. */
+    /**
+     * A replica counts as current if it is less than this many report intervals behind its leader.
+     */
     private static final int INTERVALS_MAX = 8;
 
-    /** A longer time between updates is a pause of this node, and not the others' silence. */
+    /**
+     * The most that one update adds to a member's outage time. A longer gap between updates means
+     * that this node itself was paused.
+     */
     private static final long STEP_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private record Key(String id, long run, int shard) {}
@@ -41,7 +46,7 @@ public final class ReplicaTracker {
         updatedNanos = clock.nanos();
     }
 
-    /** Takes in the latest reports. */
+    /** Updates each replica's progress and each member's outage time from the latest reports. */
     public synchronized void update(Placement placement) {
         long now = clock.nanos();
         long step = Math.min(now - updatedNanos, STEP_NANOS_MAX);
@@ -85,7 +90,8 @@ public final class ReplicaTracker {
     }
 
     /**
-     * Returns how long ago a replica was last up to date, if it has been since its node's start.
+     * Returns how long ago a replica was last up to date, or empty if it has not caught up since
+     * its node started.
      */
     public synchronized OptionalLong behindMillis(String id, int shard) {
         Report report = reports.last(id);
@@ -97,8 +103,9 @@ public final class ReplicaTracker {
     }
 
     /**
-     * Returns for how long no node has reached a member, or its disk has hung, since it last caught
-     * up; or 0 while it answers. The outages of a node that crashes at each start thus add up.
+     * Returns a member's outage time, or 0 if it is working now. An outage is any time in which no
+     * node reaches the member, or its disk hangs. The total is reset only when the member's
+     * replicas have caught up, so it keeps growing for a node in a crash loop.
      */
     public synchronized long silentMillis(String id) {
         return reports.servesAny(id)

@@ -195,7 +195,10 @@ public final class Reports {
         return report == null ? null : report.copy(shard);
     }
 
-    /** Returns the node that has recently led a shard, in the highest term, or null. */
+    /**
+     * Returns a shard's leader according to the recent reports, or null. If several nodes claim to
+     * lead, the highest term wins.
+     */
     public @Nullable Leader leader(int shard) {
         Leader leader = null;
         for (String id : latest.keySet()) {

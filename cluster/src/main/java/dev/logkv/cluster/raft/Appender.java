@@ -21,24 +21,32 @@ import org.apache.ratis.util.AwaitForSignal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ratis's sender of the log to one follower, which runs on a thread of its own at the leader.
+ * Sends the leader's log to one follower, on a thread of its own. This subclass corrects Ratis's
+ * appender in three areas.
  *
- * <p>Two corrections concern snapshots. Ratis expects a notified follower to install one through
- * it, whereas a replica fetches its own, which may take minutes. So the notifications are paced,
- * and they end when the follower's store reaches the log. Two others concern latency: every round
- * waits for this thread, so it must neither miss a wake-up nor get one for nothing. The rest make
- * up for replies that never arrive.
+ * <p>Snapshots: Ratis notifies a lagging follower, and expects it to install a snapshot through
+ * Ratis. A LogKV replica fetches the snapshot itself, which may take minutes. So the notifications
+ * are rate-limited, and stop once the follower can continue from the leader's log.
+ *
+ * <p>Latency: every commit waits for an appender thread, so the thread must neither miss a wake-up
+ * nor be woken needlessly.
+ *
+ * <p>Lost replies: a missing reply must not block a membership change or a leadership transfer.
  */
 final class Appender extends GrpcLogAppender {
     private static final long NOTIFICATION_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** A follower refuses entries without a predecessor once its snapshot index has advanced. */
+    /**
+     * How long after a snapshot notification the follower's reported snapshot index is trusted.
+     * That index may advance, and the follower then rejects entries sent without a previous log
+     * position, so it must be asked again.
+     */
     private static final long ANSWER_VALID_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Half the default election timeout. */
+    /** The maximum heartbeat interval: half the default election timeout. */
     private static final long HEARTBEAT_MILLIS = 300;
 
-    /** How long entries are collected for a follower that the majority does not need. */
+    /** How long to batch entries for a follower that is not needed for the commit majority. */
     private static final long BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private static final long NONE = -1;
@@ -47,10 +55,13 @@ final class Appender extends GrpcLogAppender {
     private final AwaitForSignal signal = new LatchedSignal();
     private final NodeClock clock;
 
-    /** The index whose commit the follower waits to learn of. */
+    /**
+     * The commit index that the follower is waiting for, as set by {@link #hurry}, or {@link
+     * #NONE}.
+     */
     private final AtomicLong awaited = new AtomicLong(NONE);
 
-    /** Ends the collection of a batch. */
+    /** Signaled to cut short the batching delay in {@link #collectIfSpare}. */
     private final LatchedSignal urgency = new LatchedSignal();
 
     private long notifiedNanos;
@@ -62,7 +73,7 @@ final class Appender extends GrpcLogAppender {
         notifiedNanos = clock.nanos() - NOTIFICATION_INTERVAL_NANOS;
     }
 
-    /** Passes the clock through Ratis to the senders that it creates. */
+    /** Passes the clock through Ratis to the appenders that it creates. */
     static void setClock(Parameters parameters, NodeClock clock) {
         parameters.put(CLOCK_PARAMETER, clock, NodeClock.class);
     }
@@ -112,7 +123,11 @@ final class Appender extends GrpcLogAppender {
         return request;
     }
 
-    /** A heartbeat can carry the commit index only if the follower has acknowledged all entries. */
+    /**
+     * Returns whether a heartbeat is due now, to tell the follower that its awaited index is
+     * committed. A heartbeat can carry the commit index only if the follower has acknowledged all
+     * entries.
+     */
     private boolean owesCommit() {
         long index = awaited.get();
         return index != NONE
@@ -128,7 +143,8 @@ final class Appender extends GrpcLogAppender {
         collectIfSpare();
         TermIndex start = super.shouldNotifyToInstallSnapshot();
         FollowerInfo follower = getFollower();
-        // Ratis would notify forever if the follower's snapshot ends just before the log starts.
+        // Stop notifying if the follower's snapshot ends just before the log starts. Ratis would
+        // notify that follower forever.
         if (start == null
                 || (follower.hasAttemptedToInstallSnapshot()
                         && clock.nanos() - notifiedNanos < ANSWER_VALID_NANOS
@@ -136,14 +152,15 @@ final class Appender extends GrpcLogAppender {
                         && follower.getNextIndex() == follower.getSnapshotIndex() + 1)) {
             return null;
         }
-        // It would also notify in a busy loop while the follower fetches the snapshot.
+        // Pause, or Ratis would notify in a busy loop while the follower fetches the snapshot.
         LockSupport.parkNanos(notifiedNanos + NOTIFICATION_INTERVAL_NANOS - clock.nanos());
         notifiedNanos = clock.nanos();
         return start;
     }
 
     /**
-     * Ratis derives the interval from the leader's election timeout, but a follower's may be less.
+     * Returns the time until the next heartbeat, capped at {@link #HEARTBEAT_MILLIS}. Ratis derives
+     * the interval from the leader's election timeout, but the follower's timeout may be shorter.
      */
     @Override
     public long getHeartbeatWaitTimeMs() {
@@ -159,7 +176,10 @@ final class Appender extends GrpcLogAppender {
                                         - follower.getLastHeartbeatSendTime().elapsedTimeMs()));
     }
 
-    /** Ratis also wakes the sender after each reply, when there is usually nothing to send. */
+    /**
+     * Wakes the appender thread only if there is something to send. Ratis also calls this after
+     * each reply, when there usually is nothing.
+     */
     @Override
     public void notifyLogAppender() {
         if (shouldSendAppendEntries()) {
@@ -173,9 +193,10 @@ final class Appender extends GrpcLogAppender {
     }
 
     /**
-     * Ratis checks a newcomer's timeout only after its reply, or while the leader is idle. On a
-     * busy shard, one that has died would thus block every later change of the voters. For a
-     * newcomer, this callback only schedules that check.
+     * Makes Ratis check whether a silent follower that is being added to the group has timed out.
+     * Ratis itself checks only after that follower replies, or while the leader is idle. On a busy
+     * shard, a new follower that has died would thus block all later membership changes. For such a
+     * follower, {@code onFollowerSuccessAppendEntries} does nothing but schedule the check.
      */
     private void checkSilentNewcomer() {
         FollowerInfo follower = getFollower();
@@ -186,9 +207,10 @@ final class Appender extends GrpcLogAppender {
     }
 
     /**
-     * If the acknowledgement of the last entry is lost, Ratis does not send that entry again. An
-     * idle shard could then never be handed over to this follower. But the replies to heartbeats
-     * name the last entry that it has committed, and therefore has.
+     * Raises the follower's match index to the commit index in its heartbeat replies, since the
+     * follower must have every entry that it has committed. If the acknowledgement of the last
+     * entry is lost, Ratis does not resend the entry, so the leadership of an idle shard could
+     * otherwise never be transferred to this follower.
      */
     private void recoverLostAcknowledgement() {
         FollowerInfo follower = getFollower();
@@ -201,9 +223,10 @@ final class Appender extends GrpcLogAppender {
     }
 
     /**
-     * A follower that lacks committed entries is not the one for which rounds wait. Sending it
-     * batches saves most of its messages and fsyncs. If the other one stalls, this one catches up
-     * with the next batch, and they swap roles. A new leader does not know yet what they have.
+     * Waits briefly for more entries if this follower lacks committed entries, which shows that
+     * commits succeed without it. Batching saves most of its messages and fsyncs. If the faster
+     * follower stalls, this follower catches up with the next batch, and the two swap roles. A new
+     * leader does not wait, because it does not know its followers' progress yet.
      */
     private void collectIfSpare() {
         urgency.clear();
@@ -219,7 +242,10 @@ final class Appender extends GrpcLogAppender {
         }
     }
 
-    /** Ratis loses a signal that precedes the wait, which delays an entry until a heartbeat. */
+    /**
+     * A signal that is remembered until the next wait. Ratis's own class loses a signal sent before
+     * the wait, which delays an entry until the next heartbeat.
+     */
     private static final class LatchedSignal extends AwaitForSignal {
         private final Semaphore signals = new Semaphore(0);
 

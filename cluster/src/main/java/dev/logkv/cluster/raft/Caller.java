@@ -6,8 +6,8 @@ import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.ClientId;
 
 /**
- * The Ratis client as which a node makes all its requests. The id is new at each start, so a call
- * number never matches an entry that an earlier run has left in a log. Thread-safe.
+ * The Ratis client id and call ids for all requests of this node. The client id is new at each
+ * start, so a call never matches an entry that an earlier run has left in a log. Thread-safe.
  */
 final class Caller {
     private final ClientId id = ClientId.randomId();
@@ -21,7 +21,9 @@ final class Caller {
         return calls.incrementAndGet();
     }
 
-    /** Returns the call with which this client has proposed an entry, or none. */
+    /**
+     * Returns an entry's call id if this client proposed it, otherwise {@link RaftGroup#NO_CALL}.
+     */
     long callOf(LogEntryProto entry) {
         StateMachineLogEntryProto proposed = entry.getStateMachineLogEntry();
         return proposed.getClientId().equals(id.toByteString())

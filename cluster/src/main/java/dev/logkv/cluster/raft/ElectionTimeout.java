@@ -15,32 +15,33 @@ import org.apache.ratis.util.TimeDuration;
 /**
  * Sets the range from which Ratis picks an election timeout. Safety never depends on it.
  *
- * <p>A group copies the range when it starts. Restarting the group would take many fsyncs just when
- * they are slow, so {@link LogKVDivision} replaces the copy.
+ * <p>A group copies the range when it starts. {@link LogKVDivision} replaces that copy in the
+ * running group, because a restart needs many fsyncs, and the timeout is raised exactly when the
+ * disk is slow.
  */
 final class ElectionTimeout {
     private static final Class<?> RATIS_GROUP = LogKVDivision.class.getSuperclass();
 
     private ElectionTimeout() {}
 
-    /** Sets it for the groups that start later, and for those that await their first election. */
+    /** Sets the timeout for groups that start later or still await their first election. */
     static void set(RaftProperties properties, long millis) {
         if (max(millis).compareTo(RaftServerConfigKeys.Rpc.timeoutMax(properties, null)) > 0) {
-            RaftServerConfigKeys.Rpc.setTimeoutMax(
-                    properties, max(millis)); // never below the minimum
+            // Raise the maximum first, so that it is never below the minimum.
+            RaftServerConfigKeys.Rpc.setTimeoutMax(properties, max(millis));
         }
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, min(millis));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, max(millis));
     }
 
-    /** Sets it for a running group. */
+    /** Sets the timeout of a running group. */
     static void set(RaftServer.Division group, long millis) {
         ((LogKVDivision) group).setTimeouts(min(millis), max(millis));
     }
 
     /**
-     * Makes a follower or candidate wait anew, as a follower in the same term and with the same
-     * vote. It takes the group's lock, whose holder may be waiting for the disk.
+     * Restarts the election timer of a follower or candidate, by making it a follower with the same
+     * term and vote. May block on the group's lock, whose holder may be waiting for the disk.
      */
     static void restart(RaftServer.Division group) {
         try {
@@ -73,7 +74,10 @@ final class ElectionTimeout {
         }
     }
 
-    /** Makes a follower that knows no leader a candidate. It takes the group's lock too. */
+    /**
+     * Starts an election if this member is a follower without a known leader. May block on the
+     * group's lock.
+     */
     static void expire(RaftServer.Division group) {
         try {
             Method stand = RATIS_GROUP.getDeclaredMethod("changeToCandidate", boolean.class);

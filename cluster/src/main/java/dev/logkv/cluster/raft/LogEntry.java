@@ -32,13 +32,16 @@ public final class LogEntry {
         }
     }
 
-    /** Returns this configuration at another position. */
+    /** Returns a copy of this configuration entry with another term and index. */
     public LogEntry at(LogPosition position) {
         return new LogEntry(
                 proto.toBuilder().setTerm(position.term()).setIndex(position.index()).build());
     }
 
-    /** Returns whether this is the first half of a change of the voters. */
+    /**
+     * Returns whether this is a joint configuration, which lists both the old and the new voters
+     * during a membership change.
+     */
     public boolean isJoint() {
         return proto.getConfigurationEntry().getOldPeersCount() > 0;
     }

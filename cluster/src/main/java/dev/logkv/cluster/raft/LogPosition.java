@@ -3,7 +3,8 @@ package dev.logkv.cluster.raft;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
- * Identifies an entry of a Raft log. Two logs that have the same position agree up to it.
+ * Identifies an entry of a Raft log. If two logs contain the same position, they are identical up
+ * to that entry.
  *
  * @param term 0 before the first entry
  * @param index -1 before the first entry

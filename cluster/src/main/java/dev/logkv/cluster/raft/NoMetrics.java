@@ -55,7 +55,7 @@ public final class NoMetrics extends MetricRegistries {
         public <T> void gauge(String name, Supplier<Supplier<T>> gauge) {}
     }
 
-    /** Is called by the service loader. */
+    /** For {@link java.util.ServiceLoader}. */
     public NoMetrics() {}
 
     @Override

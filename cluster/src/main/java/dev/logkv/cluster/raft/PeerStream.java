@@ -11,11 +11,11 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call to a node that carries many small requests, which are answered in order. That saves the
- * headers and thread switches of a call each. Thread-safe.
+ * A long-lived gRPC call to a node that carries many small requests, which are answered in order.
+ * It avoids the headers and thread switches of one call per request. Thread-safe.
  */
 final class PeerStream extends ClientCall.Listener<byte[]> {
-    /** A node that owes this many replies loses its stream. */
+    /** The stream is closed if this many requests are unanswered. */
     private static final int UNANSWERED_MAX = 1024;
 
     private final ClientCall<byte[], byte[]> call;
@@ -32,7 +32,10 @@ final class PeerStream extends ClientCall.Listener<byte[]> {
         return isClosed;
     }
 
-    /** The result completes on the network's event loop, so its dependents must not block. */
+    /**
+     * Sends a request. The returned future completes on the network's event loop, so its callbacks
+     * must not block.
+     */
     synchronized CompletableFuture<byte[]> send(byte[] request) {
         if (unanswered.size() >= UNANSWERED_MAX) {
             close();
@@ -75,7 +78,10 @@ final class PeerStream extends ClientCall.Listener<byte[]> {
         return new RetryException("the connection has ended");
     }
 
-    /** Returns the serving side of a stream. A failure to answer ends it. */
+    /**
+     * Returns the server side of a stream. It ignores further requests once {@code answer} has
+     * returned false.
+     */
     static StreamObserver<byte[]> answering(
             StreamObserver<byte[]> replies, BiPredicate<byte[], StreamObserver<byte[]>> answer) {
         return new StreamObserver<>() {

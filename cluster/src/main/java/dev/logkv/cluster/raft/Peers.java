@@ -4,17 +4,17 @@ import dev.logkv.cluster.base.Encoder;
 import dev.logkv.cluster.base.Identity;
 
 /**
- * The {@link PeerNetwork} as a member of a cluster uses it. Each request begins with the cluster's
- * id, and a node refuses another cluster's: after a recovery, the nodes of the lost cluster may
- * still know this address. Thread-safe.
+ * Restricts the {@link PeerNetwork} to one cluster. Each request begins with the cluster's id, and
+ * requests with another id are refused. This matters after a recovery, when nodes of the lost
+ * cluster may still contact this address. Thread-safe.
  */
 public record Peers(PeerNetwork network, Identity self) {
-    /** Starts a request to another node. */
+    /** Returns the encoder for a new request, with the cluster's id already written. */
     public Encoder request() {
         return new Encoder().putUuid(self.cluster());
     }
 
-    /** Serves the requests of this cluster's nodes. */
+    /** Registers a handler that receives only the requests of this cluster's nodes. */
     public void serve(PeerNetwork.Method method, PeerNetwork.Handler handler) {
         network.serve(
                 method,

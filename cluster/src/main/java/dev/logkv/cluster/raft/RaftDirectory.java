@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * read the log require that the group is not running.
  *
  * <p>Dropping a log gives up entries that this replica has acknowledged, which is safe only while
- * its store has them. The file {@code floor} therefore records the store's index first, and an
- * older store, such as a restored backup, is refused from then on.
+ * its store has them. The file {@code floor} therefore records the store's applied index before the
+ * log is dropped, and an older store, such as a restored backup, is refused from then on.
  */
 public record RaftDirectory(Path root, ShardId shard) {
     /** Returns whether a directory contains a segment of any group's log. */
@@ -71,7 +71,8 @@ public record RaftDirectory(Path root, ShardId shard) {
     }
 
     /**
-     * Returns the lowest applied index with which a store still covers what the log has dropped.
+     * Returns the minimum applied index that a store needs to continue from this log. An older
+     * store would lack entries that the log has already dropped.
      */
     public long indexMin() throws IOException {
         byte[] floor = DurableFiles.read(floorFile());
@@ -82,12 +83,13 @@ public record RaftDirectory(Path root, ShardId shard) {
     }
 
     /**
-     * Makes the log continue a store. A log that ends before the store's last entry, or disagrees
-     * with it, is deleted: the store then has all that can be committed in it. The vote is kept, or
-     * {@linkplain VoteFile repaired}.
+     * Prepares the log so that it continues from a store's last applied entry. A log that ends
+     * before the store's last entry, or disagrees with it, is deleted: each of its entries is then
+     * either in the store or can never commit. The vote is kept, or {@linkplain VoteFile repaired}.
      *
      * @param applied the store's last entry
-     * @param configuration the last one that the store has applied; null before the first
+     * @param configuration the last configuration that the store has applied, or null if there is
+     *     none
      * @throws UnusableException if the store is too old for the log
      */
     public void alignWith(LogPosition applied, @Nullable LogEntry configuration)
@@ -155,8 +157,9 @@ public record RaftDirectory(Path root, ShardId shard) {
     }
 
     /**
-     * Stores the configuration from which the log's entries continue. What Ratis has left in the
-     * file may be uncommitted or stale: it writes it from two threads, and only logs a failure.
+     * Overwrites Ratis's configuration file with the voters that apply before the log is replayed.
+     * The existing content may be uncommitted or stale, because Ratis writes the file from two
+     * threads, and only logs a failed write.
      */
     private void save(LogEntry configuration) throws IOException {
         DurableFiles.replace(current().resolve("raft-meta.conf"), configuration.encode());
@@ -171,7 +174,10 @@ public record RaftDirectory(Path root, ShardId shard) {
         }
     }
 
-    /** Ratis keeps the index to itself, but it is the first number in the file's name. */
+    /**
+     * Returns a segment's first index. It is parsed from the file name, because Ratis does not
+     * expose it.
+     */
     private static long startOf(LogSegmentPath segment) {
         return Long.parseLong(
                 segment.getPath().toFile().getName().replaceFirst("\\D*(\\d+).*", "$1"));

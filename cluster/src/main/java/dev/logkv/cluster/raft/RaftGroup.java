@@ -71,7 +71,10 @@ public final class RaftGroup {
     private final RatisStateMachine machine;
     private final Caller caller;
 
-    /** The longest earlier election timeout that the running election timer may still be using. */
+    /**
+     * The longest timeout replaced since the election timer was last restarted. The timer may still
+     * be sleeping for that long.
+     */
     private final AtomicLong timerMillisMax = new AtomicLong();
 
     RaftGroup(RaftServer server, RaftGroupId id, RatisStateMachine machine, Caller caller)

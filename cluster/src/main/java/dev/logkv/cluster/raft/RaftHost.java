@@ -61,7 +61,8 @@ public final class RaftHost implements Closeable {
             throws IOException {
         this.settings = settings;
         Thread.UncaughtExceptionHandler ofApplication = Thread.getDefaultUncaughtExceptionHandler();
-        ExitUtils.disableSystemExit(); // Ratis would end the process if it cannot bind the port
+        // Keep Ratis from ending the process if it cannot bind the port.
+        ExitUtils.disableSystemExit();
         // Restore the application's handler, which loading Ratis's ExitUtils has replaced.
         Thread.setDefaultUncaughtExceptionHandler(ofApplication);
         SharedThreads.start(RaftHost::startTimers);

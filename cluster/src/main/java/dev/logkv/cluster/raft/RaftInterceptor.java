@@ -25,19 +25,21 @@ import org.apache.ratis.util.ProtoUtils;
 import org.apache.ratis.util.function.CheckedFunction;
 
 /**
- * Keeps three rules of Raft that Ratis's server does not:
+ * Corrects four ways in which Ratis's server breaks the rules of Raft:
  *
  * <ul>
- *   <li>It answers requests for any node, so a new node at a voter's address would count as that.
- *   <li>It grants a vote, and acknowledges an entry, before {@linkplain VoteFile the term} is
+ *   <li>Ratis answers requests addressed to any node id, so a new node at an old voter's address
+ *       would count as that voter.
+ *   <li>Ratis grants a vote, and acknowledges an entry, before {@linkplain VoteFile the term} is
  *       durable.
- *   <li>It acknowledges an entry that is sent again, while the first copy still awaits its fsync.
- *   <li>It reports entries as committed that await their fsync. Only applied ones are reported
- *       here, on which {@link Appender} and {@link RaftGroup#othersWith} rely.
+ *   <li>Ratis acknowledges a resent entry while the first copy still awaits its fsync.
+ *   <li>Ratis reports entries as committed before they are fsynced. This class caps the reported
+ *       commit index at the applied index, and {@link Appender} and {@link RaftGroup#othersWith}
+ *       rely on that.
  * </ul>
  *
- * <p>Requests for a group that is starting are refused too. An append would start its follower
- * thread, and Ratis would then fail to start the group.
+ * <p>Requests for a group that is starting are refused too. An append would start the group's
+ * follower thread, and Ratis would then fail to start the group.
  */
 final class RaftInterceptor implements ServerInterceptor {
     private final String id;
@@ -107,7 +109,10 @@ final class RaftInterceptor implements ServerInterceptor {
                 : Status.OK;
     }
 
-    /** Returns a reply that promises only what survives a power loss. */
+    /**
+     * Returns a reply that is safe to send: a granted vote is made durable first, and an append
+     * reply acknowledges only fsynced entries.
+     */
     @SuppressWarnings("unchecked") // a reply keeps its type
     <R> R durable(R reply) {
         try {
@@ -122,7 +127,10 @@ final class RaftInterceptor implements ServerInterceptor {
         }
     }
 
-    /** The leader repeats the entries that this refuses, until they are flushed. */
+    /**
+     * Turns the acknowledgement of entries that are not fsynced yet into a rejection, so that the
+     * leader resends them. Also caps the reply's commit index at the applied index.
+     */
     private AppendEntriesReplyProto limitToFlushed(AppendEntriesReplyProto reply)
             throws IOException {
         RaftServer.Division division;

@@ -15,19 +15,26 @@ import org.apache.ratis.util.TimeDuration;
 
 /** The configuration of Ratis. */
 final class RaftSettings {
-    /** An entry, and what Ratis adds to it. */
+    /** The maximum size of a log entry, including Ratis's own fields. */
     static final SizeInBytes ENTRY_LIMIT = SizeInBytes.valueOf(RaftGroup.ENTRY_BYTES_MAX + 1024);
 
-    /** A vote takes two fsyncs, however slow they are. The election has its own timeout. */
+    /**
+     * The timeout of a vote request. It is long because a vote needs two fsyncs, which may be very
+     * slow. The election has a separate timeout.
+     */
     private static final TimeDuration VOTE_TIMEOUT = millis(120_000);
 
     private static final long APPEND_TIMEOUT_MILLIS_MIN = 3_000;
 
-    /** Segments are cached whole, and one of small entries takes eight times its size in heap. */
+    /**
+     * The maximum size of a Raft log segment. It is small because Ratis caches whole segments, and
+     * small entries take eight times their size in the heap.
+     */
     private static final SizeInBytes SEGMENT_SIZE = SizeInBytes.valueOf("1MB");
 
     /**
-     * Each term starts a segment, and its first entry waits until this much is zeroed and synced.
+     * The preallocation size of a segment. It is small because each term starts a segment, and the
+     * term's first entry waits until this many bytes are zeroed and fsynced.
      */
     private static final SizeInBytes PREALLOCATED_SIZE = SizeInBytes.valueOf("128KB");
 
@@ -49,7 +56,11 @@ final class RaftSettings {
         return properties;
     }
 
-    /** One property limits votes, which the server reads once, and appends, which leaders read. */
+    /**
+     * Sets the timeout of append requests. Ratis uses one property for both vote and append
+     * timeouts. It reads the vote timeout once, while building the server, so changing the property
+     * afterwards affects only appends.
+     */
     static void afterServerIsBuilt(RaftProperties properties, NodeSettings node) {
         RaftServerConfigKeys.Rpc.setRequestTimeout(
                 properties,
@@ -59,7 +70,7 @@ final class RaftSettings {
                                 5 * node.policy().electionTimeout().toMillis())));
     }
 
-    /** Returns mutual TLS on the JDK's implementation. */
+    /** Returns a mutual TLS configuration that uses the JDK's TLS provider. */
     static GrpcTlsConfig tls(NodeSettings.Credentials credentials) {
         return GrpcTlsConfig.newBuilder()
                 .setKeyManager(new RenewedKeys(credentials))
@@ -82,13 +93,13 @@ final class RaftSettings {
     private static void configureElections(RaftProperties properties) {
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, VOTE_TIMEOUT);
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(2_000));
-        // A newcomer receives the log without a vote until it is this close.
+        // A new member becomes a voter only once it is within this many entries of the leader.
         RaftServerConfigKeys.setStagingCatchupGap(properties, 64);
         RaftServerConfigKeys.setStagingTimeout(properties, millis(10_000));
     }
 
     private static void configureLog(RaftProperties properties) {
-        // The commit index need not be logged: the store's applied index bounds it from below.
+        // Do not log the commit index: after a restart, the store's applied index is a lower bound.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
@@ -104,7 +115,8 @@ final class RaftSettings {
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
         // The leader only notifies a follower, which then fetches a snapshot itself.
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, false);
-        // A restarted follower must hear from its leader within an election timeout.
+        // Retry often, so that a restarted follower hears from the leader before its election
+        // timeout.
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(
                 properties, "1ms,10, 200ms," + Integer.MAX_VALUE / 2);
         // No request is ever retried, and the default would keep a minute of replies in the heap.

@@ -35,10 +35,13 @@ final class RatisStateMachine extends BaseStateMachine {
     private final Caller caller;
     private final VoteFile voteFile;
 
-    /** The lowest index of a snapshot that the leader's log continues; -1 if none is needed. */
+    /**
+     * The lowest applied index from which this member can catch up using the leader's log, as of
+     * the last snapshot notification; -1 if there was none.
+     */
     private volatile long neededIndex = -1;
 
-    /** Why an entry could not be applied, if one could not. */
+    /** The failure that stopped entries from being applied, or null. */
     private volatile @Nullable Throwable failure;
 
     /** Null until the group starts. */
@@ -51,7 +54,10 @@ final class RatisStateMachine extends BaseStateMachine {
         setLastAppliedTermIndex(state.applied().toRatis());
     }
 
-    /** Returns whether a committed proposal was not skipped. Throws the failure of any other. */
+    /**
+     * Returns true if a committed proposal was accepted, and false if the state machine skipped it.
+     * Throws if the reply reports a failure.
+     */
     static boolean isAccepted(RaftClientReply reply) {
         if (!reply.isSuccess()) {
             throw new CompletionException(reply.getException());
@@ -99,7 +105,8 @@ final class RatisStateMachine extends BaseStateMachine {
     @Override
     public void notifyConfigurationChanged(
             long term, long index, RaftConfigurationProto configuration) {
-        // With a snapshot notification, Ratis also reports the leader's configuration, in term 0.
+        // Ignore term 0: Ratis uses it to report the leader's configuration with a snapshot
+        // notification, which is not a log entry.
         if (term > 0) {
             var _ =
                     apply(
@@ -112,8 +119,9 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Ratis is told that no snapshot is available, so that it keeps voting and accepting entries.
-     * The replica fetches one, and restarts the group on it.
+     * Records the index that the leader requires, and tells Ratis that no snapshot is available, so
+     * that this member keeps voting and accepting entries. The replica fetches a snapshot itself,
+     * and then restarts the group.
      */
     @Override
     @SuppressWarnings("NullAway") // Ratis documents the null, but has no annotations
@@ -123,7 +131,10 @@ final class RatisStateMachine extends BaseStateMachine {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Ratis calls this before the leader or a follower appends an entry in a new term. */
+    /**
+     * Records the current term durably, and reports the role change. Ratis calls this before the
+     * leader or a follower appends an entry in a new term.
+     */
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
         try {
@@ -151,8 +162,9 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     /**
-     * After a failure, no further entry is applied. The failure must not be thrown: if the group is
-     * closing at that moment, Ratis waits forever for the entry to be applied.
+     * Applies an entry, unless an earlier entry has failed. A failure is returned in the future
+     * instead of thrown: if the group were closing, Ratis would otherwise wait forever for the
+     * entry to be applied.
      */
     private CompletableFuture<Boolean> apply(LogEntryProto entry) {
         Throwable earlier = failure;

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Gives each handshake the node's latest key, since Ratis builds its TLS contexts only once.
  * Thread-safe.
  *
- * <p>A handshake asks for the key and the chain separately. The alias names a version, so that both
- * belong together.
+ * <p>A handshake asks for the key and the chain separately. The alias is the credentials' version
+ * number, so key and chain match even if they are renewed between the two calls.
  */
 final class RenewedKeys extends X509ExtendedKeyManager {
     private final Credentials source;

@@ -12,8 +12,8 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Verifies a peer as the JDK does, including its host name, with the node's latest authorities.
- * Thread-safe.
+ * Verifies a peer as the JDK does, including its host name, against the most recently loaded CA
+ * certificates. Thread-safe.
  */
 final class RenewedTrust extends X509ExtendedTrustManager {
     private final Credentials source;
@@ -63,7 +63,10 @@ final class RenewedTrust extends X509ExtendedTrustManager {
         return source.latest().authorities().toArray(X509Certificate[]::new);
     }
 
-    /** Nodes connect rarely, so nothing is cached. */
+    /**
+     * Builds a trust manager from the latest CA certificates. It is not cached, since nodes connect
+     * rarely.
+     */
     private X509ExtendedTrustManager latest() throws CertificateException {
         try {
             KeyStore trusted = KeyStore.getInstance("JKS");

@@ -11,7 +11,7 @@ public interface StateMachine {
     /** Returns the last applied entry that survives a power loss. This is Raft's snapshot. */
     LogPosition synced();
 
-    /** Learns that the leader is about to append a proposal, which may commit from now on. */
+    /** Called just before the leader appends a proposal to its log. From then on, it may commit. */
     void appending(long call);
 
     /**
@@ -23,17 +23,17 @@ public interface StateMachine {
     boolean apply(LogEntry entry);
 
     /**
-     * Learns that an entry has been applied, and that the group counts it as such.
+     * Called after an entry has been applied, and the group's applied index has advanced.
      *
-     * @param call as given to {@link RaftGroup#propose} if this run of this node has proposed the
-     *     entry, or else {@link RaftGroup#NO_CALL}
+     * @param call the call id given to {@link RaftGroup#propose} if this node has proposed the
+     *     entry since its start, otherwise {@link RaftGroup#NO_CALL}
      * @param isAccepted the result of {@link #apply}
      */
     void afterApply(LogEntry entry, long call, boolean isAccepted);
 
-    /** Learns that the leader has changed, or that this replica has become ready to lead. */
+    /** Called when the leader has changed, or this replica has become ready to lead. */
     void roleChanged();
 
-    /** Learns that the log cannot be written or applied. The node must stop. */
+    /** Called when the log cannot be written or applied. The node must stop. */
     void failed(String problem, Throwable cause);
 }

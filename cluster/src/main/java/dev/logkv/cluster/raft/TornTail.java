@@ -25,9 +25,10 @@ final class TornTail {
     private TornTail() {}
 
     /**
-     * Repairs the open segment, and fsyncs it, because Ratis counts all that it finds as durable.
+     * Truncates the open segment after its last intact entry. Always fsyncs the segment, because
+     * Ratis treats every entry that it finds at startup as durable.
      *
-     * @throws IOException also if the segment is corrupt
+     * @throws IOException if I/O fails, or the segment is corrupt rather than torn
      */
     static void repair(Path segment) throws IOException {
         byte[] bytes = Files.readAllBytes(segment);
@@ -69,7 +70,10 @@ final class TornTail {
         return (int) crc.getValue() == ByteBuffer.wrap(bytes).getInt(checksum);
     }
 
-    /** The tag of a message's first field spares the search most checksums. */
+    /**
+     * Returns whether an entry's message starts with the protobuf tag of its first field, the term.
+     * This cheap test avoids most checksum computations in the search for intact entries.
+     */
     private static boolean startsWithTerm(byte[] bytes, int start) {
         return bytes[start + lengthBytes(bytes, start)] == 0x08;
     }

@@ -20,9 +20,9 @@ import org.apache.ratis.util.function.CheckedSupplier;
  * disk, Ratis replaces it with an empty one, or continues in a term that it has not stored.
  *
  * <p>So before a replica grants a vote, leads or acknowledges an entry, it creates a <i>marker</i>:
- * an empty file whose name has the term. It has done none of these in a higher term, and can safely
- * restart in the next one. Thread-safe, because a marker is deleted only after a higher one is
- * durable.
+ * an empty file whose name has the term. If Ratis's file loses the term, the replica can safely
+ * restart in the term after the highest marker, because it has made no promise in that term or
+ * later. Thread-safe, because a marker is deleted only after a higher one is durable.
  */
 final class VoteFile {
     private static final String MARKER_PREFIX = "term-";
@@ -36,6 +36,8 @@ final class VoteFile {
     private final AtomicLong syncedTerm = new AtomicLong(NO_TERM);
 
     /**
+     * Creates the protection for one group's vote file.
+     *
      * @param directory the group's {@code current} directory
      */
     VoteFile(Path directory) {
@@ -46,14 +48,19 @@ final class VoteFile {
         return Files.exists(file());
     }
 
-    /** Makes sure that a durable marker covers a term. Only a new term costs any I/O. */
+    /**
+     * Ensures that a durable marker exists for this or a higher term. Only a new term costs I/O.
+     */
     void mark(long term) throws IOException {
         if (syncedTerm.get() < term) {
             markAndSync(term);
         }
     }
 
-    /** Like {@link #mark}, and also makes Ratis's last rename of the file durable. */
+    /**
+     * Creates a term's marker, and deletes older markers. Unlike {@link #mark}, always fsyncs the
+     * directory, which also makes Ratis's last update of the vote file durable.
+     */
     void markAndSync(long term) throws IOException {
         Files.write(marker(term), new byte[0]);
         DurableFiles.sync(directory);
@@ -66,7 +73,8 @@ final class VoteFile {
     }
 
     /**
-     * Replaces the file if it has lost the marked term. The group must not be running.
+     * Rewrites the vote file if it is incomplete, or its term is below the highest marker. The
+     * group must not be running.
      *
      * @param logTerm reads the term of the log's last entry
      * @throws IOException also if the term is lost, and the marker is missing or older than the log

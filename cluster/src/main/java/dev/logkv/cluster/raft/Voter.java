@@ -4,12 +4,12 @@ import dev.logkv.server.spi.NodeAddress;
 import org.apache.ratis.protocol.RaftPeer;
 
 /**
- * A node as a Raft configuration names it.
+ * A node's entry in a Raft configuration.
  *
  * @param address the host and the Raft port
  */
 public record Voter(String id, String address) {
-    /** Returns the voter that a node at an address is, or would be. */
+    /** Returns the configuration entry for a node's id and address. */
     public static Voter of(String id, NodeAddress address) {
         return new Voter(id, address.forNodes());
     }

@@ -38,7 +38,8 @@
  *       RaftInterceptor} refuses the misdirected request, syncs the vote, and withdraws the early
  *       acknowledgement.
  *   <li>A full disk must not cost a replica its vote. Ratis replaces the vote's file even if it
- *       could not write the new one. {@code VoteFile} keeps a bound on the lost term.
+ *       could not write the new one. {@code VoteFile} records an upper bound of the term
+ *       separately.
  *   <li>A power loss must not stop a replica. Ratis takes a partly written last entry for
  *       corruption, and all replicas can lose power together. {@code TornTail} removes such an
  *       entry, which was never acknowledged.
@@ -51,8 +52,9 @@
  *       ends that wait.
  *   <li>An entry must be sent at once. Ratis's sender can miss its wake-up and sleep until the next
  *       heartbeat; see {@code Appender}.
- *   <li>A leader must learn what a follower has. In Ratis, only the next entry makes up for a lost
- *       acknowledgement; for a committed entry, {@code Appender} also uses the heartbeats.
+ *   <li>A leader must learn what a follower has. In Ratis, a lost acknowledgement goes unrepaired
+ *       until the next entry is acknowledged; {@code Appender} also uses the commit index in
+ *       heartbeat replies.
  *   <li>A group must be able to close. Ratis waits forever for an entry whose application has
  *       thrown, so {@code RatisStateMachine} reports the failure instead of throwing it. Closing a
  *       group can also deadlock with the group's own threads; see {@code LogKVDivision.close}.

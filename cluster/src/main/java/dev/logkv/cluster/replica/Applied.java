@@ -11,19 +11,22 @@ import dev.logkv.server.spi.SlotRange;
 import java.util.UUID;
 
 /**
- * How far a store has applied its shard's log. It is written in the same batch as the changes.
+ * Records how far a store has applied its shard's Raft log. The record is written in the same batch
+ * as the entry's changes.
  *
- * @param term of the last entry; 0 if there is none
- * @param index of the last entry; -1 if there is none
- * @param accepted the index of the last entry with a basis that was not skipped, or -1
- * @param millis the time of that entry
+ * @param term the term of the last applied entry, or 0 if there is none
+ * @param index the index of the last applied entry, or -1 if there is none
+ * @param accepted the index of the last entry that had an {@link Entry.Basis} and was accepted
+ *     rather than skipped, or -1
+ * @param millis the timestamp of that accepted entry, in epoch milliseconds
  */
 public record Applied(
         ShardId shard, Extent extent, long term, long index, long accepted, long millis) {
     /**
-     * The stored form.
+     * The form in which the record is saved in the store.
      *
-     * @param sequenceMax the store's sequence number is higher only if something else has written
+     * @param sequenceMax the highest sequence number that the replica's own writes can have
+     *     reached. If the store's is higher, another program has written to it
      */
     public record Stored(Applied applied, long sequenceMax) {
         public byte[] encode() {
@@ -74,7 +77,10 @@ public record Applied(
         return new Applied(shard, extent, entry.term(), entry.index(), entry.index(), time);
     }
 
-    /** Returns whether an entry that is logged in a term was computed on this state. */
+    /**
+     * Returns whether an entry was computed from this state, and in the term in which it was
+     * logged. Otherwise the entry must be skipped.
+     */
     boolean matches(Entry.Basis basis, long logTerm) {
         return basis.term() == logTerm && basis.predecessor() == accepted;
     }
@@ -83,7 +89,7 @@ public record Applied(
         return new Applied(shard, extent.with(slots), term, index, accepted, millis);
     }
 
-    /** Returns this state as the snapshot from which another Raft group starts. */
+    /** Returns the initial state of a new Raft group that starts from this store's data. */
     Applied startOf(ShardId group) {
         return new Applied(group, extent, 1, index + 1, index + 1, millis);
     }

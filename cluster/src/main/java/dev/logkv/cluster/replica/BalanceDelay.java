@@ -4,13 +4,15 @@ import dev.logkv.cluster.base.NodeClock;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Delays a handover that is only for balance. Not thread-safe.
+ * Delays a leadership transfer whose only purpose is to balance leaders across nodes. Not
+ * thread-safe.
  *
- * <p>A handover is another election, and on overloaded nodes as slow as the last one. So a shard
- * first serves for as long as it has had no leader.
+ * <p>A transfer is another election, which on overloaded nodes takes as long as the previous
+ * election. So after a period without a leader, the shard first serves requests for an equally long
+ * period.
  */
 final class BalanceDelay {
-    /** The delay after a failed handover, and the longest after an election. */
+    /** The delay after a failed transfer, and the maximum delay after an election. */
     private static final long NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     private final NodeClock clock;

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * {@code CUT_OFF}. Later reads get that result immediately, while the periodic {@link #tick}
  * retries until an attempt succeeds in time.
  *
- * <p>A replica that has not caught up since its node started is never {@code CUT_OFF}, which may
- * permit stale reads, but {@code BEHIND}. Its data is as old as the node's outage, and a working
- * leader may take more than a second to contact it again.
+ * <p>A replica that has not caught up since its node started reports {@code BEHIND} instead of
+ * {@code CUT_OFF}, because {@code CUT_OFF} may permit stale reads. Its data is as old as the node's
+ * outage, and a working leader may take more than a second to contact it again.
  */
 final class CatchUp {
     /** The timeout of one attempt: long enough for a leadership transfer and for most elections. */

@@ -19,13 +19,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checkpoints that a node's replicas have made at a split, until they become the new shards'
- * stores. Thread-safe.
+ * Manages a node's <i>clones</i>. A clone is the checkpoint of a store that a replica takes when
+ * its shard, the <i>parent</i>, splits. It is kept here until it becomes the store of the new
+ * shard. Thread-safe.
  */
 public final class Clones {
     /**
-     * Identifies a split, whose shard gets its number only later. A parent's group splits at a slot
-     * at most once, but a recovered one may do so again.
+     * Identifies a clone before the new shard has a number.
+     *
+     * @param firstSlot the first hash slot of the new shard
+     * @param parentGeneration the generation of the parent's Raft group. It is needed because a
+     *     parent that has been recovered may split at the same slot again
      */
     public record Name(int firstSlot, int parentGeneration) {
         public static Name of(Placement placement, int shard) {
@@ -58,15 +62,15 @@ public final class Clones {
         }
     }
 
-    /** Never blocks. */
+    /** Returns whether a clone exists. Never blocks. */
     public boolean has(Name name) {
         return present.contains(name);
     }
 
     /**
-     * Returns whether a directory's files can be linked and renamed to and from here. That fails
-     * even between two mounts of one file system, which only an attempt shows. The attempt changes
-     * nothing: the kernel compares the mounts before it looks for the file.
+     * Returns whether files can be hard-linked and renamed between a directory and the clones'
+     * directory. That fails even between two mounts of one file system. To detect this, the method
+     * tries to rename a nonexistent file: Linux compares the mounts before it looks for the file.
      */
     public boolean reaches(Path directory) throws IOException {
         try {
@@ -74,12 +78,16 @@ public final class Clones {
         } catch (AtomicMoveNotSupportedException _) {
             return false;
         } catch (NoSuchFileException _) {
-            // Subvolumes share a mount, and other kernels look for the file first.
+            // Inconclusive: subvolumes share a mount, and other kernels look for the file first. So
+            // compare the file stores too.
         }
         return Files.getFileStore(directory).equals(Files.getFileStore(root));
     }
 
-    /** Clones a store that has applied all entries before a split, unless that was done already. */
+    /**
+     * Creates the clone for a split entry, unless it exists. The parent store must have applied
+     * exactly the entries before the split.
+     */
     synchronized void create(Name name, LogKV parent, LogEntry split) {
         if (has(name)) {
             return;
@@ -96,7 +104,7 @@ public final class Clones {
         present.add(name);
     }
 
-    /** Passes a clone, if it exists, to the group that continues its parent. */
+    /** Renames a clone, if it exists, to the new generation of its recovered parent shard. */
     synchronized void inherit(Name old, int generation) throws IOException {
         if (has(old)) {
             var name = new Name(old.firstSlot(), generation);
@@ -107,7 +115,8 @@ public final class Clones {
     }
 
     /**
-     * Makes a clone a shard's store, unless that has one. Returns its entry, or null without it.
+     * Moves a clone into a shard's directory, unless the shard already has a store. Returns the log
+     * entry of the split, or null if there is no such clone.
      */
     public @Nullable LogEntry moveTo(Name name, ShardDirectory shard) throws IOException {
         if (!has(name)) {

@@ -6,12 +6,16 @@ import dev.logkv.server.spi.Topology;
 import java.util.Locale;
 
 /**
- * Divides a node's disk bound. Every shard gets a share by its slots, whether or not the node has a
- * replica of it, so that a shard fits on every node wherever it moves. Three quarters of a share
- * are for the store, and one is for the Raft log.
+ * Divides a node's disk limit ({@code --max-disk}) among the shards. Every shard gets a share in
+ * proportion to its hash slots, whether or not the node has a replica of it, so that a shard fits
+ * on every node wherever it moves. Three quarters of a share are for the store, and one quarter is
+ * for the Raft log.
  */
 public final class DiskShare {
-    /** Leaves the Raft log four times what it grows by between two purges. */
+    /**
+     * The minimum share of a shard. The Raft log then gets 64 MiB, four times its growth between
+     * two purges.
+     */
     private static final long BYTES_MIN = 256 << 20;
 
     private static final int STORE_BYTES_PER_LOG_BYTE = 3;
@@ -19,9 +23,10 @@ public final class DiskShare {
     private DiskShare() {}
 
     /**
-     * Returns the bound of each store, or 0 if the node has none.
+     * Returns the disk limit of each store if there are this many equal shards, or 0 if the node
+     * has no limit.
      *
-     * @throws IllegalArgumentException if the node's bound is too small
+     * @throws IllegalArgumentException if the node's limit is too low
      */
     public static long storeBytesMax(NodeSettings settings, int shards) {
         long bound = settings.storeOptions().apply(settings.directory()).build().diskBytesMax();
@@ -37,7 +42,7 @@ public final class DiskShare {
         return bound / shards / (STORE_BYTES_PER_LOG_BYTE + 1) * STORE_BYTES_PER_LOG_BYTE;
     }
 
-    /** Returns the same for one shard, which a split may have made smaller than others. */
+    /** Returns the disk limit of the store with the given slots, or 0 if the node has no limit. */
     public static long storeBytesMax(NodeSettings settings, Extent extent) {
         return storeBytesMax(
                 settings,
@@ -46,7 +51,7 @@ public final class DiskShare {
                         : Math.round((float) Topology.SLOTS / extent.slots().count()));
     }
 
-    /** Returns the space for the Raft log of a store with a bound, which may be 0 for none. */
+    /** Returns the disk limit of a Raft log, given its store's limit, where 0 means unlimited. */
     static long logBytesMax(long storeBytesMax) {
         return storeBytesMax == 0 ? Long.MAX_VALUE : storeBytesMax / STORE_BYTES_PER_LOG_BYTE;
     }

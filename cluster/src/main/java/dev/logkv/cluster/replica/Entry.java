@@ -20,30 +20,35 @@ public sealed interface Entry {
     int SPLIT = 6;
 
     /**
-     * What a leader knew when it computed an entry. The entry is skipped unless it is logged in
-     * that term, and the predecessor is still the last accepted entry with a basis.
+     * The state from which a leader computed an entry. Replicas skip the entry if that state is
+     * outdated, because its commands may have read stale data.
+     *
+     * @param term the leader's term; the entry must be logged in this term
+     * @param predecessor the index of the last accepted entry that had a basis; no other entry with
+     *     a basis may have been accepted since
      */
     record Basis(long term, long predecessor) {}
 
-    /** The effects of a round of commands, which may be none. */
+    /** The writes of a round: a group of commands that commit together. There may be no writes. */
     record Round(Basis basis, long millis, List<Effects.Changes> changes) implements Entry {}
 
     /**
-     * A piece of an encoded round that exceeds one entry. Each has the previous one as its
-     * predecessor, and the last applies the round.
+     * A piece of an encoded round that is too large for one log entry. Each fragment's basis names
+     * the previous fragment, and applying the last fragment applies the whole round.
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Fragment(Basis basis, int number, boolean isLast, byte[] bytes) implements Entry {}
 
     /**
-     * Gives the slots from one on to a new shard. Both halves start from the data before the round.
+     * Splits the shard: the slots from {@code firstSlot} upward go to a new shard. Both shards
+     * start from the data before this entry.
      *
-     * @param round applies to this shard
-     * @param changes apply to the new one
+     * @param round the writes to this shard
+     * @param changes the writes to the new shard
      */
     record Split(Round round, int firstSlot, List<Effects.Changes> changes) implements Entry {}
 
-    /** Sets the shard's time back, after most clocks were. */
+    /** Sets the shard's time back, after the clocks of most nodes have been set back. */
     record Rewind(Basis basis, long millis) implements Entry {}
 
     /** Replaces the placement with the next version. Only shard 0 has these. */

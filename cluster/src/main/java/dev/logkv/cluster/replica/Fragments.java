@@ -9,11 +9,12 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /**
- * The {@linkplain Entry.Fragment fragments} of an incomplete round. They are in the store, so that
- * a restart or a snapshot can come between two of them. Not thread-safe.
+ * Collects the {@linkplain Entry.Fragment fragments} of a large write until the last one arrives.
+ * They are kept in the store, so that they survive a restart and are included in snapshots. Not
+ * thread-safe.
  */
 final class Fragments {
-    /** On disk: never change. */
+    /** The key prefix of fragments. On disk: never change. */
     private static final byte[] PREFIX = "fragment".getBytes(StandardCharsets.US_ASCII);
 
     private final Bucket state;
@@ -29,7 +30,7 @@ final class Fragments {
         exist = true;
     }
 
-    /** Returns the round that a last fragment completes. */
+    /** Joins the stored fragments and the last fragment, and decodes the result. */
     Entry.Round assemble(Entry.Fragment last) {
         int length = last.bytes().length;
         for (int number = 0; number < last.number(); number++) {
@@ -42,7 +43,10 @@ final class Fragments {
         return (Entry.Round) Entry.decode(round.put(last.bytes()).flip());
     }
 
-    /** Deletes all fragments. An accepted round has either completed them or broken their chain. */
+    /**
+     * Deletes all stored fragments. Called for each accepted round: either it was assembled from
+     * them, or it has interrupted their sequence, which can then never complete.
+     */
     void clear(Batch batch) {
         if (exist) {
             batch.deleteRange(state, Range.prefix(PREFIX));

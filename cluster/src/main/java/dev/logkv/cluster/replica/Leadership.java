@@ -18,25 +18,34 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The periodic duties of a replica while it leads: handing over, changing the voters and setting
- * the shard's time back. It runs on the shard's thread. Not thread-safe.
+ * The periodic duties of a replica while it leads: transferring leadership, changing the voters and
+ * setting the shard's time back. It runs on the shard's thread. Not thread-safe.
  *
  * <p>Each step compares the group with the placement afresh, and remembers no plan. A new leader
- * therefore continues a move wherever its predecessor stopped.
+ * therefore continues moving a replica wherever its predecessor stopped.
  */
 final class Leadership {
-    /** A shard takes no commands during a handover, so one that does not work must end soon. */
+    /**
+     * The timeout of a leadership transfer. It is short because the shard serves no commands
+     * meanwhile.
+     */
     private static final long HANDOVER_MILLIS_MAX = 2_000;
 
-    /** A round that has begun is refused if it takes longer than this. */
+    /** How long a leadership transfer waits for the commands in progress to commit. */
     private static final long ROUND_MILLIS_MAX = 500;
 
-    /** A successor has answered within this time, and lacks at most this many entries. */
+    /**
+     * A follower can become the next leader only if it has answered within this time, and lacks at
+     * most {@link #SUCCESSOR_LAG_MAX} entries.
+     */
     private static final long SUCCESSOR_SILENCE_MILLIS_MAX = 600;
 
     private static final long SUCCESSOR_LAG_MAX = 64;
 
-    /** The shard's time is set back if it is this far ahead, instead of standing still. */
+    /**
+     * If the shard's time is more than this far ahead of the nodes' clocks, it is set back. With a
+     * smaller lead, it just stops advancing until the clocks catch up.
+     */
     private static final long REWIND_MILLIS = 2 * Clocks.TOLERANCE_MILLIS + 1_000;
 
     private final ShardReplica replica;
@@ -55,7 +64,7 @@ final class Leadership {
     }
 
     /**
-     * Hands over, changes the voters or corrects the time, if that is due.
+     * Transfers leadership, changes the voters or corrects the shard's time, if that is due.
      *
      * @param mustLeave whether the replica should not lead, whatever the placement says
      */
@@ -99,7 +108,10 @@ final class Leadership {
         rewindIfAhead();
     }
 
-    /** The slots of a new shard would otherwise wait for an election timeout. */
+    /**
+     * Starts the first election of a new Raft group, if this node is the preferred leader and a
+     * majority is running. Clients would otherwise wait for an election timeout.
+     */
     private void standIfFirst() {
         if (replica.isNewGroup()
                 && view.id().equals(view.placement().preferredLeader(replica.shard()))

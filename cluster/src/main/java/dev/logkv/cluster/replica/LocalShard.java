@@ -94,8 +94,9 @@ public final class LocalShard {
     private int attempts;
 
     /**
-     * The index of the snapshot with which the leader confirmed that this replica, which has no
-     * Raft files, is not a voter; -1 without a confirmation. See {@link #isCleared}.
+     * Set when the leader confirms that this replica, which has no Raft files, is not a voter: the
+     * applied index of the snapshot that the leader then offered. It is -1 without a confirmation.
+     * See {@link #isCleared}.
      */
     private long clearedIndex = -1;
 

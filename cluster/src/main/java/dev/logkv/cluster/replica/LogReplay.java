@@ -8,13 +8,13 @@ import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Applies a stopped replica's whole Raft log, committed or not. Its store must then leave its
- * group.
+ * Applies a stopped replica's whole Raft log to its store, for a recovery. This includes
+ * uncommitted entries, so the store must never rejoin its old Raft group.
  */
 public final class LogReplay {
     private LogReplay() {}
 
-    /** Syncs the store, and logs how far it has got. */
+    /** Applies the entries that the store lacks, syncs the store, and logs the position reached. */
     public static void run(ReplicaStore store, RaftDirectory raft, Clones clones)
             throws IOException {
         Applied before = store.applied();
@@ -24,7 +24,8 @@ public final class LogReplay {
                 raft.readLog(
                         entry -> {
                             if (entry.index() == before.index()) {
-                                // A snapshot has replaced the store, and superseded this log.
+                                // If the terms differ, the store came from a snapshot that
+                                // supersedes this log, so skip the remaining entries.
                                 isStale.set(entry.term() != before.term());
                             } else if (entry.index() > before.index() && !isStale.get()) {
                                 store.apply(entry, clones);

@@ -20,23 +20,31 @@ import java.util.concurrent.TimeUnit;
  * snapshot, but only up to a limit. Followers keep them too, since any of them may lead next.
  */
 final class LogRetention {
-    // The store is synced, and the log is purged, when one of these has passed.
+    // The store is synced and the log purged after this many bytes, entries or nanoseconds,
+    // whichever comes first.
     private static final long STEP_BYTES = 16 << 20;
     private static final long STEP_ENTRIES = 16_384;
     private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** The log for an unreachable replica may be as large as the store, within these bounds. */
+    /**
+     * The log kept for an unreachable replica is limited to the store's size, clamped to these
+     * bounds.
+     */
     private static final long ABSENT_BYTES_MIN = 128 << 20;
 
     private static final long ABSENT_BYTES_MAX = 1 << 30;
 
     /**
-     * The log for a reachable replica may be this many times as large, or twice the store. If more
-     * than that is written during a copy, the replica could not catch up anyway.
+     * The log kept for a reachable replica is limited to this multiple of the limit for an
+     * unreachable replica, or to twice the store's size if that is more. If more is written while a
+     * replica copies a snapshot, it could not catch up anyway.
      */
     private static final int REACHABLE_FACTOR = 4;
 
-    /** Ratis indexes each entry in the heap. The logs of a node may take its memory budget. */
+    /**
+     * The estimated heap size of Ratis's index record for one log entry. The indexes of all logs on
+     * a node are together limited to {@code memoryBytes}.
+     */
     private static final long HEAP_BYTES_PER_ENTRY = 256;
 
     private final ShardReplica replica;
@@ -69,7 +77,8 @@ final class LogRetention {
         if (replica.appliedBytes() - syncedBytes < (isDiskFull ? STEP_BYTES / 16 : STEP_BYTES)
                 && store.applied().index() - store.synced().index() < STEP_ENTRIES
                 && clock.nanos() - syncedNanos < STEP_NANOS
-                // The leader waits to hear that this replica has the entries before its log.
+                // Sync at once if the leader is waiting for this replica's snapshot index to reach
+                // the start of the leader's log.
                 && group.neededIndex() <= group.snapshotIndex()) {
             return;
         }
@@ -89,7 +98,8 @@ final class LogRetention {
         double heapShare = heapShare(synced - group.startIndex());
         boolean waits =
                 !isDiskFull
-                        // It grows by a step, and by what arrives until that is noticed.
+                        // Leave room for the growth until the next purge: STEP_BYTES, plus what
+                        // arrives before the purge runs.
                         && logBytes
                                 < DiskShare.logBytesMax(replica.store().diskBytesMax())
                                         - 2 * STEP_BYTES
@@ -103,7 +113,10 @@ final class LogRetention {
                                 : synced);
     }
 
-    /** A split copies and replays the store's unflushed log, while the shard's commands wait. */
+    /**
+     * Flushes the store every few megabytes while the leader prepares a split. That shortens the
+     * split, which blocks the shard's commands while it copies and replays the unflushed data.
+     */
     private void flushBeforeSplit() {
         Reports.Leader leader =
                 replica.appliedBytes() - flushedBytes < STEP_BYTES / 4
@@ -118,7 +131,11 @@ final class LogRetention {
         }
     }
 
-    /** Returns the share of its heap that the log takes. It may use what the others leave. */
+    /**
+     * Returns the fraction of its heap allowance that the index of this shard's log uses. The
+     * result reaches 1 only if this log exceeds its equal share, and all logs together exceed the
+     * node's budget.
+     */
     private double heapShare(long entries) {
         Report own = view.reports().last(view.id());
         List<Report.Copy> copies = own == null ? List.of() : own.copies();
@@ -134,7 +151,14 @@ final class LogRetention {
                 entries / Math.max(entriesMax / Math.max(1, copies.size()), 2.0 * STEP_ENTRIES));
     }
 
-    /** Returns the lowest index after which another replica needs the log, and can still use it. */
+    /**
+     * Returns the highest index up to which the log can be purged without dropping entries that
+     * another replica needs.
+     *
+     * @param start the first index in the log
+     * @param includesUnreachable whether to keep entries for unreachable replicas that could still
+     *     catch up from this log
+     */
     private long neededAfter(long start, boolean includesUnreachable) {
         var others = new HashSet<>(view.placement().replicas().get(replica.shard()));
         others.addAll(replica.configuration().voters());
@@ -145,7 +169,8 @@ final class LogRetention {
             Report report = view.reports().last(id);
             Report.Copy copy = report == null ? null : report.copy(replica.shard());
             long applied = copy == null || copy.applied() < 0 ? start - 1 : copy.applied();
-            // One that is behind the log may be copying a snapshot that it has not reported yet.
+            // A reachable replica counts even if it is behind the log's start: it may be copying a
+            // snapshot that it has not reported yet.
             if (isReachable || (includesUnreachable && applied >= start - 1)) {
                 index = Math.min(index, Math.max(applied, start - 1));
             }

@@ -21,12 +21,13 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How this node's replica enters a Raft group that a split or a recovery has made. Only the shard's
- * thread uses it.
+ * Initializes this node's replica in a Raft group that a split or a recovery has created. After a
+ * split, the store comes from a {@linkplain Clones clone} of the parent shard. After a recovery, it
+ * is the surviving replica's store. Only the shard's thread uses this class.
  *
- * <p>Such a group's first voters create their own Raft files, which is safe once: a voter that did
- * so again would have forgotten its votes. A file outside the shard's directory therefore records
- * that the group has run here.
+ * <p>The group's initial voters create their own Raft files. That is safe only once: a voter that
+ * created them again would forget its votes. A file outside the shard's directory therefore records
+ * that the group has run on this node.
  */
 final class Origin {
     private final ShardDirectory directory;
@@ -49,7 +50,10 @@ final class Origin {
         started = resources.node().resolve("started", shard.group().toString());
     }
 
-    /** Moves a replica of the group before a recovery out of the way. It may have lost writes. */
+    /**
+     * Moves this node's old replica to the {@code superseded} directory, if the shard was recovered
+     * from another node. The files are kept because they may contain writes that the recovery lost.
+     */
     void setAsideSuperseded() throws IOException {
         if (isNew()
                 && !isSurvivor()
@@ -69,10 +73,12 @@ final class Origin {
     }
 
     /**
-     * Returns whether another replica on this node may still make the store, by applying the split.
+     * Returns whether this shard should wait for its clone, because the parent shard's replica on
+     * this node may not have applied the split yet.
      */
     boolean awaitsClone() {
-        // In this order, because a parent makes the clone before it gives up the slots.
+        // Check the parent before the clone. The parent creates the clone and then gives up the
+        // slots, so it cannot appear finished while the clone is still missing.
         return clone.parentGeneration() >= 0
                 && isNew()
                 && resources.hasAncestor().test(shard.index())
@@ -89,7 +95,10 @@ final class Origin {
                         .anyMatch(copy -> copy.configuration().voters().contains(view.id()));
     }
 
-    /** Creates the missing Raft files and returns the open store, or null if it must be copied. */
+    /**
+     * Opens the store from a clone or the surviving replica, and creates the new group's Raft
+     * files. Returns null if the replica must copy a snapshot from another node instead.
+     */
     @Nullable ReplicaStore begin() throws IOException, UnusableException {
 
         if (!isNew() || !(clones.has(clone) || isSurvivor())) {
@@ -120,7 +129,7 @@ final class Origin {
         }
     }
 
-    /** Must precede the start of the group. */
+    /** Durably records that the new group has run on this node. Must be called before it starts. */
     void recordStart() throws IOException {
         if (isNew()) {
             DurableFiles.createDirectories(Objects.requireNonNull(started.getParent()));
@@ -128,7 +137,10 @@ final class Origin {
         }
     }
 
-    /** Deletes the rest of a used clone, one that has come too late, and those of lost groups. */
+    /**
+     * Deletes the clones that are no longer needed: this shard's own clone, whether used or not,
+     * and clones of its slots that an earlier generation of the group has left.
+     */
     void discardClone() throws IOException {
         clones.discardIf(
                 name ->
@@ -142,7 +154,8 @@ final class Origin {
     private void takeUpperHalf(ReplicaStore store, LogEntry logged) {
         var split = (Entry.Split) Entry.decode(Objects.requireNonNull(logged.data()));
         Applied parent = store.applied().accepting(logged, split.round().millis());
-        // The other voters of a parent that was recovered meanwhile have no clone.
+        // If the parent was recovered after the split, start as the only voter: the parent's other
+        // voters have no usable clone.
         boolean isInherited = parent.shard().generation() != clone.parentGeneration();
         store.begin(
                 parent.with(new SlotRange(firstSlot, parent.slots().last())).startOf(shard),
@@ -155,7 +168,8 @@ final class Origin {
         LogReplay.run(
                 store, new RaftDirectory(directory.raft().root(), store.applied().shard()), clones);
         Placement placement = view.placement();
-        // It may have missed a split, or have one that the placement lacks.
+        // Use the narrower slot range. The store may have missed a split, or applied a split that
+        // the placement does not record.
         int lastSlot =
                 Math.min(store.applied().slots().last(), placement.slots(shard.index()).last());
         if (lastSlot < placement.slots(shard.index()).last()) {

@@ -13,12 +13,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Confirms a round that has only read, by the Raft paper's read-index rule: if a majority is still
- * in the leader's term after the round, no other leader can have committed anything before it.
- * Whenever that is not proven soon, the round goes through the log instead, which also decides how
- * it fails. Thread-safe.
+ * Confirms that a read-only <i>round</i> (a group of commands) on the leader has seen the newest
+ * data, without writing a log entry. It uses Raft's read-index rule: if a majority is still in the
+ * leader's term after the reads, no newer leader can have committed anything before them. If that
+ * is not confirmed quickly, the caller proposes the round as a log entry, which then decides the
+ * outcome. Thread-safe.
  *
- * <p>Most rounds ask only the voters that were the first to answer, which halves the messages.
+ * <p>Most rounds ask only the voters that answered first last time, which halves the messages.
  */
 final class ReadIndex {
     /** All voters are asked once in this many rounds, to find the fastest again. */
@@ -35,7 +36,7 @@ final class ReadIndex {
     private volatile @Nullable Attempt attempt;
     private volatile boolean isStopped;
 
-    /** The server's thread only. */
+    /** The number of rounds for which voters were asked. Used only by the server's thread. */
     private long rounds;
 
     ReadIndex(RaftGroup group, TermCheck terms, NodeClock clock) {
@@ -45,13 +46,16 @@ final class ReadIndex {
     }
 
     /**
-     * Finds out whether a round has read the newest state, after the round.
+     * Checks that a finished round has read the newest state. A false result means unconfirmed.
      *
-     * @param read what this replica had applied when it began the round, as the leader of a term
+     * @param read what this replica had applied when the round began
+     * @param term the term in which this replica led when the round began
      */
     CompletableFuture<Boolean> confirm(Applied read, long term) {
         RaftGroup.Configuration configuration = group.configuration();
-        // A later entry is undecided, changes the voters, or was applied under the round's reads.
+        // Give up if the term has changed, or the log has an entry that the round did not start
+        // from. Such an entry may still commit, change the voters, or have been applied during the
+        // reads.
         if (read.term() != term
                 || group.lastIndex() != read.index()
                 || configuration.isJoint()
@@ -73,7 +77,9 @@ final class ReadIndex {
         return ask(asksAll ? others : known, needed, read.shard(), term);
     }
 
-    /** Gives up on voters that take too long. */
+    /**
+     * Completes the pending check as unconfirmed if it has timed out or the replica has stopped.
+     */
     void checkTimeout() {
         Attempt last = attempt;
         if (last != null && (isStopped || clock.nanos() - last.startNanos() > PATIENCE_NANOS)) {
@@ -109,7 +115,7 @@ final class ReadIndex {
                                         }
                                     });
         }
-        checkTimeout(); // no one else does after a stop
+        checkTimeout(); // After stop(), the periodic timeout check no longer runs, so check here.
         return result;
     }
 }

@@ -15,15 +15,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies a shard's committed entries to its store, and decides from them the outcome of the round
- * in flight. Thread-safe.
+ * Applies a shard's committed entries to its store, and determines from them whether the pending
+ * <i>round</i> (a group of commands proposed as one entry) has committed. Thread-safe.
  *
- * <p>The server's thread, the group's applying thread and the node's tick may all try to decide a
- * round. They race on its future, and the first to complete it wins.
+ * <p>The server's thread, the group's applying thread and the node's periodic timeout check may all
+ * try to complete the round's future. The first outcome wins.
  */
 final class ShardMachine implements StateMachine {
     /**
-     * Long enough for an election, after which the outcome of a deposed leader's entry is known.
+     * How long to wait for a round's outcome. This allows for an election, after which the fate of
+     * a deposed leader's entry is known.
      */
     static final long DECISION_SECONDS = 5;
 
@@ -53,10 +54,13 @@ final class ShardMachine implements StateMachine {
     private final ReplicaListener listener;
     private final AtomicLong appliedBytes = new AtomicLong();
 
-    /** The latest round, which may have been decided. */
+    /** The latest proposal, pending or completed; null before the first. */
     private volatile @Nullable Proposal proposal;
 
-    /** The basis of the next round if only successfully reported rounds have intervened. */
+    /**
+     * The {@link Entry.Basis} that the next round will have, unless the term changes or the store
+     * changes without the server being told of a successful commit. Null if unknown.
+     */
     private volatile Entry.@Nullable Basis expected;
 
     /** Whether this replica has appended a proposal since it last applied an entry. */
@@ -72,14 +76,14 @@ final class ShardMachine implements StateMachine {
         shard = store.applied().shard();
     }
 
-    /** Sets an action that follows each applied entry. It must not block. */
+    /** Sets a callback that runs after each applied entry. It must not block. */
     void onApplied(Runnable action) {
         onApplied = action;
     }
 
     /**
-     * Notes the basis of a round that begins. Returns whether the server has seen all changes up to
-     * it, as successful commits of its own.
+     * Records the basis of a new round. Returns false if the store may have changed since the last
+     * round in any way other than by the server's own successful commits.
      */
     boolean begin(Entry.Basis basis) {
         if (basis.equals(expected)) {
@@ -89,7 +93,10 @@ final class ShardMachine implements StateMachine {
         return false;
     }
 
-    /** Proposes an encoded round, after the last one was decided. Returns its outcome. */
+    /**
+     * Proposes an encoded round, and returns its outcome. Must not be called until the previous
+     * round's future has completed.
+     */
     CompletableFuture<@Nullable Void> propose(RaftGroup group, Entry.Basis basis, byte[] entry) {
         var next = new Proposal(group.nextCall(), basis, clock.nanos());
         proposal = next;
@@ -105,7 +112,7 @@ final class ShardMachine implements StateMachine {
         return next.outcome;
     }
 
-    /** Returns the basis that continues the proposal that has just succeeded. */
+    /** Returns the basis for the next entry. Must be called right after a successful proposal. */
     Entry.Basis nextBasis() {
         return Objects.requireNonNull(expected);
     }
@@ -126,7 +133,9 @@ final class ShardMachine implements StateMachine {
         }
     }
 
-    /** Gives up on the round in flight, because no more entries will be applied here. */
+    /**
+     * Fails the pending round with an unknown outcome, since this replica applies no more entries.
+     */
     void stopped() {
         Proposal pending = proposal;
         if (pending != null) {
@@ -184,7 +193,8 @@ final class ShardMachine implements StateMachine {
             }
         } else if (pending != null
                 && (pending.call == call || entry.term() > pending.basis.term())) {
-            // Had it been accepted, that would have happened before an entry of a later term.
+            // The round was skipped, or a later term has begun. It can be accepted only in its own
+            // term, so it has definitely failed.
             pending.fail("the leader of " + shard + " has changed", false);
         }
         onApplied.run();

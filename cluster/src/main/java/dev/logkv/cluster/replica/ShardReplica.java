@@ -240,7 +240,8 @@ public final class ShardReplica implements Replica {
                 checkTimeout();
             }
         } catch (CompletionException e) {
-            // Report the round as not committed. That is true even if this part is applied later.
+            // Report a definite failure. Even if this part is applied later, the round as a whole
+            // never commits.
             throw e.getCause() instanceof NotCommittedException cause
                     ? new NotCommittedException(String.valueOf(cause.getMessage()), false)
                     : e;

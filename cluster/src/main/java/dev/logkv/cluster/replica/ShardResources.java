@@ -16,7 +16,8 @@ import java.util.function.IntPredicate;
  * @param memoryBytes the memory budget of all replicas together
  * @param fetches has one permit, so that the node copies one snapshot at a time
  * @param node the directory of the node's own files
- * @param hasAncestor tells for a shard whether a replica of an earlier one may still have its slots
+ * @param hasAncestor tests whether a shard's slots may still belong to a local replica of a
+ *     lower-numbered shard, which has yet to apply a split
  */
 public record ShardResources(
         RaftHost raft,

@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Copies a checkpoint from another node, a chunk at a time. Any thread may read its progress.
  *
- * <p>It can be run again, after a failure or to get a newer checkpoint. It then keeps the immutable
- * files that it has, so each pass is shorter, unless the source rewrites them faster.
+ * <p>Each call of {@link #run} is one <i>pass</i>. Another pass may follow after a failure, or to
+ * get a newer checkpoint. It reuses the immutable files already copied, so the passes get shorter,
+ * unless the source's compactions replace files faster than they are copied.
  */
 final class SnapshotFetch {
     private record RemoteFile(String name, long bytes) {}
@@ -45,7 +46,10 @@ final class SnapshotFetch {
     private volatile long totalBytes;
     private final AtomicLong progressBytes = new AtomicLong();
 
-    /** The complete files in the target that never change while the source's store stays open. */
+    /**
+     * The immutable files that have been copied completely. A later pass reuses them, unless the
+     * source has reopened its store.
+     */
     private final Set<RemoteFile> kept = new HashSet<>();
 
     private @Nullable UUID opening;
@@ -68,11 +72,12 @@ final class SnapshotFetch {
     }
 
     /**
-     * Creates a directory with a durable and verified store.
+     * Copies a checkpoint into {@code target}, and fsyncs it. The first complete copy is also
+     * verified.
      *
-     * @param isCleared false if the leader has yet to confirm that a replica without Raft files is
-     *     not a voter
-     * @param indexMin the lowest applied index that is useful
+     * @param isCleared false if this node has no Raft files for the shard, and the leader must
+     *     first confirm that it is not a voter
+     * @param indexMin the lowest applied index that the checkpoint may have
      */
     void run(int shard, boolean isCleared, long indexMin, Path target) throws IOException {
         index = -1;
@@ -112,7 +117,8 @@ final class SnapshotFetch {
                                     PeerNetwork.Method.CLOSE_SNAPSHOT,
                                     peers.request().putUuid(session));
         }
-        // The time to verify all again could make the next pass as late as this one.
+        // Verify only the first complete pass. Verifying takes so long that every later pass could
+        // again fall behind the leader's log.
         if (!isVerified) {
             verify(target);
         }
@@ -155,7 +161,8 @@ final class SnapshotFetch {
 
     private void verifying(long done, long total) {
         checkCancelled();
-        // The total grows at first, and counts some files twice.
+        // Scale the progress to the snapshot's size, because the verifier's total grows at first,
+        // and counts some files twice.
         long verified = (long) ((double) done / Math.max(total, totalBytes) * totalBytes);
         progressBytes.set(verified);
         logProgress("verified", verified);
@@ -175,7 +182,7 @@ final class SnapshotFetch {
         }
     }
 
-    /** Deletes what the target has, except for the files that are part of the new checkpoint. */
+    /** Deletes all files in the target directory that cannot be reused for the new checkpoint. */
     private void keepOnly(List<RemoteFile> files, UUID sourceOpening, Path target)
             throws IOException {
         kept.retainAll(sourceOpening.equals(opening) ? Set.copyOf(files) : Set.of());
@@ -191,7 +198,10 @@ final class SnapshotFetch {
         }
     }
 
-    /** Tables and value segments are, and all log segments but the last. */
+    /**
+     * Returns whether a file never changes: a table, a value segment, or any log segment but the
+     * last.
+     */
     private static boolean isImmutable(RemoteFile file, List<RemoteFile> files) {
         String name = file.name();
         return name.endsWith(".table")
@@ -205,7 +215,10 @@ final class SnapshotFetch {
                                                         && other.compareTo(name) > 0));
     }
 
-    /** The node's other replicas would stop if the snapshot filled the disk. */
+    /**
+     * Throws if the rest of the snapshot does not fit, since a full disk would stop the node's
+     * other replicas.
+     */
     private void checkSpace(Path target) throws IOException {
         if (Files.getFileStore(target).getUsableSpace()
                 < totalBytes - progressBytes() + ShardReplica.RESERVE_BYTES) {

@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica's progress through the split of its shard. The request is kept only in memory, and only
- * for one term. Thread-safe.
+ * A replica's progress through the split of its shard. A request to split is kept only in memory,
+ * and lapses when the Raft term changes. Thread-safe.
  */
 public final class SplitState implements Splitting {
     private record Request(SlotRange slots, long term) {}
@@ -28,7 +28,10 @@ public final class SplitState implements Splitting {
     private final AtomicLong progress = new AtomicLong();
     private volatile @Nullable Request request;
 
-    /** The new shard that the current round makes. The server's thread only. */
+    /**
+     * The slots and initial writes of the new shard, if the next commit performs the split;
+     * otherwise null. Used only by the server's thread.
+     */
     private @Nullable Half half;
 
     SplitState(ReplicaStore store, RaftGroup group) {
@@ -36,12 +39,15 @@ public final class SplitState implements Splitting {
         this.group = group;
     }
 
-    /** Asks a leader to halve its shard, if that still has these slots. */
+    /**
+     * Requests a split in half. It takes effect only while this replica leads and has exactly these
+     * slots.
+     */
     public void request(SlotRange slots) {
         request = new Request(slots, group.term());
     }
 
-    /** Flushes the store if it can, which makes the split shorter. */
+    /** Flushes the store, so that the split has less to copy. A failure is only logged. */
     public void flush() {
         try {
             store.store().flush();
@@ -50,7 +56,9 @@ public final class SplitState implements Splitting {
         }
     }
 
-    /** Returns null unless a split is unfinished. */
+    /**
+     * Returns this replica's split state for the node's report, or null if no split is in progress.
+     */
     public Report.@Nullable Split report(Placement placement) {
         boolean isBusy = wanted() != null || leftovers() != Leftovers.NONE;
         Applied applied = store.applied();
@@ -97,7 +105,10 @@ public final class SplitState implements Splitting {
         half = null;
     }
 
-    /** Returns the entry that commits the current round. */
+    /**
+     * Returns the log entry for a round of commands: a split entry if the round performs the split,
+     * otherwise the round itself.
+     */
     Entry entryOf(Entry.Round round) {
         return half == null ? round : new Entry.Split(round, half.slots().first(), half.changes());
     }

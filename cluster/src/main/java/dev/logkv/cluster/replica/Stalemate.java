@@ -12,17 +12,24 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends the states in which Ratis elects no leader although a majority runs. They follow a change of
- * the voters or a founding, and would last until the lost leader returned. Not thread-safe.
+ * Resolves three states in which Ratis elects no leader although a majority is running. They arise
+ * if the leader is lost just after a membership change or the shard's creation, and would last
+ * until that leader returned. Not thread-safe.
  *
- * <p>In the first, a replica is a voter but waits for a heartbeat before it votes; it is given one.
- * In the second, it refuses the only eligible candidate, of whose membership it has not heard. Only
- * a leader could send it that entry, so it takes a snapshot from another replica instead, which
- * carries the configuration. So does a founding voter whose log is still empty, since a candidate
- * with committed entries ignores its vote, but only if the other voters are no majority.
+ * <ul>
+ *   <li>A new voter does not vote until it has received a heartbeat. It is given a synthetic
+ *       heartbeat.
+ *   <li>A voter rejects the only eligible candidate, because it has missed the entry that made the
+ *       candidate a member. Only a leader could send that entry, so the voter instead copies
+ *       another replica's snapshot, which includes the configuration.
+ *   <li>An initial voter still has an empty log, so candidates with committed entries ignore its
+ *       vote. It also copies a snapshot, but only if the other running voters are not a majority.
+ * </ul>
  */
 final class Stalemate {
-    /** Longer than an ordinary election. */
+    /**
+     * How long a shard must lack a leader before this class acts: longer than an ordinary election.
+     */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final ShardReplica replica;
@@ -38,8 +45,9 @@ final class Stalemate {
     }
 
     /**
-     * Lets the replica vote if the others count on it. Returns true if it needs a snapshot for
-     * that, because it refuses a candidate of whose membership it has not heard.
+     * Enables voting on this replica if the shard has had no leader for too long, and another
+     * replica lists it as a voter. Returns true if the replica needs a snapshot before its vote can
+     * count.
      */
     boolean step() {
         boolean isEmpty = replica.group().lastIndex() < 0;
@@ -69,7 +77,10 @@ final class Stalemate {
         return false;
     }
 
-    /** Returns whether each replica with committed entries has a majority without an empty one. */
+    /**
+     * Returns whether every replica with committed entries could get a majority from the running
+     * voters, not counting the node {@code empty}, whose log is empty.
+     */
     static boolean canElectWithout(String empty, int shard, Reports reports) {
         return reports.copies(shard).stream()
                 .filter(copy -> copy.applied() >= 0)

@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.NavigableMap;
 
-/** A hash of a store's content that does not depend on its files. */
+/** Hashes a store's entries, regardless of how they are laid out in files. */
 final class StoreDigest {
     private StoreDigest() {}
 

@@ -11,8 +11,8 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks other voters for their terms, and a leader also for its {@linkplain RaftGroup#readIndex read
- * index}, and answers them. That needs no disk. Thread-safe.
+ * Sends and serves {@code TERM} requests, which ask a voter for its Raft term and, if it leads, for
+ * its {@linkplain RaftGroup#readIndex read index}. They involve no disk I/O. Thread-safe.
  */
 public record TermCheck(Peers peers) {
     private static final long NO_TERM = -1;
@@ -20,16 +20,24 @@ public record TermCheck(Peers peers) {
     /**
      * A voter's answer.
      *
-     * @param readIndex {@link #NO_INDEX} unless it leads in that term
+     * @param readIndex the voter's read index, or {@link #NO_INDEX} if it is not the leader in that
+     *     term
      */
     record Answer(long term, long readIndex) {
         static final long NO_INDEX = -1;
 
-        /** The read index of an earlier release, which sends none. */
+        /**
+         * Stands in for the read index if the voter runs an earlier release, which does not send
+         * it.
+         */
         static final long UNSUPPORTED = -2;
     }
 
-    /** Answers for the node's running replicas, which the function returns by shard. */
+    /**
+     * Registers the request handler.
+     *
+     * @param replicas returns the node's running replica of a shard, or null
+     */
     public void serve(IntFunction<@Nullable ShardReplica> replicas) {
         peers.serve(
                 PeerNetwork.Method.TERM,
@@ -47,7 +55,7 @@ public record TermCheck(Peers peers) {
                 });
     }
 
-    /** Asks a voter. The result may never complete, but never fails. */
+    /** Asks a voter for its term. There is no timeout, and a failure yields {@link #NO_TERM}. */
     CompletableFuture<Answer> ask(Voter voter, ShardId shard) {
         Encoder request =
                 peers.request()
@@ -64,7 +72,11 @@ public record TermCheck(Peers peers) {
                 .exceptionally(_ -> new Answer(NO_TERM, Answer.NO_INDEX));
     }
 
-    /** A replica that has started afresh from a snapshot may not have heard of that one's term. */
+    /**
+     * Returns a replica's term, or {@link #NO_TERM} if its Raft group has another generation. The
+     * store's term counts too, because a replica that has just started from a snapshot may still
+     * have a lower term in Raft.
+     */
     private static long termOf(ShardReplica replica, int generation) {
         Applied applied = replica.replicaStore().applied();
         return applied.shard().generation() == generation

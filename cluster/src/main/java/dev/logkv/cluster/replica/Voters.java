@@ -13,16 +13,18 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The rules by which a shard's leader changes its voters, one at a time.
  *
- * <p>A move adds before it removes, so it never lowers the number of copies. Each change is a
- * compare-and-set on the voters that the leader saw, so two threads may propose changes at once.
+ * <p>Moving a replica adds the new voter before it removes the old voter, so it never lowers the
+ * number of copies. Each change is a compare-and-set on the voters that the leader saw, so two
+ * threads may propose changes at once.
  */
 final class Voters {
     private Voters() {}
 
     /**
-     * Starts the next change towards the placement, if there is one. A member is added only when it
-     * runs on a snapshot, and Ratis gives it a vote only when it has also caught up with the log.
-     * Others are removed after that. The leader never removes itself; it hands over first.
+     * Starts the next membership change that brings the voters closer to the placement, if any. An
+     * assigned member is added once its replica has copied a snapshot and is running; Ratis lets it
+     * vote once it has also caught up with the log. Unassigned voters are removed only when all
+     * assigned members vote. The leader never removes itself; it transfers leadership first.
      */
     static CompletableFuture<?> adjust(ClusterView view, ShardReplica leader) {
         Placement placement = view.placement();
@@ -50,9 +52,10 @@ final class Voters {
     }
 
     /**
-     * Fails unless a node may start a replica without a vote and a log. It must not while it is a
-     * voter, or it could help to elect a leader that lacks acknowledged writes. That vote is
-     * removed, so that a later attempt succeeds, and so is that of a former node at its address.
+     * Throws unless a node may start a replica with empty Raft files. A current voter must not,
+     * because it has forgotten its log, and could help to elect a leader that lacks acknowledged
+     * writes. If a voter has the node's id or address, this method starts to remove that voter
+     * before it throws, so that a retry succeeds.
      */
     static void checkMayStartAfresh(ClusterView view, ShardReplica leader, Voter newcomer) {
         leader.commitAndWait(new Entry.Barrier());
@@ -76,7 +79,8 @@ final class Voters {
         if (adds) {
             next.add(changed);
         }
-        // Otherwise the change could not commit, and nor could any write after it.
+        // Require a running majority of the new voters. Without it, neither the change nor any
+        // later write could commit.
         long reachable =
                 next.stream().filter(each -> runs(view, leader.shard(), each.id())).count();
         if (2 * reachable <= next.size()) {

@@ -12,14 +12,15 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps a slow or hung disk from stopping a shard. It runs on the node's tick, since the shard's
- * own thread may be waiting for that disk. Not thread-safe.
+ * Keeps a slow or hung disk from stopping a shard. It runs in the node's periodic task, since the
+ * shard's own thread may be waiting for that disk. Not thread-safe.
  *
- * <p>Heartbeats need no disk, so Raft alone never replaces a leader that commits nothing. And a
- * vote takes several fsyncs, so no election succeeds within a timeout that is too short for them.
+ * <p>It makes a stuck leader step down, which Raft would never do, because heartbeats need no disk.
+ * It also raises the election timeout, because an election needs time for several fsyncs. A
+ * <i>failed term</i> is a Raft term that has begun since the shard last had a working leader.
  */
 final class Watchdog {
-    /** A leader that has waited this long for an entry steps down. */
+    /** The minimum time that a leader waits for an entry to be applied before it steps down. */
     private static final long STUCK_MILLIS_MIN = 4_000;
 
     /** An election takes up to this many fsyncs. */
@@ -28,7 +29,9 @@ final class Watchdog {
     private static final long TIMEOUT_MILLIS_MAX = 20_000;
     private static final int DOUBLINGS_MAX = 3;
 
-    /** The first elections after a start count as this many failed terms. */
+    /**
+     * After the replica's start, the election timeout backs off as if this many terms had failed.
+     */
     private static final int COLD_TERMS = 4;
 
     private final ShardReplica replica;
@@ -45,7 +48,8 @@ final class Watchdog {
         this.electionTimeout = electionTimeout;
         this.view = view;
         this.clock = clock;
-        isWarm = replica.isNewGroup(); // a split or a recovery, on a node that was running
+        // A group from a split or a recovery starts on a node that is already warmed up.
+        isWarm = replica.isNewGroup();
         ledTerm = replica.group().term();
         progressNanos = clock.nanos();
     }
@@ -58,7 +62,8 @@ final class Watchdog {
             ledTerm = group.term();
         }
         long quorumMillis = quorumFsyncMillis();
-        // With its own latency, a node with a slow disk lets the others stand first.
+        // Include this node's own fsync latency, so that nodes with faster disks become candidates
+        // first.
         group.setElectionTimeout(
                 timeoutMillis(
                         electionTimeout.toMillis(),
@@ -69,8 +74,9 @@ final class Watchdog {
     }
 
     /**
-     * Returns how long a leader may wait for an entry. That doubles with each term in which none
-     * has served, or overloaded nodes would depose every new leader before its first commit.
+     * Returns how long a leader may wait for an entry to be applied before it steps down. The limit
+     * doubles with each failed term; otherwise, on overloaded nodes, every new leader would step
+     * down before its first commit.
      */
     static long stuckMillis(long configuredMillis, long fsyncMillis, long failedTerms) {
         long base = Math.max(STUCK_MILLIS_MIN, 2 * timeoutMillis(configuredMillis, fsyncMillis, 0));
@@ -78,14 +84,19 @@ final class Watchdog {
     }
 
     /**
-     * Returns the failed terms that the timeout allows for. After a start, the first leader needs
-     * time to load code and to connect. The wait for the first candidate stays short.
+     * Returns the number of failed terms to use for the election timeout's backoff. Until the
+     * replica has seen its first leader, this is at least {@link #COLD_TERMS}, because the nodes
+     * need time to load code and connect. Before any election it is 0, so that the first election
+     * starts promptly.
      */
     static long backoffTerms(boolean isWarm, long failedTerms) {
         return isWarm || failedTerms == 0 ? failedTerms : Math.max(failedTerms, COLD_TERMS);
     }
 
-    /** Returns a timeout that allows for the fsyncs, and doubles with every second failed term. */
+    /**
+     * Returns the election timeout. It is long enough for an election's fsyncs, and doubles with
+     * every second failed term.
+     */
     static long timeoutMillis(long configuredMillis, long fsyncMillis, long failedTerms) {
         long base =
                 Math.max(
@@ -95,7 +106,10 @@ final class Watchdog {
         return Math.max(configuredMillis, Math.min(backedOff, TIMEOUT_MILLIS_MAX));
     }
 
-    /** Returns the latency of the slowest disk in the fastest majority that is left. */
+    /**
+     * Returns the lowest fsync latency that a majority of the voters achieves, or 0 if fewer than a
+     * majority have reported recently.
+     */
     private long quorumFsyncMillis() {
         Reports reports = view.reports();
         List<String> voters = replica.configuration().voters();
@@ -109,7 +123,9 @@ final class Watchdog {
     }
 
     /**
-     * Such a leader may wait for no entry: reads need none, and its writes may be stuck earlier.
+     * Returns whether this replica leads with a slow disk although a majority has fast disks. Such
+     * a leader may be stuck without a pending entry: reads create no entries, and writes may block
+     * before they reach the log.
      */
     private boolean leadsOnASlowDisk() {
         return replica.group().isElected()

@@ -2,18 +2,18 @@
  * This node's replica of one shard: a store, the Raft group that feeds it, and the thread that
  * keeps both in the state that the placement asks for.
  *
- * <h2>Why a reply may leave</h2>
+ * <h2>When a reply may be sent</h2>
  *
- * <p>The leader runs a round of commands on its own store, and only then proposes the round's
- * effects. Followers thus run no commands, and nothing needs to be deterministic. The price is that
- * the round was computed before Raft ordered it, perhaps by a leader that had already been deposed.
- * So the {@link Entry} carries its <i>basis</i>: the term in which the round began, and the last
- * accepted round that it saw. Every replica accepts the entry only if it was logged in that term
- * and that round is still the last ({@link ReplicaStore#apply}). The test depends only on the log,
- * so all replicas decide alike.
+ * <p>The leader runs a <i>round</i> (a group of commands) against its own store, and only then
+ * proposes the round's <i>effects</i> (its writes). Followers thus run no commands, and nothing
+ * needs to be deterministic. The price is that the round was computed before Raft ordered it,
+ * perhaps by a leader that had already been deposed. So the {@link Entry} carries its <i>basis</i>:
+ * the term in which the round began, and the last accepted round that it saw. Every replica accepts
+ * the entry only if it was logged in that term and that round is still the last ({@link
+ * ReplicaStore#apply}). The test depends only on the log, so all replicas decide alike.
  *
  * <p>An accepted round has therefore read exactly the state that precedes it in the log, and a
- * majority has fsynced it. Its replies leave when this replica has applied it, so the next round
+ * majority has fsynced it. Its replies are sent when this replica has applied it, so the next round
  * sees its writes. The entry was committed between the arrival of the commands and their replies,
  * which makes them linearizable. A round that only reads needs the proof that no other leader has
  * committed a write in the meantime, which {@code ReadIndex} gets without an entry. A follower gets
@@ -33,9 +33,9 @@
  *       of a later term was applied first. In the last case it can no longer be logged in its own
  *       term. Its commands may be repeated.
  *   <li>It is <i>undecided</i> if none of this has happened when a timeout passes or the replica
- *       stops. Its entry may still be accepted, so a client that wrote is told just that. The next
- *       round need not wait: unless it has seen the undecided round, the two have the same
- *       predecessor, and at most one is accepted.
+ *       stops. Its entry may still be accepted, so a client that wrote is told that the outcome is
+ *       unknown. The next round need not wait: unless it has seen the undecided round, the two have
+ *       the same predecessor, and at most one is accepted.
  * </ul>
  *
  * <p>If the data changes other than by a commit that the server was told has succeeded, the next
@@ -60,10 +60,10 @@
  * <h2>Why a replica may be replaced</h2>
  *
  * <p>A store holds only committed entries, so any other replica's store that is at least as new as
- * the start of this one's log can take its place. The vote and the log are different: they are
- * promises to the other voters. A replica keeps its vote when it takes a snapshot, and its log
- * unless the snapshot supersedes it. One that has lost them could help to elect a leader that lacks
- * acknowledged writes, so it starts only after the leader has confirmed that it is not a voter
- * ({@code Voters.checkMayStartAfresh}). It is then added like a new one.
+ * the start of this replica's log can replace the local store. The vote and the log are different:
+ * they are promises to the other voters. A replica keeps its vote when it takes a snapshot, and its
+ * log unless the snapshot supersedes it. A replica that has lost them could help to elect a leader
+ * that lacks acknowledged writes, so it starts only after the leader has confirmed that it is not a
+ * voter ({@code Voters.checkMayStartAfresh}). It is then added like a new replica.
  */
 package dev.logkv.cluster.replica;

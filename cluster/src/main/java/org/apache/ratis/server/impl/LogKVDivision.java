@@ -59,8 +59,8 @@ public final class LogKVDivision extends RaftServerImpl {
     private static final long CLOSE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /**
-     * Serializes appends. It is separate from the group's monitor, which an append must not hold
-     * while it makes a leader step down, and is acquired before that monitor.
+     * Serializes appends. The group's monitor cannot be used for this, because an append must not
+     * hold it while making a leader step down. This lock is acquired before that monitor.
      */
     private final Object appending = new Object();
 
