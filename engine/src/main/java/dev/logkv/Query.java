@@ -69,7 +69,8 @@ public interface Query<Q, K, V> {
 
     /**
      * Selects the records whose key is a text that starts with the given one. For a composite key,
-     * give the leading components, and last the start of a text: {@code startsWith("acme", "Jo")}.
+     * pass the leading components, followed by the prefix of the next component: {@code
+     * startsWith("acme", "Jo")}.
      *
      * @throws IllegalArgumentException if the last component is not text or has a mapped codec, or
      *     as for {@link #prefix}
@@ -173,8 +174,9 @@ public interface Query<Q, K, V> {
 
     /**
      * Deletes the records in many small transactions, and returns their number. It needs little
-     * memory, and other threads can write meanwhile. It deletes the records that the query selects
-     * at its start and still selects at their step. After a failure, the earlier steps remain.
+     * memory, and other threads can write meanwhile. It deletes the records that match the query
+     * both when the call starts and when the transaction that deletes them runs. After a failure,
+     * the transactions that were already committed remain in effect.
      *
      * @throws IllegalStateException in a view of a transaction, a batch or a snapshot
      */

@@ -4,8 +4,8 @@ import dev.logkv.engine.store.StoreResources;
 
 /**
  * The background threads, the block cache, and optionally a memory budget, that several stores in a
- * JVM share. An idle store needs almost none of either, so a program can keep hundreds of stores
- * open.
+ * JVM share. An idle store needs almost none of these resources, so a program can keep hundreds of
+ * stores open.
  *
  * <p>Select them with {@link Options.Builder#resources}. Instances are thread-safe and need no
  * closing: idle threads exit after a few seconds. Only instances from {@link #shared} and {@link

@@ -20,7 +20,7 @@ public interface Snapshot extends AutoCloseable {
     /** Returns the sequence number of the newest operation that this snapshot can see. */
     long sequence();
 
-    /** Returns all reads of a bucket at this snapshot. The result needs no closing. */
+    /** Returns a read-only view of a bucket at this snapshot. The result needs no closing. */
     default BucketReader reader(Bucket bucket) {
         return new BucketReaders.OfSnapshot(this, bucket);
     }

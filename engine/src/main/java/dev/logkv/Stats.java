@@ -71,7 +71,7 @@ public record Stats(
         long reclaimableBytes,
         Cache cache) {
 
-    /** Creates metrics with an unused cache. */
+    /** Creates metrics in which all cache metrics are zero. */
     public Stats(
             long sequence,
             int buckets,
@@ -223,10 +223,11 @@ public record Stats(
     /**
      * The metrics of the block cache, which has decompressed blocks, and blocks and values of
      * stores that exceed memory. All stores with the same {@link Resources} share it and report the
-     * same figures, so do not add them up. The counters start with those resources.
+     * same figures, so do not add them up. The counters start at zero when the resources are
+     * created.
      *
      * @param hits the reads of a block or value that the cache has served
-     * @param misses the reads that it has not; the page cache may have served them
+     * @param misses the reads that the cache has not served; the page cache may have served them
      * @param bytes the memory in use, in bytes
      * @param capacityBytes the current limit for {@code bytes}
      * @param diskReadsInFlight the number of {@code diskReads} in progress

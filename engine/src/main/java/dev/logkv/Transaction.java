@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Stored values are visible if they had not expired when the transaction began. For a
  * transaction that writes, it is a {@linkplain LogKVException.Conflict#isExpiry conflict} if a
- * value that it read expires before the commit. Once it has written, even its next read throws. So
- * does a query of an index that was rebuilt after the transaction began.
+ * value that it read expires before the commit. If the transaction has already written, its next
+ * read throws that conflict, without waiting for the commit. A query of an index that was rebuilt
+ * after the transaction began also throws a conflict.
  *
  * <p>{@link LogKV#transact} begins and commits a transaction, and retries it after a conflict. With
  * {@link LogKV#begin}, the caller does both, and must close the transaction. Until then, the disk
@@ -74,8 +75,9 @@ public interface Transaction extends Batch, AutoCloseable {
     }
 
     /**
-     * Returns all reads of a bucket through this transaction. They see its writes, and are
-     * validated at its commit. Unlike a bucket's, its {@code peekAll} may wait for the disk.
+     * Returns a view that reads a bucket through this transaction. Its reads see the transaction's
+     * writes, and are validated at the commit. Unlike {@link Bucket#peekAll}, the view's {@code
+     * peekAll} may wait for the disk.
      */
     default BucketReader reader(Bucket bucket) {
         return new BucketReaders.OfTransaction(this, bucket);

@@ -77,11 +77,12 @@ public interface TypedBucket<K, V> {
     <I> Query<I, K, V> query(Index<? super V, I> index);
 
     /**
-     * Stores a value under a key, replacing any existing value. Like every write, it keeps any
-     * record components in the stored value that only a later release of the application knows.
+     * Stores a value under a key, replacing any existing value. Like every write, it preserves
+     * unknown record components, which a later release of the application has added to the stored
+     * value.
      *
-     * @throws IllegalStateException if that is impossible, because the value changes an element of
-     *     a list or a set that has such components
+     * @throws IllegalStateException if the unknown components cannot be preserved, because the
+     *     value changes an element of a list or a set that has such components
      */
     void put(K key, V value);
 

@@ -45,7 +45,7 @@ final class BucketLabels {
                 add(cursor.operation(), cursor.sequence());
             }
         } catch (LogKVException.Corruption | IndexOutOfBoundsException e) {
-            // The inspection of the table reports it.
+            // Ignored here: the corruption is reported when the table itself is checked.
         }
     }
 

@@ -26,7 +26,7 @@ public final class CallerProgress implements ProgressListener {
     private volatile @Nullable Place reached;
     private volatile @Nullable Throwable thrown;
 
-    /** Accessed only by the caller's thread. */
+    /** The progress that was last passed to the listener. Accessed only by the caller's thread. */
     private @Nullable Place told;
 
     public CallerProgress(ProgressListener listener) {
@@ -58,7 +58,7 @@ public final class CallerProgress implements ProgressListener {
         check();
         reached = new Place(bytesDone, bytesTotal);
         if (Thread.currentThread() == caller) {
-            tell(); // in a simulation
+            tell(); // A simulation runs the work on the caller's thread.
         }
     }
 

@@ -55,7 +55,7 @@ public final class OtherDatabase {
                                 .formatted(directory));
             }
             if (!shard.matches("[0-9]+")) {
-                continue; // not ours, and perhaps not readable
+                continue; // LogKV did not create this directory, and it may not be readable.
             }
             try (Directory files = fileSystem.openDirectoryForReading(shards.resolve(shard))) {
                 if (files.list().stream().anyMatch(BACKUP_FILE.asMatchPredicate())) {

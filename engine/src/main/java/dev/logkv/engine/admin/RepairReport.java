@@ -42,7 +42,7 @@ public final class RepairReport {
         operations = count;
     }
 
-    /** Returns the losses, with their key ranges in comparable form. */
+    /** Returns the losses, with their key ranges as keys instead of text. */
     public List<Loss> losses() {
         return List.copyOf(losses);
     }

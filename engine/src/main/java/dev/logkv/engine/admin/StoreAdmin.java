@@ -88,8 +88,8 @@ public final class StoreAdmin {
     }
 
     /**
-     * For tests: like {@link #repair(Path, Path, ProgressListener)}, but the losses have comparable
-     * keys.
+     * For tests: like {@link #repair(Path, Path, ProgressListener)}, but the losses give their key
+     * ranges as keys instead of text.
      */
     public RepairReport repairReport(Path path, Path target) {
         return call("repair", path, ProgressListener.NONE, told -> repairTo(path, target, told));
@@ -143,7 +143,8 @@ public final class StoreAdmin {
         try (Directory source = openExisting(path)) {
             StoreFiles files = lock(source);
             clearUnfinished(made);
-            // If the locks must be released, the rename fails when another process opens the store.
+            // Some file systems cannot rename a locked directory. Unlocking is safe there, because
+            // the rename fails if another process opens the store meanwhile.
             boolean mustUnlock = !fileSystem.renamesLockedDirectory(path);
             if (mustUnlock) {
                 unlock(source);
@@ -221,7 +222,8 @@ public final class StoreAdmin {
             return;
         }
         try (Directory directory = fileSystem.openDirectory(made)) {
-            checkOwn(directory); // before creating a lock file: it may not be ours
+            // Check before creating a lock file, because the directory may hold unrelated data.
+            checkOwn(directory);
             directory.lock();
             checkOwn(directory);
             for (String name : directory.list()) {
@@ -256,7 +258,8 @@ public final class StoreAdmin {
     private Directory openEmpty(Path path, @Nullable Directory like) throws IOException {
         Directory directory = fileSystem.openDirectory(path, like);
         try {
-            checkEmpty(directory); // before creating a lock file: it may not be ours
+            // Check before creating a lock file, because the directory may hold unrelated data.
+            checkEmpty(directory);
             directory.lock();
             checkEmpty(directory);
             return directory;

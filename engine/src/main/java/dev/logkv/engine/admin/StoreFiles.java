@@ -55,10 +55,10 @@ record StoreFiles(
                         new ArrayList<>());
         for (String name : directory.list()) {
             if (LoadedFiles.isFile(name)) {
-                continue; // retained for log readers; the store does not need it
+                continue; // A bulk load's file that is retained only for log readers.
             }
             if (name.equals(TokenFile.NAME)) {
-                continue; // it has no data, and a repaired store must not inherit it
+                continue; // The index token has no data, and a repaired store must not inherit it.
             }
             if (Holds.isFile(name)) {
                 files.holds.add(name);

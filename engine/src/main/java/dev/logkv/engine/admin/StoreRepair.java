@@ -91,7 +91,10 @@ final class StoreRepair {
     private long sequenceMax;
     private long logSegmentMax;
 
-    /** The missing value of the last operation, or null. The next field is that operation's age. */
+    /**
+     * The unreported loss of the last operation whose value was missing, or null. {@link
+     * #missingSequence} is that operation's age, as defined by {@link AgedCursor}.
+     */
     private @Nullable Loss missing;
 
     private long missingSequence;
@@ -173,8 +176,9 @@ final class StoreRepair {
 
     /**
      * Returns the start of the log, or null if it is unknown. An outdated manifest names a segment
-     * that has since been flushed, so the tables may have newer operations than that segment. This
-     * shows as a gap between it and the segments that tables point into.
+     * that has since been flushed, so the tables may have newer operations than that segment. The
+     * manifest counts as outdated if a segment is missing between its start of the log and the
+     * newest segment that tables point into.
      */
     private @Nullable LogAnchor anchor(Inventory inventory) {
         LogAnchor anchor = inventory.anchor();
@@ -321,9 +325,9 @@ final class StoreRepair {
     }
 
     /**
-     * Writes the merged entries to new tables. If tables were included as found, one may be the
-     * output of an unfinished flush or compaction whose values never reached the disk. Another file
-     * then has the same operation with its value.
+     * Writes the merged entries to new tables. If the input includes tables that no manifest lists
+     * ({@code isAsFound}), such a table may be the output of an unfinished flush or compaction
+     * whose values never reached the disk. Another file then has the same operation with its value.
      */
     private List<TableMeta> writeTables(
             EntryCursor merged, boolean atEntry, RangeDeletions all, boolean isAsFound)
@@ -439,7 +443,10 @@ final class StoreRepair {
         }
     }
 
-    /** Retention as for the bottom level, except that nothing expires: the clock may be wrong. */
+    /**
+     * Returns the rules for dropping entries. They are those of a compaction into the bottom level,
+     * except that nothing expires, because the clock may be wrong.
+     */
     private static Retention retention(RangeDeletions all) {
         return new Retention(EVERYTHING, Long.MIN_VALUE, true, all);
     }

@@ -38,7 +38,7 @@ final class StoreVerifier {
     StoreVerifier(Directory directory, StoreFiles files, ProgressListener listener) {
         this.files = files;
         this.findings = new Findings(listener);
-        // Log segments only: tables are numerous, and are checked separately.
+        // Use salvage reads only for log segments. Tables are numerous, and are checked separately.
         this.directory =
                 new SalvageDirectory(
                         directory,

@@ -37,7 +37,10 @@ final class TablesCheck implements AutoCloseable {
     private final Arena arena;
     private final StoredValues values;
 
-    /** Only the mappings are kept, because a table that has been read has state for each block. */
+    /**
+     * The mapping of each opened table, by number. The {@link Table} objects are not kept, because
+     * they take memory for each block once they have been read.
+     */
     private final Map<Long, MemorySegment> mappings = new HashMap<>();
 
     private @Nullable UUID storeId;

@@ -23,28 +23,37 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs a {@link BackupFollower} unattended, on a thread of its own.
  *
- * <p>It keeps its claim on the repository through failures. If it claimed again after an outage, it
- * would fence off the machine that has replaced it meanwhile. Once fenced off itself, it returns
- * when {@link Standby} allows that.
+ * <p>A repository has one writer: claiming the repository fences off the previous writer, whose
+ * commits then fail. This backup keeps its claim through failures, because a new claim after an
+ * outage would fence off any machine that has replaced it meanwhile. If this backup is fenced off
+ * itself, it claims the repository again only when {@link Standby} allows that.
  */
 public final class BackgroundBackup implements ContinuousBackup {
     private static final long CLOSE_MILLIS = 10_000;
 
-    /** The longest pause during an outage. */
+    /** The longest pause between retries after an I/O error or a lack of memory. */
     private static final long OUTAGE_MILLIS_MAX = 8_000;
 
-    /** The longest pause after other failures, whose retries read much more and seldom help. */
+    /**
+     * The longest pause between retries after a failure that is not an outage. Such retries read
+     * much more data, and seldom succeed.
+     */
     private static final long RETRY_MILLIS_MAX = 60_000;
 
-    /** A shard's wait for shard 0 is a failure once the pauses have grown to this, after 31 s. */
+    /**
+     * The retry pause from which a shard reports a failure while it waits for shard 0 to take the
+     * repository over. The pauses double, so the first report comes after 31 seconds.
+     */
     private static final long WAITING_MILLIS = 16_000;
 
-    /** The pause after a first failure, and while a replica stands by. */
+    /**
+     * The pause after a first failure, and between the cycles of a replica that is not backing up.
+     */
     private static final long PAUSE_MILLIS_MIN = 1_000;
 
     /**
-     * Backups that are kept at any age, so that a clock that jumps ahead cannot leave only a new
-     * one.
+     * The number of backups that are kept at any age, so that a clock that jumps ahead cannot
+     * expire all but the newest backup.
      */
     private static final int KEEP_MIN = 2;
 
@@ -61,22 +70,28 @@ public final class BackgroundBackup implements ContinuousBackup {
     private volatile @Nullable BackupFollower follower;
     private volatile @Nullable String problem;
 
-    /** The last failure, while there is no memory to describe it in {@link #problem}. */
+    /**
+     * The last failure until it is described in {@link #problem}, which can fail for lack of
+     * memory. Otherwise null.
+     */
     private volatile @Nullable Throwable unreported;
 
     private volatile boolean isAbandoned;
 
-    // What earlier followers have done.
+    // The latest backup and the total bytes written by the followers that are already closed.
     private volatile BackupFollower.@Nullable Reach earlierReach;
     private final AtomicLong earlierBytes = new AtomicLong();
 
     private volatile boolean isStandingBy;
     private final Standby standby;
 
-    // Only for the backup's thread.
+    // The following fields are accessed only by the backup's thread.
     private BackupFollower.@Nullable CatchUp caughtUp;
 
-    /** What must still be closed: the repository until a follower has it, or a former follower. */
+    /**
+     * The resource that {@link #closeUnclosed} must close: a repository that no follower owns yet,
+     * or a follower that is no longer used. Null if there is none.
+     */
     private @Nullable AutoCloseable unclosed;
 
     private boolean isFenced;
@@ -99,7 +114,7 @@ public final class BackgroundBackup implements ContinuousBackup {
         while (!scheduler.await(stopping, pause)) {
             try {
                 pause = cycle();
-            } catch (Throwable t) { // even its report has failed
+            } catch (Throwable t) { // the cycle could not even report its failure
                 unreported = t;
                 mustResume = true;
                 pause = PAUSE_MILLIS_MIN;
@@ -183,7 +198,10 @@ public final class BackgroundBackup implements ContinuousBackup {
         }
     }
 
-    /** Returns whether the store is a replica that takes turns with others. */
+    /**
+     * Returns whether the store is one of several replicas, of which one at a time backs up the
+     * shard.
+     */
     private boolean isReplica() {
         ShardRole role = places.role();
         return role != null && role.replica().node() != null;
@@ -198,7 +216,7 @@ public final class BackgroundBackup implements ContinuousBackup {
         if (role.isBehind()) {
             caughtUp = null;
             if (current != null && current.isLocal()) {
-                closeFollower(); // a successor needs the lock
+                closeFollower(); // Unlocks the directory for the replica that takes over.
             }
             if (isStandingBy && !isLast) {
                 standby.watch();
@@ -337,7 +355,10 @@ public final class BackgroundBackup implements ContinuousBackup {
         closeUnclosed();
     }
 
-    /** After a shortage, the next call tries again, since the repository may still be locked. */
+    /**
+     * Closes {@link #unclosed}. After an {@link OutOfMemoryError}, the field stays set and the next
+     * call retries, since the repository may still be locked.
+     */
     private void closeUnclosed() {
         try {
             if (unclosed != null) {

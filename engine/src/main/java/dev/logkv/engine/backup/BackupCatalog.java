@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
  * in the head itself, which keeps a commit small. Each change is atomic, and durable when it
  * returns.
  *
- * <p>A repository without a usable head is read through a {@link HeadlessBackups} that stands in
- * for it, and which the next writer commits. That takes space, so a directory with {@linkplain
- * #hasFiles a file per backup} is pruned as it is. Engine threads only; not thread-safe.
+ * <p>If a repository has no usable head, {@link HeadlessBackups} reconstructs the head, and the
+ * next writer commits it. A commit takes disk space, so a directory in the older layout with
+ * {@linkplain #hasFiles a file per backup} is pruned without being converted. Engine threads only;
+ * not thread-safe.
  */
 final class BackupCatalog {
     private final ObjectStore store;
@@ -32,7 +33,10 @@ final class BackupCatalog {
     /** The decoded chunks by name, so that each is downloaded once. */
     private final Map<String, StoredBackup> decoded = new HashMap<>();
 
-    /** Null if the last {@link #load} has found a head. */
+    /**
+     * The backups that were found by listing the objects; null if the last {@link #load} found a
+     * usable head.
+     */
     private @Nullable HeadlessBackups headless;
 
     private boolean isLoaded;
@@ -44,7 +48,7 @@ final class BackupCatalog {
     }
 
     /**
-     * Returns the head that was last read or committed, and reads one if there is none.
+     * Returns the head that was last read or committed, loading it on first use.
      *
      * @throws IllegalArgumentException if the key is wrong
      */
@@ -52,7 +56,10 @@ final class BackupCatalog {
         return isLoaded ? head() : load();
     }
 
-    /** Reads the newest head, or makes up one. Not for a writer. */
+    /**
+     * Reads the newest head, or reconstructs it from the objects if it is missing or corrupt. Must
+     * not be called after a successful {@link #claim}.
+     */
     private Head load() throws IOException {
         isLoaded = false;
         for (int attempt = 0; attempt < HeadChain.ATTEMPTS_MAX; attempt++) {
@@ -113,10 +120,10 @@ final class BackupCatalog {
     }
 
     /**
-     * Returns the current backups. A lost head counts as a corrupt newest one. For a writer, this
-     * also settles a change that has failed.
+     * Returns the current backups. A lost head is reported as a corrupt backup that is newer than
+     * all others. For a writer, this also completes a commit whose outcome is unknown.
      *
-     * @throws LogKVException.UnsupportedFormat if a newer release wrote one
+     * @throws LogKVException.UnsupportedFormat if a newer release wrote a backup
      */
     RepositoryListing read() throws IOException {
         if (isWriter) {
@@ -127,7 +134,8 @@ final class BackupCatalog {
         while (true) {
             SortedMap<Long, Chunk> listed = head().backups();
             RepositoryListing listing = listing();
-            // The missing backups may have been pruned meanwhile.
+            // Backups that seem corrupt may have been pruned meanwhile, so retry if the head now
+            // lists other backups.
             if (listing.damaged().isEmpty() || load().backups().equals(listed)) {
                 return listing;
             }
@@ -172,7 +180,10 @@ final class BackupCatalog {
         }
     }
 
-    /** Returns the newest backup if it is readable and has outgrown its chunk. */
+    /**
+     * Returns the newest backup with the longer log that the head records for it. Returns null if
+     * the head records no such log, or the backup's metadata is unreadable.
+     */
     private @Nullable StoredBackup grown(Head head) {
         StoredBackup base =
                 head.growth().length == 0 ? null : decoded.get(name(head.backups().lastEntry()));
@@ -193,8 +204,8 @@ final class BackupCatalog {
                 former.prepareHead();
                 isWriter = chain.claim(next, former.loss() != null);
             } else {
-                // A directory's lock excludes other writers, and its disk may be too full for a
-                // commit.
+                // In a directory, skip the commit if the owner and leaders are unchanged. The lock
+                // already excludes other writers, and the disk may be too full for a commit.
                 isWriter =
                         (store.isLocal()
                                         && Objects.equals(next.owner(), found.owner())
@@ -208,7 +219,10 @@ final class BackupCatalog {
         }
     }
 
-    /** Adds a backup, or replaces the log, time and feeds of the one with its number. */
+    /**
+     * Adds a backup. If a backup with the same number exists, replaces its log, time and feeds
+     * instead.
+     */
     void put(StoredBackup backup) throws IOException {
         if (hasFiles()) {
             store.storage().put(backup.name(), BackupFormat.toBytes(backup));
@@ -229,7 +243,10 @@ final class BackupCatalog {
         chain.commit(head.with(backups, new byte[0]));
     }
 
-    /** Writes the metadata again that the last listing of the objects lacks. */
+    /**
+     * Uploads again the metadata chunks that are missing from the last listing of the objects, if
+     * their content is still in memory.
+     */
     void repair() throws IOException {
         Head head = chain.head();
         SortedMap<Long, Chunk> backups = new TreeMap<>(head.backups());
@@ -270,7 +287,8 @@ final class BackupCatalog {
             if (!store.isLocal() || !FullDevice.isReasonOf(e)) {
                 throw e;
             }
-            // This makes room for the head. After a crash, these backups count as corrupt.
+            // The disk is full, so delete the removed backups' metadata first to make room for the
+            // new head. A crash before the commit leaves these backups listed as corrupt.
             store.storage()
                     .delete(
                             head.backups().entrySet().stream()
@@ -287,16 +305,16 @@ final class BackupCatalog {
     }
 
     /**
-     * Returns the generation of new chunks. A writer may refer only to these, and to the chunks of
-     * the current backups.
+     * Returns the current generation, a counter that is part of the name of each new chunk. A
+     * writer may refer only to chunks of this generation, and to the chunks of the current backups.
      */
     long generation() {
         return head().generation();
     }
 
     /**
-     * Ensures that no other writer will ever refer to the existing chunks that are unreferenced
-     * now.
+     * Starts a new {@link #generation}. No other writer can then refer to the chunks that are
+     * unreferenced now, so they are safe to delete.
      */
     void endGeneration() throws IOException {
         chain.commit(chain.head().inGeneration(generation() + 1));
@@ -320,7 +338,10 @@ final class BackupCatalog {
         return backup.getValue().name(RepositoryFiles.backupName(backup.getKey()));
     }
 
-    /** Records that the writer has finished. Unlocking a directory does that by itself. */
+    /**
+     * Records in the head that the writer has finished. A directory needs no such record, because
+     * releasing its lock has the same effect.
+     */
     void release() throws IOException {
         if (isWriter && chain.isSettled() && !store.isLocal()) {
             chain.commit(chain.head().released());

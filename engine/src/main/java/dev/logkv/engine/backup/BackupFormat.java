@@ -98,7 +98,10 @@ final class BackupFormat {
         return bytes;
     }
 
-    /** Encodes what changes while a backup grows: its time, its log and its feeds. */
+    /**
+     * Encodes the fields that change when a continuous backup appends log records: its time, its
+     * log and its feeds.
+     */
     static byte[] growthBytes(StoredBackup backup) {
         List<byte[]> feeds =
                 backup.feeds().stream().map(feed -> feed.getBytes(StandardCharsets.UTF_8)).toList();

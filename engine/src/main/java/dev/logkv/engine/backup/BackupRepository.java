@@ -40,7 +40,10 @@ public final class BackupRepository {
      */
     public static final int ANY_LINE = 0;
 
-    /** Starts the problem of an object that may be intact. */
+    /**
+     * The prefix of the error text for an object whose encryption key is missing. Such an object
+     * may be intact.
+     */
     public static final String MISSING_KEY = "a key is missing: ";
 
     /** The pause between two polls of a followed store, in milliseconds. */
@@ -185,7 +188,10 @@ public final class BackupRepository {
                 });
     }
 
-    /** Checks that an {@linkplain #isEmpty empty} repository is new, and not out of reach. */
+    /**
+     * Checks that a repository that seems {@linkplain #isEmpty empty} is really unused: its
+     * directory must be accessible, and it must have no backups of a cluster's shards.
+     */
     public void checkUnused() {
         if (places.site() instanceof RepositorySite.Local(Path path)
                 && !call(LIST, ignored -> places.fileSystem().isDirectory(path))) {
@@ -267,7 +273,8 @@ public final class BackupRepository {
                 log(follower.warnings());
                 if (!shouldContinue.test(made)) {
                     if (places.site() instanceof RepositorySite.Remote) {
-                        // It has not been told of the latest idle time.
+                        // Commit the current time as restorable. While the store is idle, cycles
+                        // only rarely record their time in an object store.
                         places.call(FOLLOW, listener, ignored -> follower.extend(true));
                     }
                     return;
@@ -306,10 +313,12 @@ public final class BackupRepository {
             Path store, List<String> warnings, ProgressListener listener) throws IOException {
         long began = System.nanoTime();
         places.checkSource(store);
-        try (Repository repository = places.openLocked()) { // first, so no backup can be newer
+        // Lock before reading the store, so that no existing backup can be newer than this one.
+        try (Repository repository = places.openLocked()) {
             repository.claim(Takeover.prepare(places, store, repository, MANUAL, clock.millis()));
             if (repository.isSlowToList()) {
-                // A single backup has no later one that would replace missing objects.
+                // List the objects anyway. Unlike in a continuous backup, no later backup would
+                // upload missing objects again.
                 repository.objects().refresh(ProgressCounter.none());
             }
             long now = clock.millis();

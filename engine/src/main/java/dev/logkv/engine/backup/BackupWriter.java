@@ -54,7 +54,9 @@ final class BackupWriter {
     record Written(StoredBackup backup, long newBytes) {
 
         /**
-         * Clamped to 0, because new bytes include log segments that were copied and then omitted.
+         * Returns the number of bytes shared with earlier backups. The result is clamped to 0,
+         * because {@code newBytes} includes log segments that were copied and then left out of the
+         * backup.
          */
         long sharedBytes() {
             return Math.max(0, backup.namedBytes() - newBytes);
@@ -147,8 +149,9 @@ final class BackupWriter {
     }
 
     /**
-     * Adds the log that the previous backup has gained meanwhile. Otherwise the newest backup would
-     * lack writes that were already safe.
+     * Returns the new backup, extended by the log records that were appended to the previous backup
+     * while the new one was being written. Otherwise the newest backup would lack writes that were
+     * already backed up.
      */
     private static StoredBackup caughtUp(StoredBackup backup, RepositoryListing contents) {
         StoredBackup previous =

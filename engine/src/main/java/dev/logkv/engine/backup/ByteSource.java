@@ -34,7 +34,10 @@ interface ByteSource {
         };
     }
 
-    /** Returns whether the bytes are readable and start with a recorded length and checksum. */
+    /**
+     * Returns whether the first {@code recorded.bytes()} bytes are readable and have the recorded
+     * checksum.
+     */
     default boolean matches(StoredFile recorded) {
         CRC32C checksum = new CRC32C();
         try {

@@ -15,7 +15,10 @@ import java.util.regex.Pattern;
  */
 record Chunk(long offset, int bytes, UUID digest, long generation) {
 
-    /** Large enough to amortize a request, and small enough to keep several in a small heap. */
+    /**
+     * The maximum size of a chunk: large enough to amortize the cost of a request, and small enough
+     * to keep several chunks in a small heap.
+     */
     static final int BYTES_MAX = 4 << 20;
 
     /** The size of an encoded chunk. On disk: never change. */
@@ -29,7 +32,9 @@ record Chunk(long offset, int bytes, UUID digest, long generation) {
         return NAME.matcher(name).matches();
     }
 
-    /** Returns the chunk with a valid name. */
+    /**
+     * Parses an object name, which must satisfy {@link #isName}, into a chunk of the given size.
+     */
     static Chunk named(String name, int bytes) {
         String[] parts = name.split("[-.]");
         var digest =
@@ -39,12 +44,15 @@ record Chunk(long offset, int bytes, UUID digest, long generation) {
         return new Chunk(Long.parseLong(parts[1]), bytes, digest, Long.parseLong(parts[3]));
     }
 
-    /** Returns whether a chunk's name has a digest. */
+    /** Returns whether a chunk's name contains the given digest. */
     static boolean hasDigest(String name, UUID digest) {
         return name.contains(hex(digest));
     }
 
-    /** Returns the size of the chunk that starts at an offset of a range. */
+    /**
+     * Returns the size of the chunk that starts at {@code offset}, in data that ends at {@code
+     * end}.
+     */
     static int bytesAt(long offset, long end) {
         return (int) Math.min(BYTES_MAX, end - offset);
     }

@@ -6,11 +6,14 @@ import java.util.RandomAccess;
 import java.util.UUID;
 
 /**
- * The contiguous chunks of a file in one array, because a week of log can have a million.
- * Immutable.
+ * An immutable list of a file's contiguous chunks. They are packed into one array to save heap,
+ * because a week of log can have a million chunks.
  */
 final class ChunkList extends AbstractList<Chunk> implements RandomAccess {
-    /** The end, the halves of the digest, and the generation. */
+    /**
+     * The number of longs per chunk: its end offset, the two halves of its digest, and its
+     * generation.
+     */
     private static final int FIELDS = 4;
 
     private final long[] fields;

@@ -84,7 +84,7 @@ final class ClockReadings {
     private final long wantedMillis;
     private final List<Reading> readings = new ArrayList<>();
 
-    /** Receives the objects whose loss keeps the target time from being restored. */
+    /** Collects the missing or corrupt objects that a restore to the target time needs, by name. */
     private final Map<String, LogKVException.Corruption> lost;
 
     ClockReadings(long wantedMillis, Map<String, LogKVException.Corruption> lost) {

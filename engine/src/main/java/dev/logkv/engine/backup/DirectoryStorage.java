@@ -60,7 +60,8 @@ record DirectoryStorage(Directory directory) implements BackupStorage {
     @Override
     public boolean putIfAbsent(String name, byte[] content) throws IOException {
         if (get(name, 0, 1) != null) {
-            directory.sync(); // an earlier attempt may have failed at this step
+            // An earlier attempt may have created the file, but failed to sync the directory.
+            directory.sync();
             return false;
         }
         put(name, content);

@@ -64,7 +64,10 @@ final class Downloads implements AutoCloseable {
         }
     }
 
-    /** The file's checksum covers a chunk of the right size. */
+    /**
+     * Reads a chunk. Its digest is verified only if its size is wrong, because the checksum of the
+     * whole file detects any other corruption.
+     */
     private byte[] read(Chunk chunk, StoredFile file) throws IOException {
         byte[] content = objects.readWithoutDigest(chunk.name(file.name()));
         return content.length == chunk.bytes() ? content : objects.read(chunk.name(file.name()));
@@ -77,7 +80,8 @@ final class Downloads implements AutoCloseable {
         checksum.update(content, 0, bytes);
         if (offset + bytes == file.bytes() && (int) checksum.getValue() != file.checksum()) {
             for (Chunk chunk : file.chunks()) {
-                objects.read(chunk.name(file.name())); // names the corrupt one
+                // Verifies the chunk's digest, so that the exception names the corrupt chunk.
+                objects.read(chunk.name(file.name()));
             }
             throw new LogKVException.Corruption(
                     file.name(), 0, "checksum mismatch in the bytes up to offset " + file.bytes());

@@ -146,7 +146,10 @@ final class FileIntake implements AutoCloseable {
                 && (int) checksum.getValue() == unchunked.checksum();
     }
 
-    /** Runs on a transfer's thread. */
+    /**
+     * Stores one chunk of a file, reusing a candidate's chunk if it has the same offset and digest.
+     * Runs on a {@link Transfers} thread.
+     */
     private Uploaded upload(
             String file, long offset, byte[] content, long generation, List<StoredFile> candidates)
             throws IOException {

@@ -48,8 +48,8 @@ record FileRequirement(Set<StoredFile> prefixes, int chunkBytes, SortedSet<Long>
     }
 
     /**
-     * Returns the files that any restore can need, each with the backups that end in a state that
-     * needs it.
+     * Returns all files that a restore can need. Each file maps to the numbers of the backups whose
+     * final state needs it; the set is empty if only points in time between backups need the file.
      */
     static Map<StoredFile, SortedSet<Long>> usersOf(List<StoredBackup> backups) {
         Map<StoredFile, SortedSet<Long>> users = new HashMap<>();

@@ -7,7 +7,10 @@ import java.util.SortedMap;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** A storage that passes every call on, for those that change only some. */
+/**
+ * A storage that forwards every call to another storage. Subclasses override the calls that they
+ * change.
+ */
 abstract class ForwardingStorage implements BackupStorage {
     final BackupStorage target;
 

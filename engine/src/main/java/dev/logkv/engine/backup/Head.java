@@ -23,7 +23,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The root of a repository. Format: docs/format/backup.md.
+ * The root object of a repository, which lists the backups and identifies their writer. Format:
+ * docs/format/backup.md.
  *
  * @param isReleased whether its writer has finished
  * @param generation see {@link BackupCatalog#generation}
@@ -66,7 +67,9 @@ record Head(
         }
     }
 
-    /** Decides on a takeover, for exactly the head that it would replace. */
+    /**
+     * Decides whether a writer may take over a repository, given the head that it would replace.
+     */
     interface Claim {
         /** Returns the head with its new owner or leader, or throws to refuse the takeover. */
         Head apply(Head found) throws IOException;
@@ -99,7 +102,7 @@ record Head(
         return leader().map(Leader::cluster);
     }
 
-    /** Returns whether a cluster has written last. */
+    /** Returns whether the leader that wrote last belongs to the given cluster. */
     boolean isOf(UUID cluster) {
         return cluster().equals(Optional.of(cluster));
     }
@@ -145,7 +148,7 @@ record Head(
     /**
      * Encodes the head.
      *
-     * @param writer makes the bytes of each writer unique
+     * @param writer the writer's id, which ensures that no two writers produce the same bytes
      */
     byte[] toBytes(long number, UUID writer) {
         byte[] bytes =

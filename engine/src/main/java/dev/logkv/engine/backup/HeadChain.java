@@ -15,18 +15,18 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A compare-and-set register for a repository's {@link Head}, made of put-if-absent. The head with
- * the highest number counts. A writer commits by creating the next number, and is fenced off if
- * another has done so.
+ * A compare-and-set register for a repository's {@link Head}, built on put-if-absent. Each version
+ * of the head is a numbered object, and the highest number is current. A writer commits by creating
+ * the next number, and is fenced off if another has done so.
  *
- * <p>Old heads are deleted, so a writer that has slept may find its next number free again. Readers
- * ignore such a head, since a higher one exists. The writer notices too: writers delete heads in
- * ascending order, so its previous head is gone, and it then lists the heads. It also does so
- * before it deletes any data. If the listing shows no other head, its own was lost, and is
- * replaced.
+ * <p>Old heads are deleted, so a writer that was paused for long may find its next number free
+ * again. Readers ignore such a head, since a higher one exists. The writer notices too: writers
+ * delete heads in ascending order, so its previous head is gone, and it then lists the heads. A
+ * writer also lists the heads before it deletes any data. If the listing shows no other head, there
+ * was no takeover: the writer's own head was lost, and it writes a new one.
  *
- * <p>A commit that fails may still arrive. It therefore stays pending, and is repeated with the
- * same bytes before any other. Engine threads only; not thread-safe.
+ * <p>A commit that fails may still take effect in the storage. It therefore stays pending, and is
+ * repeated with the same bytes before any other commit. Engine threads only; not thread-safe.
  */
 final class HeadChain {
 
@@ -42,12 +42,15 @@ final class HeadChain {
     private static final int RETRY_COMMITS = 64;
 
     /**
-     * A running writer replaces the head once a second, so an attempt to read or take it seldom
-     * loses the race.
+     * The maximum number of attempts to read or claim the head. A running writer replaces the head
+     * once a second, so an attempt seldom loses the race.
      */
     static final int ATTEMPTS_MAX = 50;
 
-    /** Enough of a stored head to include the writer's id, or the cipher's nonce. */
+    /**
+     * The length of the prefix that identifies a stored head. It includes the writer's id, or the
+     * cipher's nonce.
+     */
     private static final int IDENTITY_BYTES = 64;
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -69,7 +72,10 @@ final class HeadChain {
     private int losses;
     private @Nullable UUID author;
 
-    /** The next head that this writer deletes. A sweep deletes those that others have left. */
+    /**
+     * The number of the next obsolete head that this writer deletes. A {@link Sweep} deletes the
+     * heads that earlier writers have left.
+     */
     private long oldest;
 
     HeadChain(ObjectStore objects) {
@@ -82,12 +88,15 @@ final class HeadChain {
         return current.head;
     }
 
-    /** Returns the number of that head, or 0. */
+    /** Returns the number of the head that was last read or committed, or 0 if there is none. */
     long number() {
         return current.number;
     }
 
-    /** Returns the writer of the head that was last read. Each claim has another id. */
+    /**
+     * Returns the id of the writer of the head that was last read. A writer has a new id each time
+     * it claims the repository.
+     */
     @Nullable UUID author() {
         return author;
     }
@@ -124,7 +133,8 @@ final class HeadChain {
             }
             byte[] stored = storage.get(Head.name(number), 0, Integer.MAX_VALUE);
             if (stored != null) {
-                current = new Link(number, Head.EMPTY, stored); // a claim can replace a corrupt one
+                // Set before decoding, which may throw, so that a claim can replace a corrupt head.
+                current = new Link(number, Head.EMPTY, stored);
                 oldest = number;
                 current = new Link(number, decode(number, stored), stored);
                 return true;
@@ -142,7 +152,9 @@ final class HeadChain {
         } catch (BackupStorage.Unavailable outage) {
             throw outage;
         } catch (IOException e) {
-            return 0; // it may be archived; any other failure will recur
+            // The hint is optional, and may be in archive storage. Any other failure will recur
+            // when the head is read.
+            return 0;
         }
     }
 
@@ -165,7 +177,8 @@ final class HeadChain {
      * Replaces the head that was last read, which fences off its writer. Returns false if another
      * writer has come first.
      *
-     * @param wasLost whether there were heads that are all gone. The new one then exceeds them
+     * @param wasLost whether the repository has lost its head. If no head is left, the new head
+     *     gets a number above those of the lost heads
      */
     boolean claim(Head head, boolean wasLost) throws IOException {
         Link next =
@@ -238,7 +251,9 @@ final class HeadChain {
                 if (highestFrom(next.number) == next.number) {
                     var ignored =
                             objects.tryDelete(
-                                    List.of(next.name())); // it may hide the head of a new store
+                                    // Deleted because this writer's higher-numbered head could hide
+                                    // the head of a new store.
+                                    List.of(next.name()));
                 }
                 throw fenced();
             }
@@ -251,7 +266,11 @@ final class HeadChain {
         advanceTo(next);
     }
 
-    /** Neither the hint nor the deletions affect the backups, so neither may fail a commit. */
+    /**
+     * Makes a committed head current, updates the {@link #HINT} if due, and deletes obsolete heads.
+     * The hint and the deletions do not affect the backups, so their failure does not fail the
+     * commit.
+     */
     private void advanceTo(Link next) {
         current = next;
         if (!objects.isLocal() && next.number - hinted >= HINT_COMMITS) {
@@ -263,7 +282,9 @@ final class HeadChain {
             }
         }
         if (objects.deletionProblem() == null || next.number % RETRY_COMMITS == 0) {
-            long end = Math.min(next.number, oldest + 2); // catches up without a delay
+            // Delete up to two heads per commit, so that a backlog shrinks without delaying
+            // commits.
+            long end = Math.min(next.number, oldest + 2);
             while (oldest < end && objects.tryDelete(List.of(Head.name(oldest)))) {
                 oldest++;
             }
@@ -275,7 +296,11 @@ final class HeadChain {
                 number, head, objects.seal(Head.name(number), head.toBytes(number, writer)));
     }
 
-    /** A retry after a lost reply finds the writer's own bytes. */
+    /**
+     * Writes a head unless its number is taken, and returns whether the stored head is this
+     * writer's. An existing head with the same bytes counts as success: it comes from an earlier
+     * attempt whose reply was lost.
+     */
     private boolean create(Link link) throws IOException {
         return storage.putIfAbsent(link.name(), link.stored) || exists(link, link.stored.length);
     }
@@ -284,7 +309,7 @@ final class HeadChain {
         return Arrays.equals(storage.get(link.name(), 0, bytes), Arrays.copyOf(link.stored, bytes));
     }
 
-    /** Returns the number of the highest head, or 0 if there is none from a number on. */
+    /** Returns the highest head number, or 0 if no head has a number of at least {@code first}. */
     private long highestFrom(long first) throws IOException {
         Collection<String> names =
                 first == 0 || objects.isLocal()

@@ -14,20 +14,24 @@ import org.jspecify.annotations.Nullable;
  * is new, has lost its head, or has a file per backup, as earlier releases wrote in a directory.
  * Engine threads only.
  *
- * @param head lists them, as chunks
- * @param hasFiles whether they are files, and not yet chunks
- * @param loss why the head is unusable; null if there has never been one
+ * @param head a reconstructed head that lists the backups
+ * @param hasFiles whether each backup's metadata is still a plain file instead of a {@link Chunk}
+ * @param loss why the head is unusable; null if there has never been a head
  */
 record HeadlessBackups(
         ObjectStore store, Head head, boolean hasFiles, LogKVException.@Nullable Corruption loss) {
 
-    /** The lost head's generation may have exceeded that of all remaining chunks. */
+    /**
+     * The margin by which a reconstructed head's {@linkplain BackupCatalog#generation generation}
+     * exceeds that of all remaining chunks. The lost head may have had a higher generation than any
+     * chunk.
+     */
     private static final long GENERATION_GAP = 1 << 16;
 
     /**
      * Lists the backups. Returns null if a writer has changed the repository meanwhile.
      *
-     * @param corruption that of the head; null if there is no head
+     * @param corruption the error from reading the head; null if there is no head
      */
     static @Nullable HeadlessBackups find(
             ObjectStore store, LogKVException.@Nullable Corruption corruption) throws IOException {
@@ -81,7 +85,12 @@ record HeadlessBackups(
         return new HeadlessBackups(store, Head.EMPTY.with(backups, new byte[0]), true, null);
     }
 
-    /** A backup has several chunks if it has grown or was separated, until a sweep. */
+    /**
+     * Returns the newest metadata chunk of each backup, by backup number. The metadata is written
+     * again when a backup's log grows, or when pruning removes its leading log parts, and the old
+     * chunks are deleted only later. The newest chunk therefore has the highest sequence number,
+     * and then the fewest log parts. A backup without a readable chunk gets a chunk of size 1.
+     */
     private static SortedMap<Long, Chunk> newestChunks(ObjectStore store, List<String> names)
             throws IOException {
         Comparator<StoredBackup> age =
@@ -111,7 +120,10 @@ record HeadlessBackups(
         return hasFiles ? store.readWithoutDigest(file(chunk)) : store.read(chunk);
     }
 
-    /** Makes the head fit for a commit. Only a writer may call this. */
+    /**
+     * Prepares the commit of the reconstructed head by copying any plain metadata files to chunks.
+     * Throws if the head was lost and none of the backups is readable. Only a writer may call this.
+     */
     void prepareHead() throws IOException {
         boolean isAnyReadable = head.backups().isEmpty();
         for (Map.Entry<Long, Chunk> backup : head.backups().entrySet()) {
@@ -121,7 +133,8 @@ record HeadlessBackups(
             }
             isAnyReadable |= backup.getValue().bytes() > 1;
         }
-        if (loss != null && !isAnyReadable) { // the key may be wrong
+        // If nothing is readable, the encryption key may be wrong, so keep the existing head.
+        if (loss != null && !isAnyReadable) {
             throw new LogKVException.Corruption(
                     loss.file(),
                     loss.offset(),
@@ -130,7 +143,10 @@ record HeadlessBackups(
         }
     }
 
-    /** Runs after the head was committed. A sweep deletes the files that a crash leaves. */
+    /**
+     * Deletes the plain metadata files that chunks have replaced, and warns if the head was lost.
+     * Must be called after the head is committed. After a crash, a {@link Sweep} deletes the files.
+     */
     void finish() {
         if (hasFiles) {
             var ignored =

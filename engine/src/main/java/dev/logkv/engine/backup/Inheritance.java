@@ -9,11 +9,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of a shard's newest backup, for the first backup of a shard that a split has made from
- * it. The two stores start with the same files, so the object store can copy their chunks. A copy
- * keeps its name, which encryption authenticates. Thread-safe.
+ * The files that a child shard's first backup can take from its parent shard's newest backup after
+ * a split. The two stores start with the same files, so the object store can copy their chunks. A
+ * copy keeps its name, which encryption authenticates. Thread-safe.
  *
- * @param generation greater than that of any of the chunks, so that no later chunk has such a name
+ * @param generation the child's first {@linkplain BackupCatalog#generation generation}. It exceeds
+ *     that of all inherited chunks, so that no new chunk gets one of their names
  */
 record Inheritance(
         BackupStorage root,
@@ -23,7 +24,10 @@ record Inheritance(
         Set<String> chunks,
         long generation) {
 
-    /** Returns null if there is nothing to copy. Engine threads only. */
+    /**
+     * Returns the files that a shard can copy from its parent's newest backup, or null if there is
+     * nothing to copy. Engine threads only.
+     */
     static @Nullable Inheritance of(ShardRole shard) throws IOException {
         OptionalInt parent = shard.replica().parent();
         if (parent.isEmpty()
@@ -47,7 +51,10 @@ record Inheritance(
         }
     }
 
-    /** Returns false if the chunk must be uploaded instead. */
+    /**
+     * Copies a chunk from the parent's repository to the child's. Returns false if the chunk must
+     * be uploaded instead.
+     */
     boolean copy(String chunk) throws IOException {
         return chunks.contains(chunk) && root.copy(path(parent, chunk), path(child, chunk));
     }

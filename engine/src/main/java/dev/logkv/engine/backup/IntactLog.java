@@ -25,7 +25,7 @@ record IntactLog(
     /**
      * Downloads a part. Engine threads only.
      *
-     * @param lost the objects that count as lost, even if they have returned meanwhile
+     * @param lost the objects that count as lost, even if they have become readable again
      */
     static IntactLog load(
             ObjectStore objects,
@@ -65,7 +65,8 @@ record IntactLog(
                 break;
             }
         }
-        if (end < SegmentHeader.BYTES) { // the backup has the header's fields too
+        // The segment header is lost, so rebuild it from the backup's metadata.
+        if (end < SegmentHeader.BYTES) {
             end = SegmentHeader.BYTES;
             part.begin()
                     .header(storeId, part.createdMillis(), SegmentCopy.capacityFor(end))
@@ -84,7 +85,10 @@ record IntactLog(
         return new RecordScanner(bytes, header, bytes.byteSize());
     }
 
-    /** Returns the end of the last batch that has no operation after a sequence number. */
+    /**
+     * Returns the end of the last batch whose operations are all at or before the given sequence
+     * number.
+     */
     LogEnd endAt(long sequence) throws IOException {
         RecordScanner records = records();
         var end = new LogEnd(SegmentHeader.BYTES, header.firstSequence(), header.createdMillis());

@@ -11,13 +11,17 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The files that a writer may share, by their names in the store. A name has several if stores have
- * diverged. Not thread-safe.
+ * The backed-up files that a new backup can reuse, by their names in the store. If copies of a
+ * store have diverged, one name has several files with different contents, called variants. Not
+ * thread-safe.
  */
 final class KnownFiles {
     private final Map<String, List<StoredFile>> files = new HashMap<>();
 
-    /** The longest prefix of each log file without chunks, even if chunks have superseded it. */
+    /**
+     * The longest prefix of each log file that is stored as a single object (format version 1 or
+     * 2), by name. An entry stays even if the same log is later stored in chunks.
+     */
     private final NavigableMap<String, StoredFile> unchunkedLogs = new TreeMap<>();
 
     KnownFiles(List<StoredBackup> backups) {

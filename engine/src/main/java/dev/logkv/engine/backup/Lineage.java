@@ -28,9 +28,9 @@ record Lineage(
      * The start of a timeline.
      *
      * @param number the number of its first backup; 0 if that has format version 1
-     * @param millis the time of the restore, or that from which a replica's log counts, if known;
-     *     otherwise the end time of the earlier backups, or {@link Long#MIN_VALUE} if there were
-     *     none
+     * @param millis the time at which the store was restored, or a replica caught up with its
+     *     leader. If that is unknown, the end time of the earlier backups, or {@link
+     *     Long#MIN_VALUE} if there were none
      * @param isExact whether {@code millis} is known
      */
     record Fork(long number, long millis, boolean isExact) {

@@ -12,15 +12,20 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores prefixes of log segments as chunks. A segment that starts like a known variant shares its
- * chunks and extends it; any other becomes a new variant. Engine threads only; not thread-safe.
+ * Stores prefixes of log segments as chunks. Diverged stores can have different segments with the
+ * same number, called variants. A segment that starts with the bytes of a stored variant reuses
+ * that variant's chunks; any other segment becomes a new variant. Engine threads only; not
+ * thread-safe.
  *
  * <p>A slow writer adds a tiny chunk every second. From time to time, a new chunk therefore also
  * covers the small ones before it, which costs no further request and keeps their number
  * logarithmic.
  */
 final class LogChunks {
-    /** Larger chunks are never replaced, so a fast writer's log is uploaded once. */
+    /**
+     * The size of the largest chunk that may be merged into a new chunk. Larger chunks are never
+     * replaced, so a fast writer's log is uploaded only once.
+     */
     private static final int SMALL_BYTES = 256 << 10;
 
     /** A chunk is replaced only by one that is this many times larger. */
@@ -81,7 +86,8 @@ final class LogChunks {
     }
 
     /**
-     * Returns whether chunks have the first bytes of a segment, and rewrites those that are lost.
+     * Returns whether the chunks match the first bytes of a segment. Uploads matching chunks again
+     * if they are missing from the repository.
      */
     private boolean share(
             ByteSource segment, String file, List<Chunk> chunks, long bytes, CRC32C checksum)
@@ -113,7 +119,10 @@ final class LogChunks {
         }
     }
 
-    /** Adds chunks to a prefix, and the new bytes to its checksum. */
+    /**
+     * Extends a stored prefix to the given length by uploading chunks, and updates the checksum
+     * with the added bytes.
+     */
     private StoredFile extend(ByteSource segment, StoredFile prefix, long bytes, CRC32C checksum)
             throws IOException {
         List<Chunk> chunks = new ArrayList<>(prefix.chunks());
@@ -153,8 +162,8 @@ final class LogChunks {
     }
 
     /**
-     * Returns the index of the first chunk that a new one up to an offset replaces; their count for
-     * none.
+     * Returns the index of the first chunk to merge into a new chunk that ends at {@code end}, or
+     * {@code chunks.size()} if no chunks should be merged.
      */
     private static int firstReplaced(List<Chunk> chunks, long end) {
         int first = chunks.size();
@@ -172,7 +181,10 @@ final class LogChunks {
         return first;
     }
 
-    /** The store's copy may have become corrupt, and must then not replace an intact one. */
+    /**
+     * Returns whether the store's segment still matches the digests of the chunks. If the segment
+     * has become corrupt, its bytes must not replace the intact chunks.
+     */
     private boolean isUnchanged(ByteSource segment, List<Chunk> chunks) throws IOException {
         for (Chunk chunk : chunks) {
             if (!objects.digest(segment.read(chunk.offset(), chunk.bytes()))

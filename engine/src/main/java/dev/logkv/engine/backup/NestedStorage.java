@@ -9,9 +9,9 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects below one level of another storage.
+ * A view of the objects in another storage whose names start with a prefix, like a subdirectory.
  *
- * @param level a name without the final slash
+ * @param level the prefix, without its final slash
  */
 record NestedStorage(BackupStorage parent, String level) implements BackupStorage {
 

@@ -5,22 +5,22 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * The sizes of objects by name, in a hash table with open addressing. It keeps a 64-bit hash in
- * place of each name, to save heap. Among a million objects, a lookup thus finds a wrong one with a
- * probability of 2^-44. Thread-safe.
+ * place of each name, to save heap. Among a million objects, a lookup thus returns another object's
+ * size with a probability of 2^-44. Thread-safe.
  */
 final class ObjectSizes {
-    /** 0 marks a free slot. */
+    /** The hash of the name in each slot; 0 marks a free slot. */
     private long[] hashes = new long[64];
 
     private int[] sizes = new int[hashes.length];
     private int count;
 
-    /** Returns 0 for an unknown object. */
+    /** Returns an object's size, or 0 if the object is unknown. */
     synchronized int get(String name) {
         return sizes[slot(hash(name))];
     }
 
-    /** Records a size, of which at most {@link Integer#MAX_VALUE} counts. */
+    /** Records an object's size, capped at {@link Integer#MAX_VALUE}. */
     synchronized void put(String name, long bytes) {
         if (count > hashes.length / 5 * 4) {
             grow();

@@ -34,14 +34,20 @@ final class ObjectStore {
     /** The objects of the last listing, and the chunks written since. */
     private volatile ObjectSizes sizes = new ObjectSizes();
 
-    /** What replaces {@link #sizes} when the running listing ends; otherwise the same. */
+    /**
+     * The table that a running listing fills, and that then replaces {@link #sizes}. While no
+     * listing runs, both fields refer to the same table.
+     */
     private volatile ObjectSizes nextSizes = sizes;
 
     private final AtomicLong writtenBytes = new AtomicLong();
     private volatile @Nullable String deletionProblem;
     private volatile @Nullable Inheritance inheritance;
 
-    /** What the writer should know, although its work succeeds. It logs and removes them. */
+    /**
+     * Messages about problems that did not make an operation fail. The repository's writer logs and
+     * removes them.
+     */
     final Queue<String> warnings = new ConcurrentLinkedQueue<>();
 
     /** A failure of the repository, as opposed to one of the store that is being copied. */
@@ -87,12 +93,15 @@ final class ObjectStore {
                 : List.copyOf(storage.list(prefix).keySet());
     }
 
-    /** Lists the objects again. The listener may write chunks meanwhile. */
+    /** Lists the objects again. The progress listener may write chunks meanwhile. */
     void refresh(ProgressCounter progress) throws IOException {
         refresh(progress, ignored -> false);
     }
 
-    /** Also returns the names that meet a condition, which runs on another thread. */
+    /**
+     * Lists the objects again, and returns the names that match {@code isWanted}. The predicate
+     * runs on another thread.
+     */
     List<String> refresh(ProgressCounter progress, Predicate<String> isWanted) throws IOException {
         var listed = new ObjectSizes();
         List<String> wanted = new ArrayList<>();
@@ -117,13 +126,15 @@ final class ObjectStore {
             try {
                 transfers.finish();
             } finally {
-                nextSizes = sizes; // if the listener has thrown, this ends the listing
+                // Cancels the listing if it is still running because the progress listener has
+                // thrown.
+                nextSizes = sizes;
             }
         }
         return wanted;
     }
 
-    /** Takes these objects to exist, until the next listing. */
+    /** Assumes that the given objects exist, until the next listing. */
     void assume(ObjectSizes expected) {
         sizes = expected;
         nextSizes = expected;
@@ -228,8 +239,9 @@ final class ObjectStore {
     }
 
     /**
-     * Only a directory's copy is compared. An object store charges for downloads, and has checksums
-     * of its own.
+     * Returns whether a chunk is already stored. In a directory, the stored content is compared
+     * too. In an object store it is not, because downloads cost money and the service has its own
+     * checksums.
      */
     private boolean has(String name, byte[] content) {
         if (sizes.get(name) < content.length) {
@@ -259,8 +271,8 @@ final class ObjectStore {
     }
 
     /**
-     * Reads a chunk for a caller that has a cheaper checksum. An encrypted one is still
-     * authenticated.
+     * Reads a chunk without verifying its digest, for callers that verify a cheaper checksum. An
+     * encrypted chunk is still authenticated.
      */
     byte[] readWithoutDigest(String name) throws Failure {
         try {
@@ -284,8 +296,8 @@ final class ObjectStore {
     }
 
     /**
-     * Returns whether a file that is not in chunks starts like a source, whose bytes are added to a
-     * checksum.
+     * Returns whether a file that is stored as a single object has the same first {@code bytes}
+     * bytes as a source. Updates the checksum with the matching bytes.
      */
     boolean startsLike(
             String name, ByteSource source, long bytes, CRC32C checksum, ProgressCounter progress)
@@ -314,7 +326,7 @@ final class ObjectStore {
                 throw new LogKVException.Corruption(
                         name, offset, "it cannot be read: " + e.getMessage());
             }
-            throw new Failure(e); // an outage says nothing about the object
+            throw new Failure(e); // an outage does not mean that the object is corrupt
         }
         if (content == null) {
             throw new LogKVException.Corruption(name, 0, "the file is missing");

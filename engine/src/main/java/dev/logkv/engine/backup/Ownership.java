@@ -15,10 +15,13 @@ import org.jspecify.annotations.Nullable;
  * its backups belong to. It is a pure function of the facts that {@link Takeover} collects; the
  * rules are in docs/format/backup.md.
  *
- * @param repository its path or URL; for a shard, that of the whole cluster's
+ * @param repository the repository's path or URL; for a shard, that of the cluster's root
+ *     repository
  * @param adopts whether the store's series includes all earlier backups
- * @param continuity by number, for the store's newest backup in each series
- * @param others the other stores that are still at the locations of series
+ * @param continuity whether the store's log continues its newest backup in each series, by backup
+ *     number
+ * @param others the other stores that still exist at the locations from which the series were
+ *     backed up
  */
 record Ownership(
         String repository,
@@ -50,7 +53,10 @@ record Ownership(
             return other != null && StoreIds.areRelated(other.id.storeId(), id.storeId());
         }
 
-        /** A successor is a restored store whose original has not been written to since. */
+        /**
+         * Returns whether this store replaces the original: it was restored, and the original has
+         * not been written to since the restore.
+         */
         boolean succeeds(Store original) {
             return !original.id.branch().equals(id.branch())
                     && original.lastMillis
@@ -64,11 +70,15 @@ record Ownership(
 
     /** Why a store claims a repository. */
     enum Mode {
-        /** A backup by a command or a call, which leaves a repository without an owner so. */
+        /**
+         * A backup that a command or an API call requested. If the repository has no owner, the
+         * store does not become its owner.
+         */
         MANUAL,
         CONTINUOUS,
         /**
-         * A continuous backup that was fenced off. It displaces no owner, or two would alternate.
+         * A continuous backup that resumes after another writer fenced it off. It never displaces
+         * another owner, because two stores would then keep taking the repository from each other.
          */
         RETURNING
     }
@@ -76,18 +86,23 @@ record Ownership(
     /** The kind of writer. */
     sealed interface Role {}
 
-    /** A store outside a cluster, and whether a cluster has backups in this place. */
+    /**
+     * A store outside a cluster.
+     *
+     * @param hasCluster whether a cluster has backups in the same repository
+     */
     record Standalone(Mode mode, boolean hasCluster) implements Role {}
 
     /**
      * A replica. The head of shard 0 says which cluster owns the backups, and the other shards
      * follow it.
      *
-     * @param adopts whether an operator has declared this cluster to be the right one
+     * @param adopts whether an operator has declared this cluster to be the repository's owner
      * @param seen the head when the facts were collected
-     * @param firstShard the last writer of shard 0; null if there is none, and for that shard
-     * @param founder the facts of the backups above the shards', from before the store became a
-     *     cluster; null if there are none, or if they no longer matter
+     * @param firstShard the last writer of shard 0; null if there is none, or if this replica
+     *     belongs to shard 0
+     * @param founder the facts about the root repository's backups, which the standalone store made
+     *     before it became a cluster; null if there are none, or if they no longer matter
      */
     record Replica(
             Leader identity,
@@ -103,7 +118,10 @@ record Ownership(
         }
     }
 
-    /** The refusal of a shard until shard 0 has decided for its cluster. */
+    /**
+     * Thrown when a shard claims its repository before shard 0 of the same cluster has taken over
+     * the backups.
+     */
     static final class Waiting extends IllegalArgumentException {
         private static final long serialVersionUID = 1;
 
@@ -113,7 +131,7 @@ record Ownership(
     }
 
     /**
-     * The place of a store's next backup.
+     * The series and timeline of a store's next backup.
      *
      * @param previous the backup whose log it continues, or null
      * @param isNewCopy whether it starts a series alongside existing ones
@@ -121,10 +139,11 @@ record Ownership(
     record Accepted(Lineage lineage, @Nullable StoredBackup previous, boolean isNewCopy) {}
 
     /**
-     * Returns the head with which the store replaces another.
+     * Checks that the store may take over the repository, and returns the head to commit in place
+     * of {@code found}.
      *
      * @throws IllegalArgumentException if the store is refused
-     * @throws LogKVException.Locked if another writer has come later
+     * @throws LogKVException.Locked if another writer has taken over meanwhile
      */
     Head claim(Role role, Head found) {
         return switch (role) {
@@ -142,9 +161,11 @@ record Ownership(
         checkRelated();
         boolean mustContinue = role.mode != Mode.MANUAL && !isContinued();
         if (!mustContinue) {
-            accept(OptionalLong.empty()); // refuses a copy beside its original
+            // Throws if the store is a copy whose original still exists.
+            accept(OptionalLong.empty());
         }
-        // A restore prefers a cluster's backups, so those of a store beside them would be ignored.
+        // Refuse a repository that a cluster uses. A restore prefers the cluster's backups, and
+        // would ignore those of a standalone store.
         if (role.hasCluster || found.leader().isPresent()) {
             throw ofCluster(repository);
         }
@@ -159,7 +180,11 @@ record Ownership(
         return role.mode == Mode.MANUAL && owner == null ? found : found.ownedBy(store.id);
     }
 
-    /** Otherwise a machine that comes back would make its stale data the newest. */
+    /**
+     * Checks that the store is a later restore or a repair of the store that made the newest
+     * backup, and has no backups of its own yet. Otherwise a replaced machine that comes back would
+     * make its stale data the newest backup.
+     */
     private void checkReplaces(StoredBackup newest) {
         Location place = newest.lineage().location();
         boolean isRestoredLater = store.id.restoredMillis() > newest.owner().restoredMillis();
@@ -172,7 +197,11 @@ record Ownership(
         }
     }
 
-    /** The owner may have no backup yet, because a successor's first one can take long. */
+    /**
+     * Checks that the store was restored later than the repository's recorded owner, or is a repair
+     * of it. Checking the backups is not enough, because a new owner may still be writing its first
+     * backup.
+     */
     private void checkReplaces(Head.Owner owner) {
         UUID id = store.id.storeId();
         boolean isRepaired =
@@ -221,12 +250,14 @@ record Ownership(
     private boolean isSuccessor(Replica replica) {
         Head seen = replica.seen;
         if (seen.leaders().stream().anyMatch(replica::isPeer)) {
-            return false; // it has been replaced
+            return false; // this cluster wrote here earlier, and another has replaced it
         }
         if (seen.cluster()
                 .filter(lost -> StoreIds.areRelated(lost, replica.identity.cluster()))
                 .isPresent()) {
-            return true; // recovered, perhaps from a replica that never led
+            // This cluster was recovered from the previous one, perhaps from a replica that was
+            // never the leader.
+            return true;
         }
         if (!seen.backups().isEmpty()) {
             return isCurrent();
@@ -243,10 +274,11 @@ record Ownership(
     }
 
     /**
-     * Returns the place of the store's next backup. A related store starts a series if it matches
-     * none, and its original cannot be found.
+     * Chooses the series and timeline of the store's next backup. A copy of a backed-up store
+     * starts a new series if it matches no existing series and its original cannot be found.
      *
-     * @param caughtUpMillis if a replica starts a timeline, the time since which it is current
+     * @param caughtUpMillis if a replica starts a timeline, the time at which it caught up with its
+     *     leader
      * @throws IllegalArgumentException if the store is unrelated, or a copy whose original exists
      */
     Accepted accept(OptionalLong caughtUpMillis) {
@@ -322,7 +354,10 @@ record Ownership(
         return null;
     }
 
-    /** Returns whether this is the store of a series that records another location, or none. */
+    /**
+     * Returns whether a series belongs to this store, although the series records another location
+     * or no location.
+     */
     private boolean isMoved(Series series) {
         StoredBackup last = series.newest();
         Location before = series.location();
@@ -330,7 +365,9 @@ record Ownership(
             return continues(last);
         }
         if (before.mayBeSameVolume(store.location)) {
-            return !last.lineage().isHostFixed(); // otherwise it may be a cloned disk
+            // A new host name is expected only if it also changed before, as with containers.
+            // Otherwise this may be a cloned disk.
+            return !last.lineage().isHostFixed();
         }
         return before.host().equals(store.location.host())
                 && (continuity.get(last.number()) == Continuity.PROVEN
@@ -338,7 +375,11 @@ record Ownership(
                 && !store.isRelated(others.get(before));
     }
 
-    /** Unmodified checkpoints count as states of their source, regardless of their paths. */
+    /**
+     * Returns whether this store and the given backup are unmodified checkpoints of the same source
+     * on the same host, and this store is not older. Such checkpoints share a series, whatever
+     * their paths.
+     */
     private boolean isNextCheckpoint(StoredBackup last) {
         return last.lineage().location().host().equals(store.location.host())
                 && last.sequence() < store.nextSequence
@@ -347,7 +388,10 @@ record Ownership(
                 && StoreIds.haveSameSource(last.version().branch(), store.id.branch());
     }
 
-    /** A checkpoint leaves a series of checkpoints with its first write. */
+    /**
+     * Returns whether this store was backed up in a series of unmodified checkpoints, but has been
+     * written to since, and so no longer belongs to that series.
+     */
     private boolean hasLeft(Series series) {
         StoredBackup last = series.newest();
         return isOwn(last)
@@ -385,10 +429,12 @@ record Ownership(
     }
 
     /**
-     * Checks the backup that a restore has chosen by default. Format version 1 records too little
-     * to tell a copy from a successor.
+     * Checks that the backup that a restore has chosen by default was made from the original store
+     * or its replacement, and not from a mere copy. Format version 1 records too little to tell
+     * these apart.
      *
-     * @throws IllegalArgumentException if it is of a copy, and the original has earlier backups
+     * @throws IllegalArgumentException if the backup is of a copy, and the original has earlier
+     *     backups
      */
     static void checkDefault(
             RepositoryListing contents, StoredBackup chosen, Map<Location, Store> others) {

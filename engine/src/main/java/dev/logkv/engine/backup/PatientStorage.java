@@ -12,8 +12,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeats the reads of a storage during an outage. It does so only once the storage has answered,
- * so that a wrong address fails at once. Thread-safe.
+ * Retries the reads of a storage during an outage. Reads are retried only after at least one read
+ * has succeeded, so that a wrong address fails at once. Thread-safe.
  */
 final class PatientStorage extends ForwardingStorage {
     private static final long PATIENCE_MINUTES = 15;
@@ -24,7 +24,7 @@ final class PatientStorage extends ForwardingStorage {
     private final AtomicBoolean hasAnswered;
     private final BooleanSupplier isAborted;
 
-    /** The scheduler's time from which a failure is logged again. */
+    /** The earliest time, on the scheduler's clock, at which the next failure may be logged. */
     private final AtomicLong warningMillis = new AtomicLong(Long.MIN_VALUE);
 
     private interface Read<T extends @Nullable Object> {
@@ -66,7 +66,8 @@ final class PatientStorage extends ForwardingStorage {
                 return result;
             } catch (Unavailable outage) {
                 long now = scheduler.millis();
-                // From the first failure, because on a slow link a request can take as long.
+                // The timeout starts at the first failure, because on a slow link the request
+                // itself can take as long as the timeout.
                 endMillis = Math.min(endMillis, now + TimeUnit.MINUTES.toMillis(PATIENCE_MINUTES));
                 if (!hasAnswered.get() || now >= endMillis || isAborted.getAsBoolean()) {
                     throw outage;

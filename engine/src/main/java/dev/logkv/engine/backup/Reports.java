@@ -50,7 +50,10 @@ final class Reports {
         return new Backup.Listing(backups, spans(contents), damaged(contents));
     }
 
-    /** A replica's timeline has spans of its own, even if its log continues an earlier one's. */
+    /**
+     * Returns the gapless ranges of restorable points in time, newest first. A replica's timeline
+     * gets separate ranges, even if its log continues that of an earlier timeline.
+     */
     private static List<Backup.Span> spans(RepositoryListing contents) {
         List<StoredBackup> all = contents.backups();
         List<History> histories =

@@ -13,14 +13,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open repository: its objects, its catalog, and what is known of both. Engine threads only; not
- * thread-safe.
+ * An open backup repository: its stored objects, its catalog of backups, and cached listings of the
+ * backups and their files. Engine threads only; not thread-safe.
  */
 final class Repository implements AutoCloseable {
-    /** Ten pages of an object store's listing. */
+    /**
+     * The number of chunks above which an object store counts as slow to list. This is ten pages of
+     * a listing.
+     */
     private static final int QUICK_LISTING_MAX = 10_000;
 
-    /** Bounds the heap that names take if nothing can ever be deleted. */
+    /**
+     * The maximum number of objects deleted in one pass. It limits the heap that their names take
+     * if deletions keep failing and garbage accumulates.
+     */
     private static final int DELETIONS_MAX = 100_000;
 
     private final ObjectStore objects;
@@ -98,8 +104,8 @@ final class Repository implements AutoCloseable {
     }
 
     /**
-     * Repairs the catalog after a listing of the objects, and returns how many others the backups
-     * lack.
+     * Uploads missing backup metadata again, and returns the number of data objects that the
+     * backups need but that are missing. Must be called after the objects were listed.
      */
     long countMissing() throws IOException {
         catalog.repair();
@@ -123,7 +129,9 @@ final class Repository implements AutoCloseable {
 
     /** Becomes the writer for a prune, without a write to a directory, whose disk may be full. */
     void claimToPrune() throws IOException {
-        intactHead(); // without it, only a store's backup can show what is still needed
+        // Refuse to prune if the head is lost: only a new backup of the store can show which
+        // objects are still needed.
+        intactHead();
         if (catalog.hasFiles()) {
             objects.refresh(ProgressCounter.none());
         } else {
@@ -132,8 +140,8 @@ final class Repository implements AutoCloseable {
     }
 
     /**
-     * Returns whether a listing would delay a continuous backup. Only the sweep after each backup
-     * then lists, and a missing object causes another backup.
+     * Returns whether listing the objects would delay a continuous backup. If so, they are listed
+     * only by the {@link Sweep} after each backup, and a missing object triggers another backup.
      */
     boolean isSlowToList() throws IOException {
         return !objects.isLocal() && chunks() > QUICK_LISTING_MAX;
@@ -188,9 +196,10 @@ final class Repository implements AutoCloseable {
 
     /**
      * Deletes the objects that no backup refers to, and returns their size; a failure is a warning.
-     * No backup may be unreadable or in progress.
+     * Must not be called while a backup is unreadable or in progress.
      *
-     * @param progress may extend the newest backup in an object store meanwhile
+     * @param progress receives progress reports; in an object store, its listener may extend the
+     *     newest backup meanwhile
      */
     long deleteUnreferenced(ProgressCounter progress) throws IOException {
         long bytes = 0;
@@ -216,7 +225,8 @@ final class Repository implements AutoCloseable {
 
     private boolean delete(List<String> unused, ProgressCounter progress) throws IOException {
         if (objects.isLocal()) {
-            // The lock excludes other writers, and a full disk may have no room for a commit.
+            // Delete without committing a new generation first. The directory's lock excludes other
+            // writers, and a full disk may have no room for a commit.
             return objects.tryDelete(unused);
         }
         catalog.endGeneration();
@@ -228,7 +238,12 @@ final class Repository implements AutoCloseable {
         return isDeleted.get();
     }
 
-    /** Returns some or all of the unreferenced objects and the heads before one, and counts all. */
+    /**
+     * Returns the names of up to {@link #DELETIONS_MAX} obsolete objects: unreferenced data, and
+     * heads with a number below {@code head}.
+     *
+     * @param count incremented for every obsolete object, including those beyond the limit
+     */
     private List<String> unreferenced(long head, AtomicInteger count, ProgressCounter progress)
             throws IOException {
         ObjectSizes referenced = referenced();
@@ -242,7 +257,8 @@ final class Repository implements AutoCloseable {
             return objects.names("").stream().filter(isUnused).toList();
         }
         Set<String> unused = new HashSet<>(objects.refresh(progress, isUnused));
-        referencedNames().forEach(unused::remove); // the log has grown during the listing
+        // Keep the chunks that were appended to the newest backup during the listing.
+        referencedNames().forEach(unused::remove);
         return unused.stream().sorted().toList();
     }
 

@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 
 /**
  * The names by which backups refer to files. Up to format version 2, these are also the names of
- * the objects; from version 3 on, those are {@link Chunk}s. An immutable file has its length and
- * checksum in its name. A log segment can grow, so it has a variant number instead, which
+ * the objects; from version 3 on, the objects are {@link Chunk}s. An immutable file has its length
+ * and checksum in its name. A log segment can grow, so it has a variant number instead, which
  * distinguishes segments with the same number but different contents.
  *
  * <pre>

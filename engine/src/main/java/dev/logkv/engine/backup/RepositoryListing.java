@@ -31,8 +31,8 @@ record RepositoryListing(
         private final Map<TableMeta, TableMeta> tables = new HashMap<>();
 
         /**
-         * Adds or replaces a backup. Returns an equal one that shares the memory of its files and
-         * tables with the others.
+         * Adds or replaces a backup. Returns an equal backup that, to save heap, shares its file
+         * and table objects with the backups added earlier.
          */
         StoredBackup add(StoredBackup backup) {
             StoredBackup shared =

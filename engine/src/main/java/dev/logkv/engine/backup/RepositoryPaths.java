@@ -75,7 +75,7 @@ record RepositoryPaths(
     /**
      * Runs work on an engine thread, and waits for it.
      *
-     * @param name what cannot be done if it fails, as in "restore from"
+     * @param name the action to name in an error message, such as "restore from"
      */
     <T> T call(String name, ProgressListener listener, Work<T> work) {
         CallerProgress progress = new CallerProgress(listener);
@@ -223,7 +223,8 @@ record RepositoryPaths(
         try {
             directory.share();
         } catch (IOException noLocks) {
-            // A medium without locks must stay restorable; checksums detect a file that changes.
+            // Continue without the lock, so that a file system without locks can still be restored
+            // from. Checksums detect a file that changes meanwhile.
         }
     }
 
@@ -236,8 +237,10 @@ record RepositoryPaths(
     }
 
     /**
-     * @param owner gets the directory before it is locked, to close it even if no memory is left
-     *     here
+     * Opens the repository like {@link #openLocked()}.
+     *
+     * @param owner a callback that receives the directory before it is locked, so that the caller
+     *     can close it even if this method's cleanup runs out of memory
      */
     Repository openLocked(Consumer<Directory> owner) throws IOException {
         return switch (site) {
@@ -246,7 +249,10 @@ record RepositoryPaths(
         };
     }
 
-    /** A non-empty directory that is not a repository is left untouched. */
+    /**
+     * Opens and locks a repository directory, and deletes its temporary files. A non-empty
+     * directory that is not a repository is rejected and left untouched.
+     */
     private Repository lock(Path path, Consumer<Directory> owner) throws IOException {
         Directory directory = fileSystem.openDirectory(path);
         try {

@@ -9,7 +9,8 @@ import java.util.List;
 /** Where a repository is. Engine threads only, except for {@link #text} and {@link #shard}. */
 sealed interface RepositorySite {
     /**
-     * The level below which the shards of a cluster have their repositories. On disk: never change.
+     * The subdirectory or name prefix under which the shards of a cluster have their repositories.
+     * On disk: never change.
      */
     String SHARDS = "shards";
 

@@ -22,9 +22,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and restores backups, and outlasts outages of the object store. It chooses the plan of a
- * restore, and falls back to others that reach the same state if files are corrupt. If none does,
- * it finds the last point that the intact log reaches. Thread-safe.
+ * Reads and restores backups, retrying during outages of the object store. It chooses the plan of a
+ * restore, and falls back to other plans that reach the same state if files are corrupt. If none
+ * does, it finds the last point that the intact log reaches. Thread-safe.
  *
  * @param hasAnswered whether the object store has answered a read of this or a related handle
  * @param lossLimit null if a restore may never end early
@@ -38,7 +38,10 @@ record Restorer(
     /** See {@link Backup#allowingLoss}. */
     record LossLimit(Duration most, Consumer<String> warnings) {}
 
-    /** One restore, with the warnings for the caller's thread. */
+    /**
+     * The arguments of one restore. {@code losses} collects warnings about lost writes, which are
+     * later delivered on the caller's thread.
+     */
     private record Job(
             RepositoryPaths places,
             Path target,
@@ -53,12 +56,15 @@ record Restorer(
         T run(RepositoryPaths from, ProgressListener listener) throws IOException;
     }
 
-    /** A plan that ends before a loss, with the time of its last write. */
+    /**
+     * A plan that ends early, before a missing or corrupt part of the log. {@code millis} is the
+     * time of its last write.
+     */
     private record Shorter(RestorePlan plan, long millis, LogKVException.Corruption loss) {}
 
     /**
-     * An object store has no readers' lock, so a restore starts over if a sweep has deleted what it
-     * needs.
+     * The maximum number of attempts at a restore. Readers cannot lock an object store, so a
+     * restore starts over if concurrent pruning has deleted objects that it needs.
      */
     private static final int ATTEMPTS_MAX = 3;
 
@@ -153,7 +159,11 @@ record Restorer(
         }
     }
 
-    /** Restores the state before a loss in the log if that is allowed, and otherwise names it. */
+    /**
+     * Restores the last state before a missing or corrupt part of the log, if {@code lossLimit}
+     * allows that. Otherwise throws an exception that names the last restorable point, if there is
+     * one.
+     */
     private Backup.Restored runShorter(
             Job job,
             Repository repository,
@@ -200,7 +210,10 @@ record Restorer(
         }
     }
 
-    /** Returns null if no plan has both intact tables and a loss in its log. */
+    /**
+     * Returns the first plan with intact tables, cut off at the first missing or corrupt part of
+     * its log. Returns null if no plan has both intact tables and such a part.
+     */
     private static @Nullable Shorter shorter(
             Repository repository,
             List<RestorePlan> plans,

@@ -6,9 +6,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The place of a store in a cluster, as the writer of its shard's repository.
+ * The role of a store that backs up one shard of a cluster.
  *
- * @param root the repository that has those of all shards below it
+ * @param root the cluster's repository, which contains the repositories of all shards
  */
 record ShardRole(RepositoryPaths root, ContinuousBackup.Replica replica) {
 

@@ -11,25 +11,32 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches the head for a continuous backup that does not write, and decides when that may claim the
- * repository. It is a writer that was fenced off, or a replica whose shard another one backs up.
- * Engine threads only and not thread-safe, except for the first two methods.
+ * Decides when an inactive continuous backup may become the repository's writer, by watching the
+ * repository's {@link Head}. A backup is inactive if another writer has fenced it off, or if
+ * another replica backs up its shard. Engine threads only and not thread-safe, except for {@link
+ * #reachedMillis()} and {@link #isProtected()}.
  */
 final class Standby {
 
     /** A writer whose head is unchanged for this long, five heartbeats, counts as dead. */
     private static final long SILENCE_MILLIS = 300_000;
 
-    /** A writer that has started over this often while its shard is unprotected is replaced. */
+    /**
+     * The number of restarts after which a writer is replaced, if its shard's backups have stayed
+     * out of date throughout.
+     */
     private static final int RESTARTS_MAX = 2;
 
     /** How late a writer's heartbeat may be. */
     private static final long LATE_MILLIS = 30_000;
 
-    /** How often a replica reads who backs its shard up, besides after each election. */
+    /**
+     * The longest interval at which a replica reads the head to learn which node backs up its
+     * shard. It also reads the head after each election.
+     */
     private static final long POLL_MILLIS_MAX = 60_000;
 
-    /** How often it does so while the shard is unprotected. */
+    /** The interval at which a replica reads the head while the shard's backups are out of date. */
     private static final long POLL_MILLIS_MIN = 5_000;
 
     private final RepositoryPaths places;
@@ -44,7 +51,8 @@ final class Standby {
     private volatile long reachedMillis;
     private volatile boolean isProtected;
 
-    // The scheduler's times.
+    // When the head was last seen to change, was last read, and is next polled, on the scheduler's
+    // clock.
     private long changedMillis;
     private long readMillis;
     private long pollMillis = Long.MIN_VALUE;
@@ -59,14 +67,18 @@ final class Standby {
     }
 
     /**
-     * Returns the time that a shard's backups reach, or 0 if its cluster has none. Before the first
-     * read, and for a standalone store, it is the time of the start.
+     * Returns the time up to which the shard is backed up, or 0 if its cluster has no backup of it.
+     * Before the head is first read, and for a standalone store, returns the time at which this
+     * object was created.
      */
     long reachedMillis() {
         return reachedMillis;
     }
 
-    /** Returns whether the shard's backups were as recent as a working writer keeps them. */
+    /**
+     * Returns whether the shard's backups were up to date at the last read of the head, allowing
+     * for a healthy writer's normal delay.
+     */
     boolean isProtected() {
         return isProtected;
     }
@@ -78,7 +90,10 @@ final class Standby {
         }
     }
 
-    /** Returns whether it is a replica's turn. If not, its store need not retain the log. */
+    /**
+     * Returns whether the replica should back up its shard now. If not, removes the hold that
+     * retains the store's log for backups.
+     */
     boolean isTurnOf(ContinuousBackup.Replica replica) throws IOException {
         long term = replica.identity().term();
         if (places.scheduler().millis() < pollMillis && term == polledTerm && !wants(replica)) {
@@ -86,7 +101,8 @@ final class Standby {
         }
         poll();
         if (wants(replica)) {
-            pollMillis = Long.MIN_VALUE; // the head will be outdated when this is next asked
+            // Make the next call read the head again, because this replica is about to change it.
+            pollMillis = Long.MIN_VALUE;
             return true;
         }
         places.hold(store).end();
@@ -95,11 +111,11 @@ final class Standby {
     }
 
     /**
-     * Checks that it is the turn of a writer that has opened the repository. After it was fenced
-     * off, that is so once the other has finished or fallen silent, as after a manual backup or
-     * prune.
+     * Checks that this backup may claim the repository that it has opened. A backup that was fenced
+     * off may do so once the other writer, such as a manual backup or prune, has finished or
+     * stopped committing.
      *
-     * @throws LogKVException.Locked if it is not
+     * @throws LogKVException.Locked if the backup must keep waiting
      */
     void check(Repository repository, boolean isFenced) throws IOException {
         read(repository);
@@ -110,7 +126,8 @@ final class Standby {
             UUID cluster = role.replica().identity().cluster();
             boolean isOwn =
                     head.isOf(cluster) && Objects.equals(head.node(cluster), role.replica().node());
-            isTurn = wants(role.replica()) && (isTurn || !isOwn); // otherwise the claim decides
+            // If the head names another node or cluster, Ownership.claim decides on the takeover.
+            isTurn = wants(role.replica()) && (isTurn || !isOwn);
         }
         if (!isTurn) {
             throw Ownership.fencedOff();

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Executes a {@link RestorePlan} by copying its files from the repository into a new store. Each
- * file is verified as it arrives. The manifest is written last. A failure deletes everything,
- * unless it is the object store's: the next attempt keeps the files whose digests match. Engine
- * threads only.
+ * file is verified as it arrives. The manifest is written last. A failed restore deletes all its
+ * files, unless the object store caused the failure. In that case, the next attempt reuses the
+ * files whose digests match. Engine threads only.
  */
 final class StoreRestore {
 
@@ -146,8 +146,9 @@ final class StoreRestore {
     }
 
     /**
-     * Makes a file durable if it has a backup's bytes. Different files can have the same checksum,
-     * so only the digests of chunks show that.
+     * Returns whether a file from an earlier attempt matches the backup, and if so makes the file
+     * durable. It compares the digests of the chunks, because different files can have the same
+     * checksum.
      */
     private boolean complete(Directory directory, String name, StoredFile stored)
             throws IOException {
@@ -166,7 +167,9 @@ final class StoreRestore {
                 progress.add(0);
             }
             if (isLog) {
-                extend(file, stored.bytes(), false); // which also erases the mark of a last part
+                // This also erases any end mark that an earlier attempt wrote after its last log
+                // part.
+                extend(file, stored.bytes(), false);
             }
             file.fsync();
             return true;
@@ -182,7 +185,8 @@ final class StoreRestore {
     }
 
     /**
-     * The unused ends of log segments take further space, which is known only once they are read.
+     * Checks that the disk has room for the files still to be downloaded. The unused ends of log
+     * segments are not counted, because their size is known only once the segments are read.
      */
     private void checkSpace(Directory directory) throws IOException {
         long needed = bytes(plan) - kept.stream().mapToLong(StoredFile::bytes).sum();
@@ -204,12 +208,13 @@ final class StoreRestore {
             directory.create(StoredManifest.RESTORING).close();
         }
         directory.sync();
-        // The log is first, because a running backup replaces its newest chunks.
+        // Copy the log first, because a running backup soon replaces the log's newest chunks.
         LogEnd end = copyLast(directory);
         try (Transfers syncs = repository.objects().transfers(progress);
                 var downloads = new Downloads(repository.objects(), progress)) {
             for (StoredPart part : plan.log().reversed().subList(1, plan.log().size())) {
-                // The next segment is chained to the header of one without records.
+                // Shrinking changes the header. An empty segment must keep its header, because the
+                // next segment records that header's checksum.
                 boolean mayShrink = part.file().bytes() > SegmentHeader.BYTES;
                 if (!kept.contains(part.file())) {
                     downloads.add(part.file(), writer(directory, part.file(), mayShrink, syncs));
@@ -257,7 +262,10 @@ final class StoreRestore {
         }
     }
 
-    /** Each file is synced while the next one arrives. */
+    /**
+     * Returns a target that writes a downloaded file into the directory. The complete file is
+     * synced in the background while the next file is downloaded.
+     */
     private Downloads.Target writer(
             Directory directory, StoredFile stored, boolean mayShrink, Transfers syncs) {
         return (offset, piece) -> {

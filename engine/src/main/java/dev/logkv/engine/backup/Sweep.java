@@ -15,7 +15,10 @@ import java.util.TreeSet;
  */
 final class Sweep {
 
-    /** The slow rest of a prune, which changes no backup. */
+    /**
+     * The slow second phase of a prune, which deletes the unreferenced objects and changes no
+     * backup.
+     */
     interface Deletion {
         Backup.Pruned finish(ProgressCounter progress) throws IOException;
     }
@@ -62,10 +65,12 @@ final class Sweep {
     }
 
     /**
-     * Removes all but the newest {@code keep} backups of each series. The result deletes the files
-     * that only those needed. Does nothing while a restore from a directory is running.
+     * Removes all but the newest {@code keep} backups of each series. The returned {@link Deletion}
+     * deletes the files that only the removed backups needed. Does nothing while a restore from a
+     * directory is running.
      *
-     * @param sinceMillis the backups from the first that reaches this time are kept too
+     * @param sinceMillis the start of the retention period. The first backup that ends at or after
+     *     this time is kept too, as are all later backups
      */
     static Deletion prune(Repository repository, int keep, long sinceMillis) throws IOException {
         List<Long> expired = expired(repository.contents(), keep, sinceMillis);
@@ -73,13 +78,13 @@ final class Sweep {
             return ignored -> new Backup.Pruned(0, 0, !expired.isEmpty());
         }
         if (!repository.contents().damaged().isEmpty()) {
-            // What a corrupt backup needs is unknown.
+            // Delete no objects, because a corrupt backup may need any of them.
             return progress -> {
                 repository.objects().refresh(progress);
                 return new Backup.Pruned(expired.size(), 0);
             };
         }
-        // A full disk needs space before backups can be rewritten.
+        // In a directory, delete first, because a full disk has no room to rewrite the backups.
         long bytes =
                 repository.objects().isLocal()
                         ? repository.deleteUnreferenced(ProgressCounter.none())
@@ -89,7 +94,9 @@ final class Sweep {
                 new Backup.Pruned(expired.size(), bytes + repository.deleteUnreferenced(progress));
     }
 
-    /** Rewrites backups to remove the parts that connected them to deleted ones. */
+    /**
+     * Rewrites backups to remove the leading log parts that only connected them to deleted backups.
+     */
     private static void separate(Repository repository) throws IOException {
         List<StoredBackup> backups = repository.contents().backups();
         Set<String> needed = new HashSet<>();
@@ -104,9 +111,10 @@ final class Sweep {
     }
 
     /**
-     * A corrupt backup does not count toward {@code keep}, and expires only once it is older than
-     * the kept ones. It may only lack its key, and its time is unknown, so it expires by age only
-     * once a later one has.
+     * Returns the numbers of the backups to remove. An unreadable backup does not count toward
+     * {@code keep}. It may only lack its encryption key, and its time is unknown. It is therefore
+     * removed only if it precedes the kept backups, and a later backup is older than {@code
+     * sinceMillis}.
      */
     private static List<Long> expired(RepositoryListing contents, int keep, long sinceMillis) {
         Set<Long> expired = new TreeSet<>();

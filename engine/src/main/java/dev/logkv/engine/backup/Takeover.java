@@ -16,8 +16,9 @@ final class Takeover {
     private Takeover() {}
 
     /**
-     * Returns a store's claim to a repository. A store that is refused here has neither fenced off
-     * the right one nor begun to retain its log.
+     * Checks that a store may write to a repository, and returns the claim with which it takes
+     * over. This early check refuses a wrong store before it can fence off the rightful writer or
+     * start to retain its log.
      *
      * @throws IllegalArgumentException if the store is refused
      */
@@ -63,7 +64,8 @@ final class Takeover {
             throws IOException {
         Location location = Location.of(places.fileSystem(), store);
         Map<Long, Continuity> continuity = new HashMap<>();
-        boolean hasSeries = places.isAdopting(); // then no other store need be opened
+        // If the store's series is already known, no other store needs to be opened.
+        boolean hasSeries = places.isAdopting();
         for (Series series : Series.all(contents.backups())) {
             hasSeries |=
                     series.location().isSamePlace(location)
@@ -86,7 +88,10 @@ final class Takeover {
                 hasSeries ? Map.of() : others(places, contents, location));
     }
 
-    /** Returns the readable stores at the locations of the series, except for one. */
+    /**
+     * Returns the readable stores at the locations that the backup series record, except for the
+     * store at {@code own}.
+     */
     static Map<Location, Ownership.Store> others(
             RepositoryPaths places, RepositoryListing contents, Location own) {
         Map<Location, Ownership.Store> others = new HashMap<>();
@@ -124,7 +129,8 @@ final class Takeover {
         RepositoryPaths root = shard.root();
         Leader identity = shard.replica().identity();
         Leader first = identity.shard() == 0 ? null : root.shard(0).lastLeader().orElse(null);
-        // Once shard 0 has a writer, the founder's backups decide nothing, and their key may be
+        // The founder is the standalone store that became this cluster. Read its backups only until
+        // shard 0 has a writer: after that they are irrelevant, and their encryption key may be
         // gone.
         boolean isUndecided =
                 seen.backups().isEmpty()

@@ -70,7 +70,8 @@ final class TimeSearch {
     }
 
     /**
-     * A timeline includes its inherited history, but not the period that its restore rolled back.
+     * Returns the clock reading that marks a timeline's state at the target time. A timeline
+     * includes the history that it inherited, but not the period that its restore rolled back.
      */
     private Reading in(Timeline timeline) throws IOException {
         Candidate candidate = candidate(timeline);
@@ -144,8 +145,9 @@ final class TimeSearch {
     }
 
     /**
-     * Returns whether the timeline's log spans the target time without having its state: a restore
-     * has rolled that back, or a replica may have been behind.
+     * Returns whether the timeline's log spans the target time, but may not show the data as it was
+     * then. This happens if a restore has rolled that period back, or a replica may have been
+     * behind its leader.
      */
     private boolean isMisleading(Candidate candidate) {
         if (candidate.timeline.isOfReplica()) {

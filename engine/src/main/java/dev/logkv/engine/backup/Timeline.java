@@ -59,8 +59,9 @@ record Timeline(int line, Lineage.Fork fork, List<StoredBackup> backups) {
     }
 
     /**
-     * Returns whether a replica has started it. The times in its log are those at which it applied
-     * the writes, so before the fork they may be much too late.
+     * Returns whether a cluster replica started this timeline. A replica's log records when the
+     * replica applied each write. Before the timeline's start, that may be long after the client
+     * made the write.
      */
     boolean isOfReplica() {
         return fork.isExact()

@@ -18,8 +18,9 @@ final class Transfers implements AutoCloseable {
     private static final long REPORT_MILLIS = 50;
 
     /**
-     * Permits for all but the first request of each instance. A request holds up to two copies of a
-     * chunk, so they take a quarter of the heap at most.
+     * The JVM-wide permits for parallel requests; each instance may run one request without a
+     * permit. A request holds up to two copies of a chunk, and the number of permits limits these
+     * copies to a quarter of the heap.
      */
     private static final Semaphore EXTRA =
             new Semaphore(
@@ -85,7 +86,10 @@ final class Transfers implements AutoCloseable {
         }
     }
 
-    /** Runs a request on the calling thread if no other can be started. */
+    /**
+     * Starts a request on another thread, or runs it on the calling thread if no thread can be
+     * started.
+     */
     private Scheduler.Errand start(FutureTask<?> task) {
         try {
             return scheduler.detach("transfer", task);

@@ -9,8 +9,8 @@ import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 
 /**
- * Rewrites a corrupt or missing file of format version 1 or 2 from the store's, which repairs the
- * backups that refer to it. Engine threads only, with the repository locked.
+ * Rewrites a corrupt or missing file of format version 1 or 2 from the store's copy of that file,
+ * which repairs the backups that refer to it. Engine threads only, with the repository locked.
  */
 final class UnchunkedRepair {
     private UnchunkedRepair() {}
@@ -40,7 +40,11 @@ final class UnchunkedRepair {
         return written;
     }
 
-    /** A header ends with its own CRC, so the checksum of a file is the same with any header. */
+    /**
+     * Returns whether a backed-up log file had the given header, or true if that is unknown. The
+     * file's checksum cannot show this: a header ends with its own CRC, so the CRC of the whole
+     * file is the same for every valid header.
+     */
     private static boolean hadHeader(Repository repository, String name, SegmentHeader header)
             throws IOException {
         try {
@@ -49,7 +53,7 @@ final class UnchunkedRepair {
                 return Arrays.equals(found, header.toBytes());
             }
         } catch (LogKVException.Corruption lost) {
-            // The backups record its fields too.
+            // Fall back to the header fields that the backups' metadata records.
         }
         for (StoredBackup backup : repository.contents().backups()) {
             for (StoredPart part : backup.parts()) {

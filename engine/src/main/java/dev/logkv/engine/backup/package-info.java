@@ -4,8 +4,9 @@
  * BackupCatalog}; see docs/format/backup.md. {@link dev.logkv.engine.backup.BackupRepository} is
  * the entry point: {@code BackupWriter} creates backups, {@code RestorePlan} and {@code
  * StoreRestore} restore them, and {@code Sweep} prunes them. Backups read only the store's files,
- * so another process may have the store open. File I/O runs on engine threads, and changes to a
- * repository require its lock, if it is a directory, and the newest {@code Head}.
+ * so another process may have the store open. File I/O runs on engine threads, and only the writer
+ * that holds the newest {@code Head} may change a repository. In a directory, the writer also needs
+ * the lock.
  */
 @NullMarked
 package dev.logkv.engine.backup;

@@ -18,10 +18,16 @@ import org.jspecify.annotations.Nullable;
 final class BlockCache {
     private static final int CHUNK_BITS = 17;
 
-    /** With its object header, an array stays below a power of two and packs into heap regions. */
+    /**
+     * The size of a chunk, which is one array of the ring. It is just below a power of two, so that
+     * the arrays pack into heap regions together with their object headers.
+     */
     private static final int CHUNK_BYTES = (1 << CHUNK_BITS) - 64;
 
-    /** A larger entry would waste too much at the end of a chunk. */
+    /**
+     * The maximum size of an entry. Larger entries would waste too much space at the end of a
+     * chunk.
+     */
     static final int ENTRY_BYTES_MAX = 60 << 10;
 
     // An entry: file i64, offset i64, length i32, bytes.
@@ -35,7 +41,7 @@ final class BlockCache {
     private static final long PREFETCHED = 0x80;
     private static final long TAG_MASK = 0x7f;
 
-    /** The slots that a key may use: one cache line. */
+    /** The number of hash table slots that a key may use. Together they fill one cache line. */
     private static final int WAYS = 8;
 
     private static final int BYTES_PER_SLOT = 1024;
@@ -48,10 +54,10 @@ final class BlockCache {
     private final LongAdder hits;
     private final byte[] @Nullable [] chunks;
 
-    /** Created with the first entry. */
+    /** The hash table; null until the first entry is stored. */
     private volatile @Nullable AtomicLongArray slots;
 
-    /** The first valid position. It starts above 0, which is an empty slot. */
+    /** The first valid position. It starts above 0, because 0 marks an empty slot. */
     private volatile long tail = 1L << CHUNK_BITS;
 
     /** The position of the next entry. Written under the monitor. */
@@ -94,7 +100,7 @@ final class BlockCache {
     /**
      * Returns a copy of an entry, or null.
      *
-     * @param scratch becomes the result if the entry fits into it
+     * @param scratch a buffer that is filled and returned if the entry fits into it
      */
     byte @Nullable [] get(long file, long offset, byte[] scratch) {
         AtomicLongArray table = slots;
@@ -140,7 +146,8 @@ final class BlockCache {
     /**
      * Stores a copy of an entry, unless it is too large.
      *
-     * @param isPrefetched whether its first use is the retry of a miss, which is then not a hit
+     * @param isPrefetched whether the entry was loaded for a read that missed and will be retried.
+     *     The entry's first use then does not count as a hit
      */
     synchronized void put(long file, long offset, byte[] bytes, boolean isPrefetched) {
         if (bytes.length > ENTRY_BYTES_MAX || chunksMax == 0) {
@@ -175,7 +182,10 @@ final class BlockCache {
         table.setRelease(oldest, ((position / ALIGNMENT) << POSITION_SHIFT) | flags);
     }
 
-    /** Returns the chunk for the next entry, and moves {@link #head} to it if it is another. */
+    /**
+     * Returns the chunk for the next entry. If the entry does not fit into the current chunk,
+     * advances {@link #head} to the start of a new chunk.
+     */
     private byte[] chunkFor(int size) {
         int at = offsetOf(head);
         byte[] chunk = at == 0 || at + size > CHUNK_BYTES ? null : chunks[chunkOf(head)];

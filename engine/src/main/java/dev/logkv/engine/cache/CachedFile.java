@@ -13,9 +13,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way from an immutable, mapped file into memory: into the block cache, or into the page cache
- * for use through the mapping. Thread-safe. Methods that would wait for the disk throw {@link
- * CacheMiss} inside {@link CacheOnly}.
+ * Loads parts of an immutable, mapped file into memory: either into the block cache, or into the
+ * page cache for use through the mapping. Thread-safe. Methods that would wait for the disk throw
+ * {@link CacheMiss} inside {@link CacheOnly}.
  */
 public final class CachedFile {
 
@@ -23,8 +23,9 @@ public final class CachedFile {
     public static final int READ_BYTES_MAX = BlockCache.ENTRY_BYTES_MAX;
 
     /**
-     * A full cache admits one decompressed block in this many. Hot blocks soon get in, and uniform
-     * reads of a larger store hardly pay for it.
+     * A full cache admits one decompressed block in this many. Hot blocks soon get in, and
+     * uniformly random reads of a store that exceeds the cache seldom pay the cost of caching a
+     * block.
      */
     private static final int ADMITTED_PART = 16;
 
@@ -32,7 +33,10 @@ public final class CachedFile {
     private static final byte[] NO_SCRATCH = new byte[0];
     private static final AtomicLong IDS = new AtomicLong();
 
-    /** Never reused, so the entries of a closed file need no invalidation. */
+    /**
+     * The file's id in the block cache. Ids are never reused, so the entries of a closed file need
+     * no invalidation.
+     */
     private final long id = IDS.incrementAndGet();
 
     private final @Nullable Residency residency;
@@ -42,7 +46,8 @@ public final class CachedFile {
     private final Descriptor direct = new Descriptor(true);
 
     /**
-     * @param residency the file's store, or null to cache nothing and rely on page faults
+     * @param residency the cache state of the file's store, or null to cache nothing and rely on
+     *     page faults
      * @param mapping the mapping of the whole file
      */
     public CachedFile(@Nullable Residency residency, String name, MemorySegment mapping) {
@@ -64,9 +69,10 @@ public final class CachedFile {
     }
 
     /**
-     * Returns a copy of a range that has a checksum, without touching the mapping.
+     * Returns a copy of a range, verified against its checksum, without touching the mapping.
      *
-     * @return null if it is too long, cannot be read or does not match; use the mapping then
+     * @return null if the range is too long, unreadable or does not match the checksum. The caller
+     *     must then read through the mapping
      */
     public byte @Nullable [] read(long offset, int length, int checksum) {
         Residency store = residency;
@@ -121,7 +127,7 @@ public final class CachedFile {
     /**
      * Returns a copy of the decompressed form of the block at an offset, or null.
      *
-     * @param scratch becomes the result if that fits into it
+     * @param scratch a buffer that is filled and returned if the block fits into it
      */
     public byte @Nullable [] decompressed(long offset, byte[] scratch) {
         Residency store = residency;
@@ -129,7 +135,8 @@ public final class CachedFile {
             return null;
         }
         byte[] cached = store.shared().blocks().get(id, ~offset, scratch);
-        if (cached == null && !store.isScarce()) { // otherwise the read that follows counts
+        // If memory is scarce, the following read of the compressed block counts the hit or miss.
+        if (cached == null && !store.isScarce()) {
             store.shared().countMiss();
         }
         return cached;
@@ -196,7 +203,10 @@ public final class CachedFile {
         return residency == null ? 0 : residency.shared().evictions().epoch();
     }
 
-    /** Returns whether a page that was used recently is resident, as a sample for the clock. */
+    /**
+     * Returns whether a recently used page is still in the page cache, and reports the result to
+     * the {@link EvictionClock}.
+     */
     boolean sample(long offset, long bytes) {
         boolean isResident = isResident(offset, bytes);
         if (residency != null) {
@@ -205,7 +215,10 @@ public final class CachedFile {
         return isResident;
     }
 
-    /** Returns the array of a {@link SideArray}, or null. A file of no store has no limit. */
+    /**
+     * Allocates the array for a {@link SideArray}, or returns null if that would exceed the memory
+     * limit. There is no limit if the file has no {@link Residency}.
+     */
     <T> @Nullable T allocate(long bytes, boolean isLarge, Supplier<T> factory) {
         return residency == null
                 ? factory.get()
@@ -218,14 +231,20 @@ public final class CachedFile {
         }
     }
 
-    /** Releases the file's descriptors and memory. Call it with the mapping's close. Idempotent. */
+    /**
+     * Releases the file's descriptors and memory. Must be called when the mapping is closed.
+     * Idempotent.
+     */
     public void close() {
         buffered.close();
         direct.close();
         release(any -> true);
     }
 
-    /** Its load must not use the mapping, which may be closed at any time. */
+    /**
+     * A cache miss that runs an action to load the data. The action must not use the mapping, which
+     * may be closed at any time.
+     */
     private static final class Miss extends CacheMiss {
         @Serial private static final long serialVersionUID = 1;
 

@@ -18,7 +18,10 @@ public final class ColdPages {
 
     private final CachedFile file;
 
-    /** The range that was loaded last, and the {@linkplain EvictionClock epoch} of that. */
+    /**
+     * The range that was loaded last, and the {@linkplain EvictionClock epoch} in which it was
+     * loaded.
+     */
     private record Window(long from, long to, int epoch) {}
 
     private Window last = new Window(0, 0, 0);
@@ -40,7 +43,8 @@ public final class ColdPages {
     /**
      * Loads a range and its surroundings, unless they are in the page cache.
      *
-     * @throws dev.logkv.CacheMiss if the range itself is not, and the thread must not wait
+     * @throws dev.logkv.CacheMiss if the range itself is not in the page cache, and the thread must
+     *     not wait for the disk
      */
     public void load(long offset, long bytes) {
         Window known = last;

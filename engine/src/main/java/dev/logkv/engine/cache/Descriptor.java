@@ -10,9 +10,9 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The descriptor for the positional reads of one file. It is opened by the first read and kept,
- * unless the JVM already keeps its share of the process's limit; each read then opens its own.
- * Thread-safe.
+ * The file descriptor for the positional reads of one file. The first read opens it, and it stays
+ * open. Only a share of the process's descriptor limit is used this way; once that share is
+ * exhausted, each read opens and closes its own descriptor. Thread-safe.
  */
 final class Descriptor {
     private final boolean isDirect;
@@ -80,14 +80,18 @@ final class Descriptor {
     }
 
     /**
-     * Computed on first use, because the management beans take milliseconds to load. A static
-     * initializer would not be repeated after a heap shortage.
+     * The JVM-wide quota of descriptors that may stay open. It is computed on first use, because
+     * the management beans take milliseconds to load. A static initializer is avoided, because it
+     * would not be retried after an {@link OutOfMemoryError}.
      */
     private static final class Share {
         private static final int DESCRIPTORS_MIN = 64;
         private static final int DESCRIPTORS_MAX = 8192;
 
-        /** The share grows above the minimum only with a limit that leaves this many to sockets. */
+        /**
+         * The number of descriptors reserved for sockets. The quota exceeds its minimum only if the
+         * process's limit is higher than this.
+         */
         private static final int LEFT_TO_OTHERS = 16_384;
 
         private static @Nullable Semaphore free;
@@ -107,7 +111,7 @@ final class Descriptor {
                 return 0; // a heap shortage has broken the initialization of the management beans
             }
             if (!(system instanceof UnixOperatingSystemMXBean unix)) {
-                return 0; // on Windows, an open file could not be renamed
+                return 0; // Keep no descriptors on Windows, where an open file cannot be renamed.
             }
             long spare = unix.getMaxFileDescriptorCount() - LEFT_TO_OTHERS;
             return Math.clamp(spare / 4, DESCRIPTORS_MIN, DESCRIPTORS_MAX);

@@ -2,15 +2,19 @@ package dev.logkv.engine.cache;
 
 /**
  * Decides which blocks are read through the page cache: those that were read from disk not long
- * ago. A direct read takes about half the CPU time, and evicts nothing for a block that is never
- * used again. It remembers a fingerprint for about as many blocks as the page cache holds, as
- * TinyLFU's doorkeeper does. Thread-safe; a race only changes a guess.
+ * ago. Other blocks are read with direct I/O, which takes about half the CPU time, and evicts no
+ * pages for a block that may never be used again. This class remembers a fingerprint for about as
+ * many blocks as the page cache holds, as TinyLFU's doorkeeper does. Thread-safe; a race only
+ * changes a guess.
  */
 final class Doorkeeper {
     private static final int PART_OF_HEAP = 128;
     private static final int SETS_MAX = 1 << 24;
 
-    /** Each element has the last four fingerprints of its blocks, a byte each. */
+    /**
+     * A hash table in which each int packs the one-byte fingerprints of the last four blocks that
+     * hashed to it.
+     */
     private final int[] sets;
 
     Doorkeeper(long pageCacheBytes) {

@@ -5,8 +5,9 @@ package dev.logkv.engine.cache;
  * epoch or the previous one is almost certainly still resident.
  *
  * <p>An epoch ends when some amount of data has entered the page cache, or after some time. The
- * amount starts at a quarter of the page cache. The log and other programs may leave much less, so
- * readers check a sample of such pages, and the amount halves if too many were evicted.
+ * amount starts at a quarter of the page cache. The log and other programs may occupy much of the
+ * page cache, so readers check a sample of the recently used pages, and the amount halves if too
+ * many were evicted.
  *
  * <p>Thread-safe; a race only changes the estimate.
  */
@@ -14,15 +15,21 @@ final class EvictionClock {
     private static final int EPOCHS_PER_TURNOVER = 4;
     private static final long EPOCH_NANOS = 10_000_000_000L;
 
-    /** At about this part, the page faults cost as much as checking every page would. */
+    /**
+     * Epochs are shortened if more than one in this many sampled pages was evicted. At about that
+     * rate, the page faults cost as much as checking every page would.
+     */
     private static final int EVICTED_PART_MAX = 64;
 
-    /** Each epoch without too many evictions is longer by this part. */
+    /** After an epoch with few evictions, the bytes per epoch grow by 1/16. */
     private static final int GROWTH_PART = 16;
 
     private static final long EPOCH_BYTES_MIN = 1 << 20;
 
-    /** Starts at 2, so that 0 is never recent. */
+    /**
+     * The current epoch. It starts at 2, so that a page's initial value of 0 is neither the current
+     * nor the previous epoch.
+     */
     private volatile int epoch = 2;
 
     private volatile long startNanos = System.nanoTime();

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Loads several misses at once, on the caller's thread and on threads that exist only while they
- * are needed. The caller does whatever no free thread takes. Thread-safe.
+ * are needed. The caller loads the misses for which no other thread is free. Thread-safe.
  */
 public final class ParallelLoads {
     private static final long IDLE_SECONDS = 5;

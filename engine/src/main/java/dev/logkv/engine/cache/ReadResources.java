@@ -9,21 +9,24 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the reads of a group of stores share: the page cache, the block cache, and the threads for
- * parallel reads. Thread-safe.
+ * The resources that a group of stores shares for reading: the page cache, the block cache, and the
+ * threads for parallel reads. Thread-safe.
  *
  * <p>The block cache takes the part of the memory budget that memtables do not need, from an eighth
- * to a half. If memory is scarce it takes an eighth, because the page cache makes better use of the
- * rest. Without a shared budget, that of the largest open store applies.
+ * to a half. If memory is scarce, meaning that the files exceed the page cache, it takes an eighth,
+ * because the page cache makes better use of the rest. Without a shared budget, the largest budget
+ * of any open store applies.
  */
 public final class ReadResources {
 
     static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
-    /** The block cache takes at most this part of the heap, and of the machine's memory. */
+    /** The block cache takes at most 1/8 of the heap, and at most 1/8 of the machine's memory. */
     private static final int PART_OF_HEAP = 8;
 
-    /** The {@link SideArray}s take at most this part of the heap, and half of the budget. */
+    /**
+     * The {@link SideArray}s take at most 1/16 of the heap, and at most half of the memory budget.
+     */
     private static final int SIDE_PART_OF_HEAP = 16;
 
     private final long sharedBudget;
@@ -39,7 +42,7 @@ public final class ReadResources {
 
     private volatile BlockCache blocks = new BlockCache(0, hits);
 
-    /** Null unless memory is scarce. */
+    /** Chooses the blocks that are read through the page cache. Null unless memory is scarce. */
     private volatile @Nullable Doorkeeper doorkeeper;
 
     /** The budget for which {@link #blocks} was made. Guarded by this. */
@@ -50,7 +53,8 @@ public final class ReadResources {
 
     /**
      * @param sharedBudget the memory budget of all stores together, or {@link Long#MAX_VALUE}
-     * @param threadsMax the most threads for parallel reads; with 0, a caller does all of its own
+     * @param threadsMax the maximum number of threads for parallel reads; with 0, all reads run on
+     *     the caller's thread
      */
     public ReadResources(long sharedBudget, int threadsMax) {
         this.sharedBudget = sharedBudget;
@@ -85,7 +89,10 @@ public final class ReadResources {
         return blocks;
     }
 
-    /** Returns the budget that a store with the given one counts on. */
+    /**
+     * Returns the memory budget that applies to a store: the shared budget if there is one,
+     * otherwise the store's own.
+     */
     long budgetFor(long own) {
         return sharedBudget == Long.MAX_VALUE ? own : sharedBudget;
     }
@@ -133,7 +140,10 @@ public final class ReadResources {
         blocks.limit(Math.min(share, memoryBytes / PART_OF_HEAP));
     }
 
-    /** Returns whether a block that is not in memory is to be read past the page cache. */
+    /**
+     * Returns whether an uncached block should be read with direct I/O, which bypasses the page
+     * cache.
+     */
     boolean bypassesPageCache(long file, long offset) {
         Doorkeeper present = doorkeeper;
         return present != null && blocks.capacityBytes() > 0 && !present.admits(file, offset);
@@ -143,14 +153,16 @@ public final class ReadResources {
         misses.increment();
     }
 
-    /** Returns the argument for {@link #endRead}. */
+    /** Records the start of a disk read, and returns the start time to pass to {@link #endRead}. */
     long beginRead() {
         readsInFlight.incrementAndGet();
         return System.nanoTime();
     }
 
     /**
-     * @param bytes what the read has added to the page cache
+     * Records the end of a disk read.
+     *
+     * @param bytes the number of bytes that the read has added to the page cache
      */
     void endRead(long startNanos, long bytes) {
         long now = System.nanoTime();

@@ -3,12 +3,14 @@ package dev.logkv.engine.cache;
 import dev.logkv.engine.fs.Directory;
 
 /**
- * One store's part in its {@link ReadResources}. Memory is <i>scarce</i> for it if the tables and
- * values of all those stores together exceed the memory that is left for the page cache.
+ * Tracks one store's memory use within the {@link ReadResources} that a group of stores shares.
+ * Memory is <i>scarce</i> if the tables and values of the whole group exceed the memory that is
+ * left for the page cache.
  *
- * <p>A residency check takes microseconds, which is negligible for a disk read but expensive for a
- * cached one. So while everything fits, only the store's internal reads check, and the first access
- * to each part after open, which verifies that part anyway. Thread-safe.
+ * <p>Checking whether a page is in the page cache takes microseconds, which is negligible for a
+ * disk read but expensive for a cached read. Unless memory is scarce, the check is therefore made
+ * only for the store's internal reads, and on the first access to each part of a file, which must
+ * verify that part anyway. Thread-safe.
  */
 public final class Residency {
 

@@ -4,14 +4,15 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An array with an element for each part of a file, which spares readers work that they can also
- * repeat. It is allocated on first use, if the {@link SideMemory} has room. Thread-safe.
+ * An optional array in which readers cache a result for each part of a file. Without the array,
+ * they repeat the work. It is allocated on first use, if the {@link SideMemory} has room.
+ * Thread-safe.
  *
  * @param <T> an array of a primitive type
  */
 public final class SideArray<T> {
 
-    /** After a refusal, the array is requested again at this many calls of {@link #get}. */
+    /** The number of calls of {@link #get} after which a refused allocation is retried. */
     private static final int RETRY_CALLS = 1 << 14;
 
     private final CachedFile file;
@@ -20,7 +21,7 @@ public final class SideArray<T> {
     private final IntFunction<T> factory;
     private final boolean isLarge;
 
-    /** Racing threads may each allocate one. */
+    /** The array, or null if it is not allocated. Racing threads may each allocate an array. */
     private @Nullable T array;
 
     /** The number of calls of {@link #get} that found no array. Races may lose updates. */
@@ -51,7 +52,10 @@ public final class SideArray<T> {
         return new SideArray<>(file, length, Long.BYTES, long[]::new, false);
     }
 
-    /** Returns such an array that gains little for its size, and so leaves room for the others. */
+    /**
+     * Returns a low-priority version of this array, for data that saves little work for its size.
+     * It cannot use the memory that {@link SideMemory} reserves for other arrays.
+     */
     public SideArray<T> large() {
         return new SideArray<>(file, length, elementBytes, factory, true);
     }
@@ -67,7 +71,7 @@ public final class SideArray<T> {
         return array;
     }
 
-    /** Leaves the array's memory to others. */
+    /** Drops the array, and returns its memory to the shared {@link SideMemory}. */
     public void release() {
         T known = array;
         if (known != null) {

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class SideMemory {
 
-    /** Large arrays leave the limit divided by this to the others. */
+    /**
+     * A quarter of the limit is reserved for arrays that are not marked as {@linkplain
+     * SideArray#large large}.
+     */
     private static final int RESERVED_PART = 4;
 
     private final ReferenceQueue<Object> collected = new ReferenceQueue<>();
@@ -58,7 +61,10 @@ final class SideMemory {
         return array;
     }
 
-    /** Stops counting some arrays of a file. The collector may not find them for a long time. */
+    /**
+     * Stops counting the selected arrays of a file against the limit, without waiting for garbage
+     * collection, which may take long.
+     */
     synchronized void release(long file, Predicate<Reference<Object>> which) {
         List<Charge> charges = byFile.getOrDefault(file, List.of());
         for (int i = charges.size() - 1; i >= 0; i--) {

@@ -4,22 +4,29 @@ import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.codec.ReadSink;
 
 /**
- * The end of a mapped file, whose pages are used so often that they normally stay in the page
- * cache. If memory is scarce, a page is loaded before its use, unless it was used in this
- * {@linkplain EvictionClock epoch} or the previous one. That spares most reads a system call. A
- * wrong guess costs a page fault. Thread-safe; a race only checks a page twice.
+ * Tracks the final part of a mapped file, such as a table's index, whose pages are used so often
+ * that they normally stay in the page cache. If memory is scarce, a page is loaded before its use,
+ * unless it was used in this {@linkplain EvictionClock epoch} or the previous one. That spares most
+ * reads a system call. A wrong guess costs a page fault. Thread-safe; a race only checks a page
+ * twice.
  */
 public final class WarmPages {
     private static final int PAGE_BITS = 12;
     static final int PAGE_BYTES = 1 << PAGE_BITS;
 
-    /** One in this many recent pages is checked anyway. */
+    /**
+     * One in this many recently used pages is checked for eviction, as a sample for the {@link
+     * EvictionClock}.
+     */
     private static final int SAMPLED_PART = 8;
 
     private final CachedFile file;
     private final long firstPage;
 
-    /** The epoch of each page's last use. Without it, each use is checked. */
+    /**
+     * The epoch of each page's last use. If there is no memory for this array, every use checks
+     * whether the page is resident.
+     */
     private final SideArray<int[]> used;
 
     /**
@@ -60,6 +67,7 @@ public final class WarmPages {
         if (!isRecent || ((page + epoch) % SAMPLED_PART == 0 && !file.sample(offset, bytes))) {
             file.load(offset, bytes);
         }
-        ReadSink.take(file.mapping().get(Layouts.U8, offset)); // the kernel sees only accesses
+        // Touch the page, because the kernel counts only real accesses as recent use.
+        ReadSink.take(file.mapping().get(Layouts.U8, offset));
     }
 }

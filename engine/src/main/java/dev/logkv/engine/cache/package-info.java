@@ -1,5 +1,5 @@
 /**
- * What reads keep in memory, and how they reach the disk.
+ * The caches and disk access methods of the read path.
  *
  * <p>While all files fit into the page cache, reads use the mappings. Otherwise memory is
  * <i>scarce</i> ({@link dev.logkv.engine.cache.Residency}), and a page fault is too expensive: it
@@ -14,12 +14,12 @@
  *   <li>Long scans and compactions read ahead ({@link dev.logkv.engine.cache.ColdPages}).
  * </ul>
  *
- * <p>All three know when they would wait for the disk, and throw {@link dev.logkv.CacheMiss} there
- * if the thread must not.
+ * <p>If the thread must not wait for the disk, all three methods throw {@link dev.logkv.CacheMiss}
+ * instead of waiting.
  *
  * <p>Nothing here can change a result. Files are immutable, a cached block has matched its
- * checksum, and a positional read that fails or does not match is left to the mapping, which
- * reports the problem. That also covers a file that another process has deleted or replaced.
+ * checksum, and a positional read that fails or does not match is repeated through the mapping,
+ * which reports the problem. That also covers a file that another process has deleted or replaced.
  */
 @NullMarked
 package dev.logkv.engine.cache;

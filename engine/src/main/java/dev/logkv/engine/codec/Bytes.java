@@ -7,7 +7,7 @@ public final class Bytes {
 
     /**
      * Copies up to this length use a loop over eight-byte words. The JVM's bulk copy has a call
-     * overhead of about that much.
+     * overhead that is about the cost of copying this many bytes.
      */
     private static final int SMALL = 64;
 

@@ -43,7 +43,8 @@ public final class FlippedBit {
         MemorySegment sealed = MemorySegment.ofArray(bytes);
         int expected = sealed.get(Layouts.U32, length);
         int actual = Envelope.checksum(sealed, length);
-        if (Integer.bitCount(actual ^ expected) == 1) { // no data bit has this effect
+        // If just one checksum bit differs, that bit was flipped: no data bit has this effect.
+        if (Integer.bitCount(actual ^ expected) == 1) {
             sealed.set(Layouts.U32, length, actual);
             return length + Integer.numberOfTrailingZeros(actual ^ expected) / Byte.SIZE;
         }

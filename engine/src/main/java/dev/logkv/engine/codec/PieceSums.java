@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PieceSums {
 
-    /** By default, the sums take 1/64 of the range, and a piece is four cache lines. */
+    /**
+     * The base-2 logarithm of the default piece size. A piece is then four cache lines, and the
+     * checksums take 1/64 of the range's size.
+     */
     public static final int PIECE_BITS = 8;
 
     public static final int PIECE_BYTES = 1 << PIECE_BITS;
@@ -24,9 +27,10 @@ public final class PieceSums {
     private static final int CHUNK_BYTES = 2 << 10;
 
     /**
-     * Arrays for {@link #matches}, striped by thread; a new one would be outside the CPU cache.
-     * They are not locked. If two threads use one at once, a sum mismatches, and that thread makes
-     * its own copy. Each is allocated on first use, where a heap shortage does no lasting harm.
+     * Scratch arrays for {@link #matches}, chosen by thread id. They are reused because a new array
+     * would not be in the CPU cache. They are not locked: if two threads share an array, a checksum
+     * mismatches, and the thread retries with a private copy. They are allocated on first use,
+     * because an {@link OutOfMemoryError} in the static initializer would make this class unusable.
      */
     private static final byte[] @Nullable [] SCRATCH = new byte[64][];
 
@@ -39,7 +43,10 @@ public final class PieceSums {
     /** The index in {@link #sums} of the first piece. */
     private final int first;
 
-    /** Creates a view of the sums that a shared array has from an index on. */
+    /**
+     * Creates the checksums of the range {@code [from, to)}. They are stored in the shared array
+     * {@code sums}, starting at index {@code first}.
+     */
     public PieceSums(
             MemorySegment bytes, long from, long to, int pieceBits, int[] sums, int first) {
         this.bytes = bytes;
@@ -51,10 +58,11 @@ public final class PieceSums {
     }
 
     /**
-     * Reads the range once, and records the sums if the same bytes have the stored checksum.
+     * Reads the range once, and records the checksums of its pieces if the bytes read match the
+     * range's stored checksum.
      *
-     * @param isStored tests the CRC32C of the range
-     * @return the result of that test
+     * @param isStored tests whether a CRC32C equals the stored checksum
+     * @return whether the range is intact
      */
     public boolean record(IntPredicate isStored) {
         int[] found = new int[count(from, to, pieceBits)];
@@ -80,10 +88,10 @@ public final class PieceSums {
     }
 
     /**
-     * Returns whether the pieces that contain some bytes match their sums.
+     * Returns whether the pieces that overlap {@code [start, end)} match their checksums.
      *
-     * @param start within the range
-     * @param end may be past the end of the range
+     * @param start an offset within the range
+     * @param end the exclusive end offset, which may be past the end of the range
      */
     public boolean matches(long start, long end) {
         if (1 << pieceBits > CHUNK_BYTES) {
@@ -105,8 +113,8 @@ public final class PieceSums {
     }
 
     /**
-     * Like {@link #matches}, for a range that is not empty, but returns the verified pieces, which
-     * begin at {@code startOf(start)}, or null if one does not match.
+     * Returns a verified copy of the pieces that overlap the non-empty range {@code [start, end)},
+     * or null if a piece does not match its checksum. The copy begins at {@code startOf(start)}.
      */
     public byte @Nullable [] copy(long start, long end) {
         byte[] copy = new byte[(int) (endOf(end - 1) - startOf(start))];
@@ -120,7 +128,8 @@ public final class PieceSums {
 
     private boolean copyAndCompare(long start, long end, byte[] copy) {
         int index = first + numberOf(start);
-        int expected = sums[index]; // before the copy, so that their cache misses overlap
+        // Load the checksum before copying the bytes, so that the two CPU cache misses overlap.
+        int expected = sums[index];
         MemorySegment.copy(bytes, Layouts.U8, start, copy, 0, (int) (end - start));
         for (long at = start; sumOf(copy, start, at) == expected; expected = sums[++index]) {
             at = endOf(at);

@@ -4,20 +4,22 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Reads for code that meets both native memory and copies on the heap, as all code on entries does.
- * A plain access there makes several virtual calls. Each method here has one call site per kind of
- * memory, which the JIT compiler turns into a single load.
+ * Fast reads from memory segments that may be either native or on the heap, as in all code that
+ * decodes entries. A call site that sees both kinds makes several virtual calls per access. Each
+ * method here has a separate call site per kind, which the JIT compiler turns into a single load.
  */
 public final class Segments {
 
-    /** Mapped segments are instances of it too. */
+    /** The JDK's implementation class of native segments, including mapped segments. */
     private static final Class<? extends MemorySegment> NATIVE = MemorySegment.NULL.getClass();
 
     private Segments() {}
 
     /** Returns a copy of an array in native memory, aligned for a long. */
     public static MemorySegment copyOf(byte[] bytes, Arena arena) {
-        synchronized (bytes) { // Java 21 may sleep; see Scheduler.pinHolders
+        // On Java 21, the allocation may sleep. The monitor keeps a virtual thread on its carrier
+        // meanwhile; see Scheduler.pinHolders.
+        synchronized (bytes) {
             return arena.allocate(bytes.length, Long.BYTES).copyFrom(MemorySegment.ofArray(bytes));
         }
     }
@@ -51,7 +53,8 @@ public final class Segments {
             return lastWord(bytes, offset, length);
         }
         int halfShift =
-                Math.min(length, Long.BYTES) * (Byte.SIZE / 2); // a shift by 64 does nothing
+                // Shift in two halves, because Java treats a shift by 64 as a shift by 0.
+                Math.min(length, Long.BYTES) * (Byte.SIZE / 2);
         return u64(bytes, offset) & ~(-1L << halfShift << halfShift);
     }
 

@@ -27,7 +27,10 @@ public final class Touches {
         indexes = new int[capacity];
     }
 
-    /** Adds a range of a mapping and, if there is an array, the sum that verifies it. */
+    /**
+     * Adds a range of a mapping to prefetch. If {@code array} is not null, the range's checksum at
+     * {@code array[index]} is prefetched too.
+     */
     public void add(MemorySegment file, long from, long to, int @Nullable [] array, int index) {
         files[count] = file;
         starts[count] = from & -LINE_BYTES;
@@ -40,7 +43,10 @@ public final class Touches {
         count = 0;
     }
 
-    /** Reads a byte of each cache line. The first lines, which also miss the TLB, come first. */
+    /**
+     * Prefetches the ranges by reading a byte of each cache line. The first line of every range is
+     * read before any others, because it also causes a TLB miss.
+     */
     public void read() {
         long sum = 0;
         for (int i = 0; i < count; i++) {

@@ -7,8 +7,9 @@ import java.lang.foreign.MemorySegment;
  * first, and all but the last have the top bit set. The shortest encoding is always used, so the
  * value determines the length.
  *
- * <p>There are two readers, because their values differ. An {@code int} is a length or an id, which
- * usually takes one byte. A {@code long} is a sequence number, which usually takes several.
+ * <p>Ints and longs have separate read methods, each tuned for its typical values. An {@code int}
+ * is a length or an id, which usually takes one byte. A {@code long} is a sequence number, which
+ * usually takes several.
  */
 public final class Varint {
 

@@ -77,8 +77,8 @@ public final class Compactor {
     }
 
     /**
-     * Returns the edit that ends the compaction into the bottom level after its completed steps, or
-     * null if there is no such compaction.
+     * Returns the edit that cancels the compaction into the bottom level and keeps its completed
+     * steps, or null if there is no such compaction.
      */
     public static @Nullable Outcome abandonBottomCompaction(Version version) {
         Tree tree = new Tree(version);

@@ -52,7 +52,7 @@ public final class CorruptSegment {
 
     /**
      * Verifies, once per table, the values in this segment that a corrupt table points to. For an
-     * intact table, the rewrite does this.
+     * intact table, {@link TableRewriter} verifies the values while it rewrites the table.
      */
     public void verifyValuesOf(TableMeta meta, CorruptTable table, OpenFiles files) {
         if (Relocation.bytesIn(Set.of(id), meta) > 0 && verifiedTables.add(meta.number())) {

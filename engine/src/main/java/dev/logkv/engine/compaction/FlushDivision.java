@@ -44,8 +44,8 @@ final class FlushDivision {
         this.version = version;
         this.retention = retention;
         this.tableBytes = tableBytes;
-        // Splitting tables also splits their range tombstones. An unsplit one is more likely to
-        // cover entire older tables.
+        // Do not write small tables if there are range tombstones. Splitting tables also splits the
+        // tombstones, which are then less likely to cover entire older tables.
         this.partBytes =
                 retention.hasRangeDeletions()
                         ? Long.MAX_VALUE

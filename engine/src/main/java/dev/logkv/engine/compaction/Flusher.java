@@ -50,9 +50,9 @@ public final class Flusher {
     }
 
     /**
-     * Returns whether large values stay in a segment, which must then be durable before the edit is
-     * installed. With compression they never do: most move to tables, and the few others would keep
-     * the whole file.
+     * Returns whether the flush leaves large values in the log segment instead of copying them. The
+     * segment must then be durable before the edit is installed. With compression, this is always
+     * false: most values move into tables, and the few others would keep the whole file alive.
      */
     public boolean leavesValuesIn(Source source) {
         return source.isDense() && tools.settings().compressor() == null;

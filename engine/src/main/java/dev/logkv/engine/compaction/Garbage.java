@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The garbage of a store, as measured by the {@link GarbageSurvey}. The garbage in value segments
- * that no table points to is not part of it, because the version records that exactly.
+ * The garbage of a store, as measured by the {@link GarbageSurvey}. It excludes values that no
+ * table points to any more, because the version records their size exactly.
  *
  * @param tables the garbage of the tables that have been sampled, by table number
  * @param hidden the {@link HiddenTables}

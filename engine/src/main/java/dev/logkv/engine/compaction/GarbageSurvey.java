@@ -33,12 +33,15 @@ import org.jspecify.annotations.Nullable;
  * table's size, however uneven the values are. Nothing is stored: after a restart, the same files
  * give the same result.
  *
- * <p>The work of one call is limited, so a large store takes several. A table keeps its last result
- * meanwhile. That is a lower bound, because garbage stays garbage.
+ * <p>The work of one call is limited, so a large store takes several calls. A table keeps its last
+ * result meanwhile. That is a lower bound, because garbage stays garbage.
  */
 public final class GarbageSurvey {
 
-    /** The size of the whole sample, unless the limits for a table change it. */
+    /**
+     * The target number of sampled entries in the whole store. The per-table minimum and maximum
+     * take precedence.
+     */
     private static final int STORE_SAMPLE = 1_024;
 
     private static final int TABLE_SAMPLE_MIN = 16;
@@ -52,8 +55,9 @@ public final class GarbageSurvey {
     private static final int CHECKS_PER_BLOCK = 3;
 
     /**
-     * A result is used for a tick although there have been writes, unless one was flushed. In a
-     * large store it is used for this long per table, which keeps the work per second constant.
+     * How long a result stays valid despite unflushed writes, per table in the store. The total is
+     * at least {@link Pressure#TICK_MILLIS}. Scaling it with the number of tables keeps the work
+     * per second constant.
      */
     private static final long RESULT_MILLIS_PER_TABLE = 8;
 
@@ -77,7 +81,7 @@ public final class GarbageSurvey {
     /** What a result depends on, apart from its table and the clock. */
     private record Basis(long log, long newestInTables, int quarantinedRuns, List<Long> snapshots) {
 
-        /** Returns whether nothing has happened since an earlier basis but unflushed writes. */
+        /** Returns whether the only changes since an earlier basis are unflushed writes. */
         boolean hasTablesOf(Basis before) {
             return log == before.log
                     && newestInTables <= before.newestInTables
@@ -181,7 +185,8 @@ public final class GarbageSurvey {
             }
         }
         tables = listed;
-        // New tables are shuffled, so that the first ones are typical of the rest.
+        // Sort by the age of the result. Ties, as among new tables, are shuffled, so that the
+        // tables measured first are representative of the rest.
         stale.sort(
                 Comparator.<Stale>comparingLong(table -> table.measured().millis)
                         .thenComparingLong(table -> Long.reverse(table.meta().number())));
@@ -189,7 +194,8 @@ public final class GarbageSurvey {
     }
 
     /**
-     * Checks one table against the others, and returns the number of checks that this counts as.
+     * Checks a table's sample against the flushed data, drawing the sample first if necessary.
+     * Returns the cost, which counts toward {@link #CHECKS_MAX}.
      */
     private int update(Stale stale, Subject subject, Liveness liveness, long storeBytes) {
         TableMeta meta = stale.meta();
@@ -257,7 +263,10 @@ public final class GarbageSurvey {
                 + table.references().stream().mapToLong(ValueReference::bytes).sum();
     }
 
-    /** Ignores unreadable data: the read, flush or compaction that needs it reports the error. */
+    /**
+     * Returns the reader's result, or {@code otherwise} if the data is unreadable. The read, flush
+     * or compaction that needs the data reports the error.
+     */
     private static <T> T ifReadable(Supplier<T> reader, T otherwise) {
         try {
             return MappedReads.settled(reader);

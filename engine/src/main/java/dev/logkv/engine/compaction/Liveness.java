@@ -39,16 +39,21 @@ final class Liveness {
     }
 
     /**
-     * The garbage of a table apart from the memtables. Further writes do not change it.
+     * The garbage of a table, not counting entries that only memtables overwrite or delete.
+     * Unflushed writes do not change it.
      *
-     * @param survivors the rest of the sample, with the weights that are not garbage
+     * @param survivors the sampled entries that are not entirely garbage, each weighted by its live
+     *     part
      */
     record Flushed(Bytes own, Bytes shadowed, List<SampledEntry> survivors) {
 
         static final Flushed NONE = new Flushed(Bytes.NONE, Bytes.NONE, List.of());
     }
 
-    /** Checks a sample of a table against the tables. */
+    /**
+     * Estimates a table's garbage by checking its sample for expiry, and for newer versions in the
+     * table itself and in newer runs.
+     */
     Flushed ofTables(Run run, TableMeta meta, List<SampledEntry> sample) {
         TableProperties properties = meta.properties();
         Table table = tables.apply(meta.number());
@@ -87,7 +92,10 @@ final class Liveness {
         return new Flushed(own, shadowed, survivors);
     }
 
-    /** Adds what the memtables hide. */
+    /**
+     * Returns a table's total garbage, by adding the sampled entries that the memtables overwrite
+     * or delete.
+     */
     TableGarbage withMemtables(Flushed flushed) {
         Bytes own = flushed.own();
         Bytes shadowed = flushed.shadowed();

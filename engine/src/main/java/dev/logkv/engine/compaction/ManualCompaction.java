@@ -21,14 +21,16 @@ import org.jspecify.annotations.Nullable;
  * that existed when it was requested. Later writes are not included, so the caller does not wait
  * for their compaction.
  *
- * <p>A full compaction erases: it rewrites every file that may contain a dead value, however small.
- * It therefore relies on the exact properties of the files, and never on samples.
+ * <p>A full compaction guarantees that deleted data is erased: it rewrites every file that may
+ * contain a dead value, however small. It therefore relies on the exact properties of the files,
+ * and never on samples.
  *
  * @param runs ids of the runs above the bottom level that contain part of the backlog
  * @param newestTable no table of the backlog has a higher number
  * @param segments ids of the value segments in the backlog
  * @param recompression the files whose compression must change
- * @param range the scope of a compaction of one key range, which has none of the above; or null
+ * @param range the scope of a compaction of one key range, in which case the other components are
+ *     empty; null for a full compaction
  */
 public record ManualCompaction(
         Set<Long> runs,
@@ -94,7 +96,12 @@ public record ManualCompaction(
                 .sum();
     }
 
-    /** Returns those of some adjacent runs that are in the backlog, or older than one that is. */
+    /**
+     * Returns the runs to compact: the newest of the given runs that is in the backlog, and all
+     * older runs.
+     *
+     * @param upper adjacent runs, newest first
+     */
     List<Run> sourcesIn(List<Run> upper) {
         return upper.stream().dropWhile(run -> !runs.contains(run.id())).toList();
     }
@@ -115,14 +122,18 @@ public record ManualCompaction(
         return table.cutFrom() != null || table.properties().mayHaveGarbage(nowMillis);
     }
 
-    /** Returns the value segments that are left to empty, as far as the free space allows. */
+    /**
+     * Returns the value segments whose live values must still be relocated, limited to those that
+     * fit into the free space.
+     */
     List<SegmentMeta> dueSegments(Version version, long freeBytes) {
         return Relocation.within(freeBytes, version, this::isDue);
     }
 
     /**
-     * A segment of the log is always due for erasure. It also contains small values, and a recycled
-     * file has those of an earlier segment.
+     * Returns whether a segment's live values must be relocated, so that it can be deleted. A full
+     * compaction always does this for former log segments in its backlog. They may hold deleted
+     * data that no statistics show: small values, and the earlier contents of a recycled file.
      */
     private boolean isDue(SegmentMeta segment) {
         if (range != null) {
@@ -137,8 +148,9 @@ public record ManualCompaction(
     /**
      * Returns this backlog after a step. An upper run joins the backlog if part of the backlog was
      * compacted into it. So do the tables that such a step wrote: a trivial move may later take
-     * them to the bottom level with obsolete tombstones still in them. New value segments join it
-     * while it has upper runs, which may delete some of their values.
+     * them to the bottom level with obsolete tombstones still in them. New value segments join the
+     * backlog as long as it has upper runs, because those runs may delete values in the new
+     * segments.
      *
      * @param before the version that the step was planned for
      */

@@ -21,7 +21,10 @@ import java.util.stream.Stream;
  */
 public final class Picker {
 
-    /** The debt grows by 1 each time that a limit is exceeded by this fraction of it. */
+    /**
+     * The debt, which determines how much writers are throttled, grows by 1 for every 30% by which
+     * a limit is exceeded.
+     */
     private static final double EXCESS_PER_DEBT = 0.3;
 
     private final TreeShape shape;
@@ -40,7 +43,8 @@ public final class Picker {
         Tree tree = new Tree(version);
         Steps steps = new Steps(shape, values, version, input);
         Reclamation reclamation = new Reclamation(version, input);
-        // A key range goes first, but alternates with other steps while writers are throttled.
+        // A manual compaction of a key range goes first, but alternates with other steps while
+        // writers are throttled.
         RangeCompaction range = input.backlog().range();
         boolean isRangeFirst = range != null && !(range.hadTurn() && runDebt(version) > 0);
         return (isRangeFirst ? steps.ofBacklog() : new Plan.Nothing())
@@ -51,9 +55,11 @@ public final class Picker {
     }
 
     /**
-     * Continues a compaction or starts one of a full level, topmost first. A full level does not
-     * wait for a compaction into the bottom, which may take long. Its runs leave that compaction if
-     * they are in it, so that every operation stays above the older operations on its key.
+     * Returns a step that reduces the number of sorted runs. From the top level down, it continues
+     * a running compaction or starts to compact a full level. A full level does not wait for a
+     * compaction into the bottom level, which may take long. Any of the level's runs that are
+     * sources of that compaction move to the new compaction, so that every operation stays above
+     * the older operations on its key.
      */
     private Plan forRunCount(Tree tree, Steps steps, Reclamation reclamation, Pressure pressure) {
         int full = shape.fullRuns(pressure.isQuiet());
@@ -66,7 +72,8 @@ public final class Picker {
             }
             if (runs.stream().filter(run -> run.into() == 0).count() >= full) {
                 boolean isLast = level >= shape.upperLevels() - 1;
-                // By way of the next level, these runs would be written twice.
+                // Compact straight into the bottom level if that costs no more than going through
+                // the next level, which writes these runs twice.
                 boolean isDirect =
                         isLast || reclamation.intoBottomBytes() <= 2 * Tree.bytesOf(runs);
                 if (isDirect && !tree.isBottomBusy() && tree.aboveBottom().containsAll(runs)) {
@@ -81,8 +88,9 @@ public final class Picker {
     }
 
     /**
-     * Flushes a store that has nothing to compact. It is the last resort of a writer without space.
-     * In a quiet store, tables are faster to read than the log and need no replay.
+     * Returns a flush if one is useful in a store that has nothing to compact. A flush is the last
+     * way to free space for a waiting writer. It also helps a store with few writes, because tables
+     * are faster to read than the log and need no replay.
      */
     private static Plan flush(LogState log, Pressure pressure) {
         boolean isUseful =
@@ -100,8 +108,9 @@ public final class Picker {
     }
 
     /**
-     * Returns the throttle's debt for runs. A level may have as many as make it full, besides as
-     * many that are being compacted.
+     * Returns the debt that too many sorted runs cause; above 0, writers are throttled. A level may
+     * have twice its full number of runs without debt: one set that is being compacted, and one
+     * that is accumulating.
      */
     public double runDebt(Version version) {
         Tree tree = new Tree(version);

@@ -10,7 +10,7 @@ package dev.logkv.engine.compaction;
  * @param backlog the scope of a manual compaction, which is compacted regardless of cost
  * @param freeBytes disk space available for tables
  * @param scans the number of scans since the last step into the bottom level
- * @param gets by how many the gets have outnumbered the writes since the last step of a compaction
+ * @param gets the excess of gets over writes since the last step of a compaction
  */
 public record PickerInput(
         long nowMillis,

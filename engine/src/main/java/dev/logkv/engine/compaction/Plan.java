@@ -13,7 +13,11 @@ public sealed interface Plan {
         return !(this instanceof Nothing || this instanceof AwaitSpace);
     }
 
-    /** Returns the first plan that is a step, or else one that awaits space if either does. */
+    /**
+     * Returns this plan if it is a step, and otherwise the second plan if that is a step. If
+     * neither is, returns {@link AwaitSpace} if either plan is waiting for space, and otherwise
+     * {@link Nothing}.
+     */
     default Plan or(Supplier<Plan> second) {
         Plan plan = isStep() ? this : second.get();
         return plan instanceof Nothing ? this : plan;

@@ -1,15 +1,17 @@
 package dev.logkv.engine.compaction;
 
 /**
- * What writers demand of a store, and the garbage that it therefore tolerates. The faster they
- * write, the more garbage a compaction waits for: it then rewrites the same data less often.
+ * A store's write load and need for disk space, which determine how much garbage it tolerates. At
+ * higher write rates, more garbage may accumulate before a compaction, so the same data is
+ * rewritten less often.
  *
  * @param segmentBytes the size of a full log segment
  * @param bytesPerSecond the recent write rate
  * @param idleMillis the time since the last write
  * @param isShort whether writes will be refused soon, unless space is reclaimed
  * @param missingBytes the space that a waiting writer lacks, or 0
- * @param headroomBytes the headroom, at least 1, if it is low and a writer watches it; otherwise 0
+ * @param headroomBytes the disk space that writers may still use (at least 1), if it is low and a
+ *     writer is monitoring it; otherwise 0
  */
 public record Pressure(
         long segmentBytes,
@@ -22,10 +24,13 @@ public record Pressure(
     /** The write rate to assume while it is unknown: higher than any real one. */
     public static final long FULL_SPEED = 1L << 40;
 
-    /** The time between two checks of a store. After this long without writes, it is idle. */
+    /**
+     * The interval at which a store checks whether it needs compaction. A store that has had no
+     * writes for this long counts as idle.
+     */
     public static final long TICK_MILLIS = 1_000;
 
-    /** For this long after a burst of writes, a store expects another. */
+    /** How long after a burst of writes a store still expects another burst. */
     public static final long MEMORY_MILLIS = 60_000;
 
     /**
@@ -35,24 +40,30 @@ public record Pressure(
     public static final long QUIET_BYTES_PER_SECOND = 16 << 10;
 
     /**
-     * The tolerated garbage per live byte without writes. At full speed it is 1, and a compaction
-     * then writes about one byte per byte that it frees.
+     * The bytes of garbage that an idle store tolerates per live byte. The ratio rises to 1 at the
+     * full write rate, where a compaction writes about one byte per byte that it frees.
      */
     private static final double SHARE_WHEN_IDLE = 0.2;
 
     /**
-     * A segment divided by this is the least garbage that matters. It is also the bytes per second
-     * at which the tolerated share is halfway between its limits.
+     * Garbage below 1/64 of a log segment's size is normally not worth reclaiming. At a write rate
+     * of that many bytes per second, {@link #share} is halfway between its minimum and maximum.
      */
     private static final int FLOOR_PART = 64;
 
-    /** Garbage is tolerated as long as writers could produce it within this many seconds. */
+    /** A store of any size tolerates as much garbage as its writers write in this many seconds. */
     private static final int PATIENCE_SECONDS = 10;
 
-    /** The limit for that garbage, in segments. A disk without room for as many is short. */
+    /**
+     * The cap, in log segments, on the garbage that is tolerated because of the write rate. A disk
+     * without room for this many segments counts as short of space.
+     */
     public static final int PATIENCE_SEGMENTS = 4;
 
-    /** Garbage may be as large as a low headroom, or this part of it in a quiet store. */
+    /**
+     * While disk space is low, a quiet store tolerates garbage only up to 1/16 of {@code
+     * headroomBytes}. Other stores tolerate up to all of {@code headroomBytes}.
+     */
     private static final int QUIET_HEADROOM_PART = 16;
 
     /** Returns the pressure of writers at full speed on a disk with enough space. */
@@ -86,15 +97,19 @@ public record Pressure(
         return orWanted(smallBytes() + Math.min(PATIENCE_SECONDS * rate(), patienceBytes()));
     }
 
-    /** Returns the size below which neither garbage nor a rewrite matters under write load. */
+    /**
+     * Returns the size of {@link #PATIENCE_SEGMENTS} log segments. Under write load, less garbage
+     * or a smaller rewrite than this is negligible.
+     */
     long patienceBytes() {
         return PATIENCE_SEGMENTS * segmentBytes;
     }
 
     /**
-     * Returns what a compaction of these upper runs may write for scans: a few segments, and what
-     * an idle store would write for those runs. A quiet store counts that part without any scans,
-     * and on a short disk the compaction may omit runs.
+     * Returns how many bytes a compaction of the upper runs may write in order to speed up scans.
+     * This is a few log segments, plus an allowance proportional to {@code upperBytes}. A quiet
+     * store gets no allowance here, because {@link Reclamation} grants it even without scans. Nor
+     * does a store that is short of space, whose compaction may omit some runs.
      */
     double rewriteBytesMax(long upperBytes) {
         return patienceBytes() + (isQuiet() || isShort ? 0 : upperBytes / SHARE_WHEN_IDLE);
@@ -105,7 +120,10 @@ public record Pressure(
         return Math.max((1 + SHARE_WHEN_IDLE) * liveBytes, 2.0 * patienceBytes() - segmentBytes);
     }
 
-    /** Returns the given bytes, or those that would help a writer if they are fewer. */
+    /**
+     * Lowers a garbage threshold when disk space is needed. Returns {@code bytes}, capped at the
+     * space that a waiting writer lacks and at the limit that a low headroom sets.
+     */
     long orWanted(long bytes) {
         long wanted = missingBytes > 0 ? Math.min(bytes, missingBytes) : bytes;
         int part = isQuiet() ? QUIET_HEADROOM_PART : 1;

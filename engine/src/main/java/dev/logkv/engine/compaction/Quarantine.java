@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  * Isolates corrupt tables below the rest of the LSM tree, so that compaction never reads them. All
  * methods are pure functions of a version.
  *
- * <p>A corrupt table must stay above the older tables that it overlaps, and so must those in turn.
- * Together they move to {@link #LEVEL}, keeping their order. All other tables are newer or cover
- * other keys, so they can stay above and form a separate tree whose bottom level is {@link
- * #ACTIVE_BOTTOM}. The order of the operations on each key never changes, so readers see an
- * ordinary version.
+ * <p>A corrupt table must stay above the older tables that it overlaps, and each of those must stay
+ * above the older tables that it overlaps. Together they move to {@link #LEVEL}, keeping their
+ * order. All other tables are newer or cover other keys, so they can stay above and form a separate
+ * tree whose bottom level is {@link #ACTIVE_BOTTOM}. The order of the operations on each key never
+ * changes, so readers see an ordinary version.
  */
 public final class Quarantine {
 

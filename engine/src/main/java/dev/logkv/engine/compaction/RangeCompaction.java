@@ -63,8 +63,10 @@ public record RangeCompaction(
     }
 
     /**
-     * Returns this scope after a step. If another step has compacted some of its tables, the output
-     * takes their place, unless no upper table is left that could shadow entries there.
+     * Returns this scope after a step. If an ordinary compaction step has consumed tables that were
+     * still to be swept, its output tables must be swept instead. That is unnecessary once no table
+     * above the bottom level is left to sweep, because nothing in the scope can then shadow their
+     * entries.
      */
     RangeCompaction after(Plan plan, Version before, Outcome outcome) {
         Set<Long> left = new HashSet<>(tables);

@@ -15,38 +15,50 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Weighs what each optional step gains against the bytes that it writes. A pure function of the
- * version and the {@link PickerInput}.
+ * Chooses among optional compaction steps by comparing their benefit with the bytes that they
+ * write. A pure function of the version and the {@link PickerInput}.
  *
  * <p>A step's <em>yield</em> is its gain divided by its cost, and the store takes the step with the
  * highest yield of at least 1. The gain is the garbage that the step frees, times a <em>price</em>,
- * plus the seeks that it saves.
+ * plus the seeks that it saves. The price is the number of bytes that are worth writing to free one
+ * byte.
  *
  * <p>The store tolerates a share of garbage per live byte, which the {@link Pressure} sets. Above
- * that, the price is so high that some step always pays: the steps together free all garbage, and
- * write each live byte at most three times. This bounds the space, and the price bounds the writes.
+ * that, the price is so high that some step always has a yield of at least 1: the steps together
+ * free all garbage, and write each live byte at most three times. This bounds the space, and the
+ * price bounds the writes.
  */
 final class Reclamation {
 
-    /** The price is this factor above break-even outside the tolerance, and below it within. */
+    /**
+     * The break-even price is multiplied by this factor if there is more garbage than the store
+     * tolerates, and divided by it otherwise.
+     */
     private static final double MARGIN = 3;
 
     /** The highest price, which is paid on a full disk. */
     private static final double PRICE_MAX = 100;
 
-    /** A scan's seek in one run is worth writing this many bytes, which takes about as long. */
+    /**
+     * The gain from saving a scan one seek in one run, in bytes written. Writing this many bytes
+     * takes about as long as the seek.
+     */
     private static final long BYTES_PER_SEEK = 512;
 
     /**
-     * Its worth above {@link Pressure#rewriteBytesMax}. It is lower, so that scans do not make a
-     * large store rewrite itself after every flush.
+     * The gain per saved seek for compactions that exceed {@link Pressure#rewriteBytesMax}. It is
+     * lower than {@link #BYTES_PER_SEEK}, so that scans do not make a large store rewrite itself
+     * after every flush.
      */
     private static final long BYTES_PER_SEEK_MIN = 32;
 
-    /** A get's probe of one run is worth writing this many bytes. */
+    /** The gain from saving a get one lookup in one run, in bytes written. */
     private static final long BYTES_PER_PROBE = 8;
 
-    /** Gets make a store compact at least this many runs, and so not after every flush. */
+    /**
+     * The minimum number of runs in a compaction that serves to speed up gets. It keeps such
+     * compactions from running after every flush.
+     */
     private static final int NEWEST_RUNS_MIN = 5;
 
     private record Option(double gain, long cost, Supplier<Plan> step) {
@@ -66,7 +78,7 @@ final class Reclamation {
     private final long garbageBytes;
     private final long liveBytes;
 
-    /** The garbage that is known to a compaction only after a flush. */
+    /** The bytes of garbage that can be reclaimed only after the memtables are flushed. */
     private final long unflushedBytes;
 
     private final Balance intoBottom;
@@ -85,7 +97,8 @@ final class Reclamation {
             unflushed += garbage.of(table).unflushed().total();
             stored += GarbageSurvey.weightOf(table);
         }
-        // A flush replaces the segment with one of the same size, unless the disk is full.
+        // Garbage in the log counts only if disk space is needed. Otherwise a flush frees nothing,
+        // because it replaces the segment with one of the same size.
         long inLog = pressure.wantsSpace() ? garbage.logBytes() : 0;
         this.unflushedBytes = unflushed + inLog;
         this.garbageBytes =
@@ -124,8 +137,9 @@ final class Reclamation {
     }
 
     /**
-     * Returns the garbage that overwrites have caused, divided by its limit. Deletions and expiry
-     * cause little or none, because they take no space.
+     * Returns the garbage that overwrites have caused, as a fraction of {@link
+     * Pressure#garbageLimit}. The garbage is capped at the size of the newer data, so deletions and
+     * expiry, which add almost no data, hardly count.
      */
     double overwrittenPartOfLimit() {
         long written =
@@ -153,9 +167,10 @@ final class Reclamation {
     }
 
     /**
-     * Returns what one run is worth to readers. The scans since the last compaction into the bottom
-     * level predict those until the next. A quiet store may be read for ever, so it tolerates no
-     * more upper runs than garbage.
+     * Returns the gain for readers from compacting all runs into one, in bytes written. The number
+     * of scans since the last compaction into the bottom level serves as the forecast of future
+     * scans. A store with almost no writes may be read indefinitely, so its upper runs also count
+     * as if they were garbage.
      */
     private double readGain() {
         double seeks = (double) input.scans() * Math.max(0, tree.runs().size() - 1);
@@ -166,8 +181,9 @@ final class Reclamation {
     }
 
     /**
-     * Returns the compaction of the newest upper runs into the oldest of them, with as many as the
-     * recent gets pay for. It is short, because a full level would wait for it.
+     * Returns the option of compacting the newest upper runs into the oldest of them, to speed up
+     * gets. It includes as many runs as the recent gets justify. Its size is limited, because the
+     * compaction of a full level would have to wait for it.
      */
     private Option newestRuns(Steps steps) {
         List<Run> upper = tree.underWay().isEmpty() ? tree.upper() : List.of();
@@ -188,7 +204,9 @@ final class Reclamation {
         return best;
     }
 
-    /** Returns the balance of a compaction of all upper runs into the bottom level. */
+    /**
+     * Returns the bytes freed and written by a compaction of all upper runs into the bottom level.
+     */
     private Balance balanceIntoBottom(boolean isAfterFlush) {
         long freed = 0;
         long written = 0;
@@ -198,7 +216,8 @@ final class Reclamation {
                 boolean isUpper = run.level() != Version.BOTTOM;
                 boolean isHit = isAfterFlush && dead.unflushed().total() > 0;
                 if (isUpper || isHit || Tree.overlapsAny(tree.upper(), table)) {
-                    // A compaction may pass over a bottom table, unless it shadows an entry there.
+                    // Count a bottom table's garbage only if an upper run shadows one of its
+                    // entries. Otherwise the compaction may skip the table.
                     freed += isUpper || dead.shadowed().total() > 0 ? dead.flushed().total() : 0;
                     written += kept(table, (isHit ? dead.afterFlush() : dead).flushed());
                 }
@@ -214,8 +233,9 @@ final class Reclamation {
         if (!log.mayRoll() || log.sealedBytes() > 0 || unflushedBytes < bytesMin) {
             return new Option(0, 0, Plan.Nothing::new);
         }
-        // Writers that have stopped after a few writes, such as a range deletion, need no long
-        // segment. But a short one cannot use the reserve.
+        // Continue in a small segment if writing has stopped after a few writes, such as a range
+        // deletion. Do not when space is low, because a small segment cannot use the reserved disk
+        // space.
         boolean shrinks =
                 pressure.bytesPerSecond() == 0
                         && !pressure.isShort()
@@ -227,8 +247,10 @@ final class Reclamation {
     }
 
     /**
-     * Returns the best set of value segments to empty. It starts with the least live segment, and
-     * grows as long as sharing the rewrite of the same tables raises the yield.
+     * Returns the best option for emptying value segments by relocating their live values. It
+     * orders the segments by live fraction, lowest first, and picks the prefix with the highest
+     * yield. More segments can raise the yield, because a table that points into several is
+     * rewritten only once.
      */
     private Option relocation(double price, Steps steps) {
         Map<Long, List<TableMeta>> referrers = new HashMap<>();
@@ -260,7 +282,7 @@ final class Reclamation {
         return best;
     }
 
-    /** Returns the bytes of a table that remain without some garbage. */
+    /** Returns the size of a table after the given garbage is dropped. */
     private static long kept(TableMeta table, TableGarbage.Bytes dropped) {
         return Math.max(0, table.properties().fileBytes() - dropped.inTable());
     }

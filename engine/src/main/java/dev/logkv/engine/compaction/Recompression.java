@@ -18,7 +18,8 @@ import java.util.stream.LongStream;
 
 /**
  * The files that a manual compaction rewrites because their compression is not the configured one.
- * A rewrite never produces such a table, and gives values a new segment, so the work ends.
+ * The work terminates, because a rewrite uses the configured compression, and moves values only to
+ * new segments, which are not in this set.
  *
  * @param tables the numbers of the tables with another compression or format version
  * @param segments ids of the value segments with values that belong in compressed tables
@@ -26,7 +27,7 @@ import java.util.stream.LongStream;
 public record Recompression(Set<Long> tables, Set<Long> segments) {
     static final Recompression NONE = new Recompression(Set.of(), Set.of());
 
-    /** The most places at which a segment is sampled. */
+    /** The maximum number of samples taken from a segment. */
     private static final int SAMPLES = 64;
 
     /** Examines the files of a version. */
@@ -45,10 +46,11 @@ public record Recompression(Set<Long> tables, Set<Long> segments) {
     }
 
     /**
-     * Returns whether to empty a segment. Samples rule out most incompressible segments cheaply,
-     * but also shrink because of keys, or of values too large for a compressed block. Every manual
-     * compaction would copy such a segment again, so a value must confirm them, except in a log
-     * segment, which a rewrite never produces.
+     * Returns whether a segment has values that belong in compressed tables. Sampling the file
+     * rules out most incompressible segments cheaply. But a sample may compress only because of
+     * keys, or of values too large for a compressed block, and every manual compaction would then
+     * copy the segment again. So at least one actual value must compress too. Log segments skip
+     * that second test, because they are copied at most once.
      */
     private static boolean shrinks(ValueSegment segment, CompressionTrial trial) {
         MemorySegment file = segment.bytes();
@@ -59,7 +61,7 @@ public record Recompression(Set<Long> tables, Set<Long> segments) {
                                     && (SegmentId.isOfLog(segment.id())
                                             || anyValueShrinks(file, trial)));
         } catch (InternalError unreadable) {
-            return false; // the scrub reports it
+            return false; // The manual compaction's checksum pass (the scrub) reports the error.
         }
     }
 
@@ -73,7 +75,8 @@ public record Recompression(Set<Long> tables, Set<Long> segments) {
     }
 
     /**
-     * Tries the records of a {@code .values} file, each of one put, up to the first malformed one.
+     * Returns whether any value in a {@code .values} file would shrink in a compressed table. Each
+     * record holds one put; the search stops at the first malformed record.
      */
     private static boolean anyValueShrinks(MemorySegment file, CompressionTrial trial) {
         Operation put = new Operation();

@@ -70,7 +70,10 @@ final class Relocation {
         return segments.stream().map(SegmentMeta::id).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Returns the bytes that relocation saves: none for a segment that it has just written. */
+    /**
+     * Returns the bytes that relocating a segment's live values would free. Headers are not
+     * counted, so the result is 0 for a segment that relocation has just written.
+     */
     static long reclaimable(SegmentMeta segment) {
         long framing = SegmentHeader.BYTES + segment.liveCount() * RecordFormat.HEADER_BYTES;
         return Math.max(0, segment.fileBytes() - segment.liveBytes() - framing);

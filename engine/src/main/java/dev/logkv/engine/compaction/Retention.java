@@ -39,7 +39,10 @@ public final class Retention {
     private final boolean anyDeletions;
     private final Tally tally = new Tally();
 
-    /** The previous operation's own bytes may be invalid once the next operation arrives. */
+    /**
+     * A copy of the previous operation's key, because that operation's bytes may be invalid once
+     * the next operation arrives.
+     */
     private final LastKey lastKey = new LastKey();
 
     /** Sequence number of the last operation. */
@@ -48,10 +51,10 @@ public final class Retention {
     private int lastStripe;
     private long writtenSequence;
 
-    /** The runs below the output, if they are searched. */
+    /** The runs below the output; null unless {@link #above} was called. */
     private @Nullable RunLookup below;
 
-    /** All runs of the store, if they are searched. */
+    /** All runs of the store; null unless {@link #among} was called. */
     private @Nullable RunLookup all;
 
     /**
@@ -85,9 +88,9 @@ public final class Retention {
     }
 
     /**
-     * Declares that these runs include the inputs, and that nothing is below the output. An old
-     * snapshot then does not keep the tombstones of keys that were written after it, which takes a
-     * lookup for each.
+     * Declares that these runs include the inputs, and that nothing is below the output. A
+     * tombstone that is newer than a snapshot is then dropped if that snapshot sees no version of
+     * its key. This costs one lookup per tombstone.
      */
     Retention among(RunLookup runs) {
         all = runs;

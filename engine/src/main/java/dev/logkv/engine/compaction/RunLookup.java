@@ -20,8 +20,8 @@ import java.util.function.Predicate;
 
 /**
  * Point and range lookups in runs that are not inputs of a compaction. If a table is corrupt, each
- * method gives the conservative answer: the one that makes the compaction keep more. They verify
- * what they read, because a compaction drops entries on their answers.
+ * method gives the conservative answer: the one that makes the compaction keep more. The lookups
+ * verify checksums, because a compaction drops entries based on their results.
  *
  * @param runs the runs to search
  * @param tables returns the open table with a given number
@@ -42,7 +42,8 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
 
     /**
      * Returns the sequence number of a table's newest entry or range tombstone on a key that a
-     * snapshot sees, or 0 if there is none. For estimates only: it does not verify again.
+     * snapshot sees, or 0 if there is none. For estimates only: it does not recheck the checksums
+     * of data that was verified earlier.
      */
     static long newestIn(Table table, BucketKey key, long snapshot) {
         long written =
@@ -62,7 +63,7 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
                 range.to(),
                 true,
                 table -> {
-                    table.rangeDeletions(); // throws if they are corrupt
+                    table.rangeDeletions(); // throws if the range tombstones are corrupt
                     return table.scan(range.from(), range.to(), false, true).next();
                 });
     }
@@ -83,7 +84,9 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
                                         && contains(table, key, snapshot)));
     }
 
-    /** Like {@link #hides}, for estimates only. */
+    /**
+     * Like {@link #hides}, but does not recheck checksums, so it is only suitable for estimates.
+     */
     boolean seemsToHide(BucketKey key, long snapshot) {
         return any(key, key, false, table -> newestIn(table, key, snapshot) > 0);
     }

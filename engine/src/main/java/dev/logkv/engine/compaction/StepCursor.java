@@ -122,8 +122,9 @@ final class StepCursor implements EntryCursor {
     }
 
     /**
-     * Returns the target block that starts at the current operation, if no source has a key in it.
-     * A table with garbage offers none, because what remains of each would become a tiny block.
+     * Returns the target table's block that starts at the current operation, if no source has a key
+     * in it, so that it can be reused. Otherwise returns null. Also returns null if the table may
+     * have garbage, because dropping entries would leave tiny blocks.
      */
     @Nullable StoredBlock untouchedBlock() {
         return atSource || open == null || mayHaveGarbage ? null : open.blockBefore(source);

@@ -82,8 +82,9 @@ public final class StepSpace {
     }
 
     /**
-     * Returns the free space with which any segment can be emptied. One with a single value is
-     * deleted with it.
+     * Returns the free space that suffices to relocate the live values of any one segment. Segments
+     * with a single live value are ignored, because they are deleted without relocation once that
+     * value is dead.
      */
     public static long ofAnyRelocation(Version version) {
         return Relocation.SPACE_PART

@@ -37,15 +37,17 @@ final class Steps {
     }
 
     /**
-     * Returns a step of a compaction or, if there is no space for that, one that leads to space.
+     * Returns the next step of a compaction. If there is no disk space for it, returns a step
+     * toward the bottom level, which may free space.
      */
     Plan of(Compaction compaction) {
         return within(compaction).or(this::intoBottom);
     }
 
     /**
-     * Returns a step toward one run. Compactions in progress come first, because they reclaim space
-     * only at their end. A new one takes as many of the oldest runs as there is space for.
+     * Returns a step toward compacting all runs into the bottom level. Compactions in progress come
+     * first, because they reclaim space only at their end. A new compaction takes as many of the
+     * oldest runs as there is space for.
      */
     Plan intoBottom() {
         List<Compaction> compactions = new ArrayList<>(tree.underWay());
@@ -79,7 +81,10 @@ final class Steps {
         return rewrite(bottom, table, sparseSegments()).or(() -> rewrite(bottom, table, Set.of()));
     }
 
-    /** Returns the rewrite of the table with the most value bytes in some segments, if any. */
+    /**
+     * Returns a step that helps to empty the given segments: the rewrite of the table that
+     * references the most bytes in them. Returns {@link Plan.Nothing} if no table references them.
+     */
     Plan toEmpty(List<SegmentMeta> segments) {
         Set<Long> emptied = Relocation.idsOf(segments);
         Plan plan = new Plan.Nothing();
@@ -98,7 +103,7 @@ final class Steps {
 
     /**
      * Returns the next step of a compaction. If space is lacking only for value relocation, the
-     * step runs without it. It may still discover that all values of a segment are dead.
+     * step runs without it. Such a step may still discover that all values of a segment are dead.
      */
     private Plan within(Compaction compaction) {
         List<Run> runs = tree.runsOf(compaction);

@@ -1,8 +1,8 @@
 package dev.logkv.engine.compaction;
 
 /**
- * The garbage in one table and in the values that it points to, by what it takes to drop it. No
- * snapshot can see any of it.
+ * The garbage in one table and in the values that it points to, classified by the work that is
+ * needed to drop it. No snapshot can see any of it.
  *
  * @param own what a rewrite drops once no older data is below the table: its cut-off part, expired
  *     entries, tombstones, and entries that others in the table shadow
@@ -32,7 +32,7 @@ public record TableGarbage(Bytes own, Bytes shadowed, Bytes unflushed) {
         }
     }
 
-    /** Returns the garbage that is known without a flush. */
+    /** Returns the garbage that compaction can drop without a flush of the memtables. */
     Bytes flushed() {
         return own.plus(shadowed);
     }

@@ -20,10 +20,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rewrites one table in place, at any level, to contain corruption or to compact a key range. It
- * drops the entries that newer runs shadow for every snapshot that could see them, and relocates
- * intact values out of corrupt segments. A corrupt value keeps its pointer, so that reads of it
- * keep failing. Not thread-safe.
+ * Rewrites one table in place, at any level, to limit the effects of corruption or to compact a key
+ * range. It drops the entries that newer runs shadow for every snapshot that could see them, and
+ * relocates intact values out of corrupt segments. A corrupt value keeps its pointer, so that reads
+ * of it keep failing. Not thread-safe.
  */
 public final class TableRewriter {
 

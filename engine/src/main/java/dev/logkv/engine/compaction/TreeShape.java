@@ -14,8 +14,8 @@ import dev.logkv.engine.table.TableSettings;
 public record TreeShape(long tableBytes, int runsPerLevel, int upperLevels, int blockBytes) {
 
     /**
-     * A trade-off: more runs per level raise read amplification, and fewer raise write
-     * amplification.
+     * The default number of runs at which a level is full. More runs per level raise read
+     * amplification, and fewer raise write amplification.
      */
     private static final int RUNS_PER_LEVEL = 12;
 
@@ -37,7 +37,7 @@ public record TreeShape(long tableBytes, int runsPerLevel, int upperLevels, int 
      */
     static final long TABLE_BYTES_LEAST = 16 << 10;
 
-    /** The same limit when write load reduces the table size. */
+    /** The lower limit, in bytes, when {@link #underLoad} reduces the table size. */
     private static final long LOADED_BYTES_LEAST = 16 << 20;
 
     /**
@@ -78,7 +78,10 @@ public record TreeShape(long tableBytes, int runsPerLevel, int upperLevels, int 
         return new TreeShape(Math.min(part, tableBytes), runsPerLevel, upperLevels, blockBytes);
     }
 
-    /** Returns the runs that make a level full. A quiet store has time to keep half as many. */
+    /**
+     * Returns the number of runs at which a level is full. It is halved for a quiet store (one with
+     * almost no writes), which has time for more compactions.
+     */
     int fullRuns(boolean isQuiet) {
         return isQuiet ? Math.max(2, runsPerLevel / 2) : runsPerLevel;
     }

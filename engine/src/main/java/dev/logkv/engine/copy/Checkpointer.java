@@ -206,6 +206,6 @@ public final class Checkpointer {
 
     /** Waits for a checkpoint in progress to end. Called after the store has been marked closed. */
     public synchronized void close() {
-        // acquiring the monitor is the wait
+        // Nothing to do: a running checkpoint holds the monitor, so acquiring it is enough.
     }
 }

@@ -41,7 +41,7 @@ final class NewStore {
         /** Returns the names of all immutable files. */
         private Set<String> fixed() {
             Set<String> names = new LinkedHashSet<>(FileCopies.namesOf(version));
-            names.addAll(sealed); // may already be present as targets of value pointers
+            names.addAll(sealed); // Sealed segments that tables point into are already in the set.
             return names;
         }
     }

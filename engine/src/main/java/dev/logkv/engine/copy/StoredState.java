@@ -285,9 +285,10 @@ public final class StoredState implements AutoCloseable {
     }
 
     /**
-     * Validates what was copied from the files so far. Call this before a copy is committed.
+     * Checks that the store's writer has not reused any of the segment files, which would
+     * invalidate the data copied from them. Call this before a copy is committed.
      *
-     * @throws LogKVException.Io if the writer has recycled one, see {@link RecycleGuard}
+     * @throws LogKVException.Io if the writer has recycled a file, see {@link RecycleGuard}
      */
     public void checkNotRecycled() throws IOException {
         for (LogPart part : Stream.concat(kept.stream(), log.stream()).toList()) {

@@ -18,7 +18,7 @@ public final class CoverQuery {
     private long covering = RangeDeletions.NOT_COVERED;
     private long ignoredUpTo;
 
-    /** Null for a point read, which does not need it. */
+    /** The key up to which the result stays valid in the scan direction; null for a point read. */
     private @Nullable BucketKey bound;
 
     /**

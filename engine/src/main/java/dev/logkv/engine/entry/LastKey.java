@@ -4,7 +4,7 @@ import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.codec.Segments;
 
 /**
- * A copy of the last key of an ordered sequence, with which to compare the next. Both are kept as
+ * Compares each key of an ordered sequence with a copy of the key before it. Both keys are kept as
  * little-endian words, padded with zeros, so that each word is read from its segment only once. Not
  * thread-safe.
  */
@@ -21,8 +21,9 @@ public final class LastKey {
     private int nextBytes;
 
     /**
-     * Takes an operation's key as the next one. Returns a positive number, zero or a negative
-     * number as that sorts after, equal to or before the last.
+     * Stores an operation's key as the next key, and compares it with the last key. Returns a
+     * positive number if the next key is greater, zero if they are equal, and a negative number if
+     * it is less.
      */
     public int offer(Operation operation) {
         nextBucket = operation.bucket();
@@ -61,8 +62,8 @@ public final class LastKey {
     }
 
     /**
-     * Returns the bytes of the next key that distinguish it from the last. With its bucket, they
-     * form the shortest separator that is after the last key and not after the next.
+     * Returns the shortest prefix of the next key that, together with its bucket, sorts after the
+     * last key.
      */
     public byte[] separator() {
         int differs = firstDifference();

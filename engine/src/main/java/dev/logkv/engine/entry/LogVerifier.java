@@ -8,7 +8,8 @@ public interface LogVerifier {
     /**
      * Verifies an operation that has been published.
      *
-     * @param number its sequence number minus the segment's first
+     * @param number the operation's index in the segment: its sequence number minus the segment's
+     *     first sequence number
      * @param offsets maps this number, and each lower one, to the operation's offset
      * @param withValue false if the header and the key are enough
      * @throws dev.logkv.LogKVException.Corruption if it is corrupt

@@ -96,7 +96,10 @@ public final class Operation {
         return hasLongValue(header) ? 5 : 4;
     }
 
-    /** A cursor's memory rarely changes, and storing a reference costs a GC write barrier. */
+    /**
+     * Sets {@link #bytes} only if it differs. A cursor's memory rarely changes, and storing a
+     * reference costs a GC write barrier.
+     */
     private void setBytes(MemorySegment memory) {
         if (bytes != memory) {
             bytes = memory;

@@ -24,7 +24,10 @@ public final class PersistentMap<V> {
         private final @Nullable Node<V> left;
         private final @Nullable Node<V> right;
 
-        /** Cached so that rebalancing reads no node outside the updated path. */
+        /**
+         * The heights of the subtrees, cached so that rebalancing reads no node outside the updated
+         * path.
+         */
         private final byte leftHeight;
 
         private final byte rightHeight;

@@ -29,15 +29,21 @@ public final class RangeDeletionLog {
     private record Group(RangeDeletions sorted, int start, int end, @Nullable Group older) {}
 
     /**
-     * A deletion, with a skip link over the deletions directly before it that it contains. {@code
-     * before} is the number of earlier deletions that remain. A sliding window deletes ever larger
-     * ranges, of which only the last must be checked.
+     * A deletion, with a link that skips the directly preceding deletions whose ranges it contains.
+     * This helps with a sliding window, which deletes ever larger ranges, of which only the last
+     * must be checked.
+     *
+     * @param before the number of earlier deletions that are not skipped; a search continues at
+     *     index {@code before - 1}
      */
     private record Logged(RangeDeletion deletion, int before) {}
 
     private final Object sorting = new Object();
 
-    /** Replaced before {@link #count} grows, and read after it. */
+    /**
+     * The deletions, oldest first. The writer replaces the array before it increments {@link
+     * #count}, so readers must read the count first.
+     */
     private volatile Logged[] deletions = {};
 
     private volatile int count;

@@ -29,7 +29,10 @@ public final class RangeDeletions {
     private final Fragments fragments;
     private final long sequenceMax;
 
-    /** Built lazily. Racing threads build equal instances. */
+    /**
+     * The index for readers that cannot see the newest deletions. It is built lazily; racing
+     * threads build equal instances.
+     */
     private volatile @Nullable RangeDeletionIndex covers;
 
     private RangeDeletions(List<RangeDeletion> ordered) {

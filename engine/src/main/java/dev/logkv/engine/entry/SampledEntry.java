@@ -8,7 +8,7 @@ package dev.logkv.engine.entry;
  * @param sequence its sequence number, as stored
  * @param expiryMillis when it expires: {@link Operation#NEVER}, a time, or {@link #TOMBSTONE}
  * @param bytes its weight
- * @param valueBytes the part of the weight that a tombstone in its place would not take
+ * @param valueBytes the part of the weight that replacing the entry with a tombstone would free
  * @param isSeparated whether it stands for bytes in the value log
  */
 public record SampledEntry(
@@ -25,7 +25,10 @@ public record SampledEntry(
     /** Approximate bytes that an entry takes besides its key and value, in a table or the log. */
     private static final int OVERHEAD_BYTES = 16;
 
-    /** Samples an operation as a part of the file that contains it. */
+    /**
+     * Returns a sample entry that represents bytes of the table or log segment that contains the
+     * operation.
+     */
     public static SampledEntry inline(Operation operation, long sequence, long bytes) {
         long size = sizeOf(operation);
         double value = size - operation.keyBytes() - OVERHEAD_BYTES;

@@ -24,7 +24,7 @@ public final class Strata {
         return point;
     }
 
-    /** Passes the points before a position, and returns their number. */
+    /** Advances past all points before a position, and returns how many there were. */
     public int takeBefore(double position) {
         int count = 0;
         while (point < position) {

@@ -70,7 +70,10 @@ public final class FeedReader implements AutoCloseable {
         /** Returns the sequence number of the newest operation that reads can see. */
         long visibleSequence();
 
-        /** Returns whether the writer can die while the feed continues. */
+        /**
+         * Returns whether the writer is in another process, and so can die while the feed
+         * continues.
+         */
         default boolean isElsewhere() {
             return false;
         }
@@ -110,7 +113,7 @@ public final class FeedReader implements AutoCloseable {
     private FeedPoint point;
     private BatchReader batches;
 
-    /** Whether a shortage has left {@link #batches} in an unknown state. */
+    /** Whether an {@link OutOfMemoryError} has left {@link #batches} in an unknown state. */
     private boolean mustRewind;
 
     private FeedReader(
@@ -241,7 +244,7 @@ public final class FeedReader implements AutoCloseable {
         mustRewind = false;
         try (stale;
                 staleLoad) {
-            // only closes them
+            // The try statement only serves to close both readers.
         }
     }
 
@@ -366,8 +369,9 @@ public final class FeedReader implements AutoCloseable {
     }
 
     /**
-     * Moves past a load, and returns the point after it. Syncs the next header, because the stamp
-     * comes from it and recovery rewrites it unless it is durable.
+     * Moves past a load, and returns the point after it. Syncs the next segment's header, because
+     * the point's {@linkplain FeedPoint#stamp stamp} is derived from that header, and recovery
+     * would rewrite a header that is not durable.
      */
     private FeedPoint passLoad() throws IOException {
         batches.passLoad();

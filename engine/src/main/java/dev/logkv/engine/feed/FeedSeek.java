@@ -64,7 +64,8 @@ public final class FeedSeek {
     }
 
     /**
-     * A segment after a bulk load also follows its predecessor, if the load's files were retained.
+     * Returns whether {@code next} continues the segment with the given number without a gap. A
+     * bulk load between the two is not a gap if its files were retained.
      */
     private static boolean follows(SegmentHeader next, long number, Loads loads)
             throws IOException {

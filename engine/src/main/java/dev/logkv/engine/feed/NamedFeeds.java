@@ -28,7 +28,10 @@ public final class NamedFeeds {
     /** The name prefix that distinguishes the holds of feeds from those of backups. */
     private static final String PREFIX = LostFeeds.PREFIX;
 
-    /** The prefix of markers for dropped names, which {@link LostFeeds#ANY} no longer covers. */
+    /**
+     * The prefix of markers that record that a feed name was dropped. Such a name can be used for a
+     * new feed, even if {@link LostFeeds#ANY} marks all other names as possibly lost.
+     */
     private static final String DROPPED = "gone ";
 
     /** The prefix of the temporary holds of open unnamed feeds. */
@@ -73,7 +76,8 @@ public final class NamedFeeds {
     /**
      * Checks that a feed without a position in this store is new.
      *
-     * @throws FeedLost if it followed the store that this one was made from, or may have
+     * @throws FeedLost if the feed belongs, or may belong, to the store from which this store was
+     *     restored, repaired or copied
      */
     public void checkNew(String name) throws IOException {
         if (find(name) != null) {
@@ -224,7 +228,7 @@ public final class NamedFeeds {
         try {
             return holds.read(name);
         } catch (LogKVException e) {
-            return null; // the store reports this itself
+            return null; // the store itself reports unreadable holds
         }
     }
 
