@@ -21,21 +21,30 @@ final class BusyFiles {
     /** Suffix of a file whose deletion is pending. On disk: never change. */
     static final String SUFFIX = ".logkv-deleted";
 
-    /** Files that get replaced, such as holds, are open only for one short read. */
+    /**
+     * The maximum number of attempts to replace an open file. A few seconds suffice, because
+     * readers open such files only for one short read.
+     */
     private static final int REPLACE_ATTEMPTS = 400;
 
     private static final long RETRY_NANOS = 5_000_000;
 
     private static final long SWEEP_INTERVAL_NANOS = 1_000_000_000;
 
-    /** The pending deletions of all directories, because a file can outlive its directory. */
+    /**
+     * The files whose deletion is pending. The set is global, because a file can stay mapped after
+     * its directory was closed or deleted.
+     */
     private static final Set<Path> PENDING = ConcurrentHashMap.newKeySet();
 
     private static volatile long sweptNanos = System.nanoTime();
 
     private BusyFiles() {}
 
-    /** Deletes a file, or else frees its name and leaves it to a later {@link #sweep}. */
+    /**
+     * Deletes a file. If the file is in use, renames it instead, so that its name can be reused,
+     * and leaves the deletion to a later {@link #sweep}.
+     */
     static void delete(Path file) throws IOException {
         sweepIfDue();
         delete(file, file);
@@ -50,7 +59,10 @@ final class BusyFiles {
         }
     }
 
-    /** Clears the pending files out of a directory that is about to be deleted. */
+    /**
+     * Prepares a directory for its deletion: retries its pending file deletions, and moves the
+     * files that are still in use to the parent directory.
+     */
     static synchronized void moveToParent(Path directory) throws IOException {
         try (DirectoryStream<Path> left = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
             for (Path file : left) {
@@ -82,7 +94,7 @@ final class BusyFiles {
         try (DirectoryStream<Path> left = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
             left.forEach(PENDING::add);
         } catch (IOException | DirectoryIteratorException e) {
-            // They only take space, and the next writer tries again.
+            // Leftover files only waste space, and the next writer tries again.
         }
         sweep();
     }

@@ -18,7 +18,10 @@ import java.nio.file.Files;
  */
 public final class DirectMemory {
 
-    /** The buffers of a flush and a compaction take about half of this. */
+    /**
+     * The minimum direct memory that a writable store needs. The buffers of a flush and a
+     * compaction take about half of it.
+     */
     private static final long BYTES_MIN = 24 << 20;
 
     private static final long BYTES = Runtime.version().feature() == 21 ? limit() : Long.MAX_VALUE;
@@ -30,7 +33,10 @@ public final class DirectMemory {
         return BYTES == Long.MAX_VALUE ? BYTES : Math.max(BYTES, BYTES_MIN) / 2;
     }
 
-    /** Throws {@link IllegalStateException} if a store would stall at its first compaction. */
+    /**
+     * Throws {@link IllegalStateException} if the JVM allows so little direct memory that a store
+     * would stall at its first compaction.
+     */
     public static void checkForWriting() {
         if (BYTES < BYTES_MIN) {
             throw new IllegalStateException(
@@ -41,8 +47,8 @@ public final class DirectMemory {
     }
 
     /**
-     * Returns zeros that the limit does not count: a private mapping of an empty temporary file. A
-     * page needs the file until it is first written.
+     * Returns zeroed memory that does not count against the direct memory limit. It is a private
+     * mapping of an empty temporary file, which backs each page until that page is first written.
      */
     public static MemorySegment mapZeros(Arena arena, long bytes) throws IOException {
         try (FileChannel file =
@@ -62,7 +68,7 @@ public final class DirectMemory {
             long bytes = Long.parseLong(jvm.getVMOption("MaxDirectMemorySize").getValue());
             return bytes > 0 ? bytes : heapBytes;
         } catch (RuntimeException | LinkageError e) {
-            return heapBytes; // another JVM than HotSpot
+            return heapBytes; // not a HotSpot JVM
         }
     }
 }

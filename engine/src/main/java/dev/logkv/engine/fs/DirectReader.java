@@ -7,15 +7,19 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
-/** Positional reads with {@code O_DIRECT}, which take whole pages into an aligned buffer. */
+/** Positional reads with {@code O_DIRECT}, which read whole pages into an aligned buffer. */
 final class DirectReader implements PositionalReader {
     private static final int PAGE_BYTES = 4 << 10;
 
-    /** Enough for a block of the default size at any offset. A longer read takes several calls. */
+    /**
+     * The size of a read buffer, which fits a table block of the default size at any offset. A
+     * longer read takes several calls.
+     */
     private static final int BUFFER_BYTES = 6 * PAGE_BYTES;
 
     /**
-     * Null if the runtime lacks it. It is looked up by name, because javac warns of its package.
+     * The open option for {@code O_DIRECT}, or null if the runtime lacks it. It is looked up by
+     * reflection, because javac warns about any use of its package.
      */
     private static final @Nullable OpenOption DIRECT = findOption();
 
@@ -23,7 +27,7 @@ final class DirectReader implements PositionalReader {
     private static final AtomicReferenceArray<@Nullable ByteBuffer> BUFFERS =
             new AtomicReferenceArray<>(128);
 
-    /** Stands for a buffer that is in use. */
+    /** The placeholder in a slot of {@link #BUFFERS} whose buffer is in use. */
     private static final ByteBuffer TAKEN = ByteBuffer.allocate(0);
 
     private final DiskReader file;
@@ -33,7 +37,8 @@ final class DirectReader implements PositionalReader {
     }
 
     /**
-     * Returns a reader that uses the page cache if the runtime or the file system leaves no choice.
+     * Opens a file for direct reads. Falls back to reads through the page cache if the runtime or
+     * the file system does not support direct I/O.
      */
     static PositionalReader open(Path path) throws IOException {
         try {
@@ -41,7 +46,7 @@ final class DirectReader implements PositionalReader {
                 return new DirectReader(new DiskReader(path, DIRECT));
             }
         } catch (IOException | UnsupportedOperationException ignored) {
-            // the ordinary open reports any other cause
+            // Fall back to an ordinary open, which reports any error unrelated to direct I/O.
         }
         return new DiskReader(path);
     }

@@ -92,8 +92,9 @@ public interface Directory extends AutoCloseable {
      * Creates a hard link to a file, under the same name, in another directory. The file must not
      * be modified afterwards.
      *
-     * @return false if the target is on another file system, or if link counts are unavailable, so
-     *     that the link could not be detected later. A subdirectory does not need link counts
+     * @return false if the target is on another file system, or if link counts are unavailable,
+     *     because {@link #links} could not detect the link later. Links into a subdirectory are
+     *     allowed even without link counts
      */
     default boolean link(String name, Directory target) throws IOException {
         return false;
@@ -230,8 +231,8 @@ public interface Directory extends AutoCloseable {
     /**
      * Returns whether any process holds the {@link #lock} now. The check never makes a concurrent
      * attempt to lock fail. It cannot detect a writer in another container or on another machine
-     * that has neither the named lock nor the lease described in docs/format/lock.md. A lease
-     * counts for a minute after a crash.
+     * that has neither the named lock nor the lease described in docs/format/lock.md. A crashed
+     * writer that had a lease is still reported for a minute.
      */
     boolean hasWriter() throws IOException;
 

@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
  *       store's directory.
  *   <li>The holder's identity, written into the file. A process that gets the OS lock is still
  *       rejected while the named process runs. If it gets in anyway (from another machine or
- *       container, or after the file was deleted), {@link #check} shows the old holder that its
- *       line or the file is gone.
- *   <li>An in-process registry, because those two cannot distinguish users within one JVM.
+ *       container, or after the file was deleted), {@link #check} tells the old holder that its
+ *       identity was overwritten or the file is gone.
+ *   <li>An in-process registry, because the first two mechanisms cannot distinguish users within
+ *       one JVM.
  *   <li>A {@link Lease} on a file system that other machines may mount, because they need not share
  *       OS locks, and may read the holder's identity from a cache.
  * </ol>
@@ -40,18 +41,19 @@ final class DirectoryLock {
     static final String UNFINISHED = Directory.LOCK_FILE + ".new";
 
     /**
-     * Attempts to take the lock. A process that is only replacing the file, or has not written its
-     * identity yet, finishes within a second even on a busy machine. Any other holder is named in
-     * the file, and the first attempt fails immediately.
+     * The maximum number of attempts to take the lock. The retries wait for a process that is only
+     * replacing the lock file, or has not written its identity yet, which takes under a second even
+     * on a busy machine. Any other holder is named in the file, and causes a failure without
+     * retries.
      */
     private static final int ATTEMPTS = 200;
 
     private static final long POLL_NANOS = 5_000_000;
 
     /**
-     * How long a successful check stays valid for writes. A new holder has to open the store's
-     * files before it can be harmed, and a thread can be paused for longer than this between a
-     * check and its write anyway.
+     * How long writes may skip the lock check after a successful one. This adds little risk: a new
+     * holder must open the store's files before a stray write can harm it, and a thread can be
+     * paused for longer than this between a check and its write anyway.
      */
     private static final long LATELY_NANOS = 100_000;
 
@@ -75,7 +77,7 @@ final class DirectoryLock {
     /** The time of the last successful check; set to an expired time if a later check failed. */
     private volatile long heldNanos;
 
-    /** Identifies the file where there are no inodes. */
+    /** Identifies the lock file on a file system without inodes; otherwise null. */
     private final @Nullable FileStamp stamp;
 
     private DirectoryLock(Place place, LockFile file, String line, @Nullable Takeover takeover)
@@ -99,9 +101,10 @@ final class DirectoryLock {
         }
 
         /**
-         * Returns the process on another machine that has not closed the directory, or null.
+         * Returns the previous holder if it never released the lock and may be on another machine,
+         * otherwise null.
          *
-         * @param named the holder that the lock file has named
+         * @param named the holder that was recorded in the lock file, or null
          */
         @Nullable Takeover takeover(@Nullable Holder named) {
             String lessee = lease.predecessor();
@@ -111,7 +114,8 @@ final class DirectoryLock {
             if (named == null || inode == null || named.isOnThisMount(inode)) {
                 return null;
             }
-            // Without a lease, it was an earlier release or the machine that has the disk.
+            // The previous holder left no lease. It either ran an earlier LogKV release, or ran on
+            // the machine to which the disk is local.
             boolean isCopyOrReboot =
                     named.isElsewhereOnDevice(inode)
                             || named.host().equals(Holder.current(null).host());
@@ -195,7 +199,9 @@ final class DirectoryLock {
         boolean isLinked = present != null && present.links() > 1;
         Holder holder = Holder.parse(readable(file));
         if (taken == LockFile.Taken.NOW) {
-            // Windows never drops a running process's lock, so there the line must be a copied one.
+            // Refuse if the recorded holder still runs, since it may have lost its OS lock. Windows
+            // (no inode) never drops a running process's lock, so there the lock file must be a
+            // copy.
             if (holder != null
                     && place.inode != null
                     && !holder.isElsewhere(place.inode)
@@ -249,7 +255,7 @@ final class DirectoryLock {
     /**
      * Claims the lease, and writes this process's identity into a file that it has locked.
      *
-     * @param before the holder that the file has named
+     * @param before the holder that the file recorded until now, or null
      * @return null if another machine is opening the directory too
      */
     private static @Nullable DirectoryLock named(
@@ -293,7 +299,9 @@ final class DirectoryLock {
         return here != null || inode == null ? here : lessee(real, inode);
     }
 
-    /** Describes the process on another machine that has recently renewed a lease, or is null. */
+    /**
+     * Describes the process on another machine that has recently renewed a lease, or returns null.
+     */
     private static @Nullable String lessee(Path real, Inode inode) throws IOException {
         return LeaseFile.foreign(real, inode).stream()
                 .filter(LeaseFile::isRecent)
@@ -322,7 +330,7 @@ final class DirectoryLock {
         }
     }
 
-    /** Tells the lock of a directory, if this process holds it, that it was renamed. */
+    /** Tells this process's lock on a renamed directory, if there is one, the new path. */
     static void movedTo(Path directory) throws IOException {
         Path real = directory.toRealPath();
         Object key = keyOf(real, Inode.of(real));
@@ -378,9 +386,9 @@ final class DirectoryLock {
     }
 
     /**
-     * Calls {@link #check} unless a check has just succeeded. A group commit follows the previous
-     * group's fsync, and takes two writes if it crosses a page boundary. One check per fsync covers
-     * all of them.
+     * Calls {@link #check} unless a check has just succeeded. This saves checks in group commits: a
+     * group's one or two writes directly follow the previous group's fsync, so the check after that
+     * fsync covers them.
      */
     void checkLately() throws IOException {
         if (System.nanoTime() - heldNanos >= LATELY_NANOS) {
@@ -409,7 +417,9 @@ final class DirectoryLock {
                 return null;
             }
             try (LockFile other = LockFile.open(path)) {
-                other.tryLock(); // determines whether it is safe to close
+                // Detects whether this JVM has locked the file, in which case close() keeps it
+                // open.
+                other.tryLock();
                 return Holder.parse(readable(other));
             }
         }
@@ -441,7 +451,8 @@ final class DirectoryLock {
         synchronized (HELD) {
             IOException failure = null;
             try {
-                // After a takeover, this machine's cache may still have the old line.
+                // Do not clear the file after a takeover: this machine's cache may still show this
+                // process as the holder, although the file names the new one.
                 if (!isTakenOver() && file.text().equals(line)) {
                     file.write(""); // leave no stale holder in the file
                 }

@@ -46,13 +46,13 @@ final class DiskDirectory implements Directory {
     private static final String WRITER = "LOCK";
 
     /**
-     * How often a reader tries to take the shared lock. The writer normally blocks readers only
-     * while it renames a file and syncs one page.
+     * How many times a reader tries to take the shared lock. The writer normally blocks readers
+     * only while it renames a file and syncs one page.
      */
     private static final int SHARE_ATTEMPTS = 2_000;
 
     /**
-     * How often a writer tries to take the {@link #WRITER} lock. It must retry, because {@link
+     * How many times a writer tries to take the {@link #WRITER} lock. It must retry, because {@link
      * #hasWriter} briefly holds that lock to probe it.
      */
     private static final int WRITER_ATTEMPTS = 200;

@@ -18,7 +18,10 @@ final class DiskFile implements StoreFile {
      */
     private static final int HEAP_CALL_BYTES_MAX = 1 << 20;
 
-    /** Smaller ranges are not unloaded before an fsync. */
+    /**
+     * The minimum size of a mapped range that is removed from the page tables before an fsync; see
+     * {@link #fsync(MemorySegment)}.
+     */
     private static final long UNLOAD_BYTES_MIN = 128 << 10;
 
     /**
@@ -28,14 +31,18 @@ final class DiskFile implements StoreFile {
      */
     static final boolean IS_LINUX = System.getProperty("os.name").equals("Linux");
 
-    /** Allocated at its first use, and not by an initializer, whose failure would be final. */
+    /**
+     * A shared buffer of zeros. It is allocated at first use, because a failure in a static
+     * initializer would leave this class unusable.
+     */
     private static volatile @Nullable MemorySegment zeros;
 
     /**
-     * A successful fsync allocates nothing, so an {@link OutOfMemoryError} stands for the exception
-     * of a failed one. It must not be retried: the kernel reports a failure only once.
+     * Thrown in place of an {@link OutOfMemoryError} during an fsync. A successful fsync allocates
+     * nothing, so the error means that the fsync failed and its exception could not be allocated.
+     * The fsync must not be retried, because the kernel reports a failure only once.
      */
-    @SuppressWarnings("StaticAssignmentOfThrowable") // there is no memory when it is needed
+    @SuppressWarnings("StaticAssignmentOfThrowable") // preallocated for a full heap
     private static final IOException UNREPORTED =
             new IOException("an fsync failed, and no memory was left to report the reason");
 
@@ -43,7 +50,7 @@ final class DiskFile implements StoreFile {
     private final FileChannel channel;
     private final boolean isMappingSynced;
 
-    /** Null for a file without a name. */
+    /** Detects whether the file's path still refers to it. Null for an unnamed file. */
     private final @Nullable FileIdentity identity;
 
     DiskFile(String name, FileChannel channel) {
@@ -166,10 +173,11 @@ final class DiskFile implements StoreFile {
      * <p>Where an fsync does not cover mmap writes, the mapping is synced first. On macOS that
      * sends its pages to the disk, and the channel's sync then flushes the disk's cache.
      *
-     * <p>Where it does, the kernel write-protects each mapped page before writing it, and waits for
-     * every processor that runs a thread of this process (a TLB shootdown). A single busy thread
-     * makes a large fsync many times slower. So a large range is first removed from the page tables
-     * in one step. Its pages stay in the page cache and are mapped again on access.
+     * <p>Where an fsync covers mmap writes, the kernel write-protects each mapped page before
+     * writing it, and waits for every processor that runs a thread of this process (a TLB
+     * shootdown). A single busy thread makes a large fsync many times slower. So a large range is
+     * first removed from the page tables in one step. Its pages stay in the page cache and are
+     * mapped again on access.
      */
     @Override
     public void fsync(MemorySegment stored) throws IOException {
@@ -185,8 +193,8 @@ final class DiskFile implements StoreFile {
     public void unload(MemorySegment mapping) {
         try {
             mapping.unload();
-        } catch (Exception e) { // undeclared, but thrown for locked pages
-            // The pages stay mapped.
+        } catch (Exception e) {
+            // Locked pages cause an undeclared exception. They just stay mapped.
         }
     }
 

@@ -152,7 +152,7 @@ public final class DiskFileSystem implements FileSystem {
         List<String> names = new ArrayList<>();
         try (Stream<Path> entries = Files.list(path)) {
             for (Path entry : entries.toList()) {
-                // Unlike Files.isDirectory, this does not take an I/O error for absence.
+                // Files.isDirectory would hide an I/O error by returning false.
                 try {
                     String name = String.valueOf(entry.getFileName());
                     if (!SystemFiles.matches(name)

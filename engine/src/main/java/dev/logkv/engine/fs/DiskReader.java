@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class DiskReader implements PositionalReader {
 
-    /** Null on Windows, where a channel's executor must run a thread that awaits completions. */
+    /**
+     * Runs each read on the calling thread. Null, for the default executor, on Windows, where the
+     * executor must run a thread that awaits I/O completions.
+     */
     private static final @Nullable ExecutorService EXECUTOR =
             PageCache.IS_WINDOWS ? null : new CallerRuns();
 
@@ -47,7 +50,8 @@ final class DiskReader implements PositionalReader {
 
     /** Makes one read call. Returns the number of bytes, or -1 at the end of the file. */
     int read(long offset, ByteBuffer target) throws IOException {
-        // Keeps the write lock's holder on its carrier; see Scheduler.pinHolders.
+        // The monitor pins a virtual thread to its carrier during the wait, because the thread may
+        // hold the store's write lock; see Scheduler.pinHolders.
         synchronized (target) {
             return readAndWait(offset, target);
         }

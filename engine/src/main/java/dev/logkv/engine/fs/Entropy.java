@@ -9,9 +9,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The source of random ids. It is created at its first use, because that takes longer than opening
- * a small store. If no file descriptor is free then, the call throws {@link LogKVException.Io}, and
- * the next call tries again. Thread-safe.
+ * The source of random ids. Its generator is created at first use, because creating it takes longer
+ * than opening a small store. If no file descriptor is free then, the call throws {@link
+ * LogKVException.Io}, and the next call tries again. Thread-safe.
  */
 public final class Entropy {
 
@@ -26,14 +26,15 @@ public final class Entropy {
 
     /** Returns a random UUID of version 4. */
     public static UUID uuid() {
-        var ignored = source(); // the JDK's own source needs a descriptor too
+        // Fail recoverably if no file descriptor is free: UUID's own generator needs one too.
+        var ignored = source();
         return UUID.randomUUID();
     }
 
     private static synchronized SecureRandom source() {
         if (source == null) {
-            // The JDK's Security class reads this file. If it cannot, it stays unusable for the
-            // whole application.
+            // Check that the security configuration can be opened. If the JDK's Security class
+            // fails to read it, that class stays unusable for the whole application.
             Path file = Path.of(System.getProperty("java.home", ""), "conf/security/java.security");
             try {
                 if (Files.isReadable(file)) {

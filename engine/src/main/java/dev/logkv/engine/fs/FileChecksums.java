@@ -45,7 +45,10 @@ public final class FileChecksums {
                 .getInt(fill(offset, Integer.BYTES));
     }
 
-    /** Returns the index in the buffer of a few bytes, and reads them if necessary. */
+    /**
+     * Ensures that {@code count} bytes at a file offset are buffered, and returns their index in
+     * the buffer.
+     */
     private int fill(long offset, int count) throws IOException {
         if (offset < from || offset + count > to) {
             from = offset;

@@ -143,7 +143,10 @@ public final class FileFailure {
         };
     }
 
-    /** Keeps the OS's text in the message, because {@link FullDevice} matches it. */
+    /**
+     * Returns the message for a full disk. It includes the OS's text, by which {@link FullDevice}
+     * recognizes the error.
+     */
     private static String full(IOException failure) {
         String reason =
                 failure instanceof FileSystemException named

@@ -18,11 +18,15 @@ import org.jspecify.annotations.Nullable;
  */
 record FileIdentity(Path path, @Nullable Object key) {
 
-    /** Beyond the end of any file, because a lock on Windows blocks writes to its range. */
+    /**
+     * The offset of the byte that {@link #locksOverlap} locks. It is beyond the end of any file,
+     * because a lock on Windows blocks writes to its range.
+     */
     private static final long PROBED_BYTE = Long.MAX_VALUE - 1;
 
     /**
-     * Call this before opening the file: one that is replaced in between then counts as replaced.
+     * Returns the identity of the file at a path. Must be called before the file is opened, so that
+     * a replacement between the two steps is detected.
      */
     static FileIdentity of(Path path) throws IOException {
         return new FileIdentity(
@@ -39,8 +43,9 @@ record FileIdentity(Path path, @Nullable Object key) {
     }
 
     /**
-     * The JVM refuses overlapping locks on one file, which it identifies exactly on every system.
-     * Creation times would not do: NTFS passes them on to the next file of the same name.
+     * Returns whether the channel and the path refer to the same file, by locking the same byte
+     * through both. The JVM refuses the second lock exactly if the file is the same. Comparing
+     * creation times would not work: NTFS passes them on to the next file of the same name.
      */
     private boolean locksOverlap(FileChannel channel) throws IOException {
         synchronized (RangeLocks.JVM_MONITOR) {

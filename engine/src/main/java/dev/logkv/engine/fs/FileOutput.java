@@ -19,8 +19,8 @@ public final class FileOutput implements AutoCloseable {
     public static final int RESERVED_BYTES_MAX = 1 << 20;
 
     /**
-     * The buffer size for a large file. If a reservation does not fit, a full chunk is ready to
-     * write.
+     * The buffer size for a large file: one chunk plus the largest reservation. So whenever a
+     * reservation does not fit, the buffer contains a full chunk to write.
      */
     private static final int BUFFER_BYTES_MAX = StoreFile.CALL_BYTES + RESERVED_BYTES_MAX;
 
@@ -49,8 +49,8 @@ public final class FileOutput implements AutoCloseable {
     }
 
     /**
-     * Writes the rest with small calls. Linux caches and evicts the bytes of a call as a unit, so
-     * one page that is in use could otherwise keep megabytes in memory.
+     * Writes the rest of the file with small write calls. Linux caches and evicts the bytes of a
+     * call as a unit, so one page that is in use could otherwise keep megabytes in memory.
      */
     public void useSmallCalls() {
         callBytesMax = SMALL_CALL_BYTES;

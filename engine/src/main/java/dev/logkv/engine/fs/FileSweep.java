@@ -12,7 +12,7 @@ public interface FileSweep {
     /** Returned by {@link #verify} if the file may be corrupt. */
     long MISMATCH = -1;
 
-    /** Returns an offset for {@link #verify} at or after an arbitrary one. */
+    /** Returns an offset at or after the given one at which {@link #verify} can start. */
     default long startAfter(long offset) throws IOException {
         return offset;
     }
@@ -21,7 +21,8 @@ public interface FileSweep {
      * Verifies the parts that start in a range.
      *
      * @param from 0, or the result of an earlier call or of {@link #startAfter}
-     * @return the offset at which to continue, the file's length at its end, or {@link #MISMATCH}
+     * @return the offset at which to continue, the file's length if the whole file is done, or
+     *     {@link #MISMATCH}
      */
     long verify(StoreFile file, long from, long to) throws IOException;
 }

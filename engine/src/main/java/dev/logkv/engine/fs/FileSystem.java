@@ -20,7 +20,7 @@ public interface FileSystem {
 
     /**
      * Like {@link #openDirectory(Path)}, with a choice of owner. Directories that root creates get
-     * the owner of {@code like}, or else that of their parent, so that this user can open the
+     * the owner of {@code like}, or else that of their parent, so that this owner can open the
      * store.
      *
      * @param like the directory whose owner to use, or null
@@ -76,7 +76,7 @@ public interface FileSystem {
         return "";
     }
 
-    /** Returns the inode number of an existing directory, or 0 where there are none. */
+    /** Returns the inode number of an existing directory, or 0 if the file system has no inodes. */
     default long directoryNumber(Path path) throws IOException {
         return 0;
     }

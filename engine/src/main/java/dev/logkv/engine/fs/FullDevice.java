@@ -34,7 +34,7 @@ public final class FullDevice {
 
     private FullDevice() {}
 
-    /** Returns the error for something that is not even tried, because it cannot fit. */
+    /** Returns a disk-full error for a write that is rejected in advance because it cannot fit. */
     public static IOException error(String subject) {
         return new IOException(subject + ": " + MESSAGE);
     }

@@ -40,14 +40,20 @@ record Holder(
                     "(process (\\d{1,18})(?: since (\\S+))?, user .*, on host (.*?))"
                             + "(?: \\((boot .*), directory (\\S+)\\))?");
 
-    /** Without a mark the directory follows the user, where every release accepts any text. */
+    /**
+     * Matches the directory field of a line without a process mark. The field then follows the user
+     * name, where the parsers of all LogKV releases accept any text.
+     */
     private static final Pattern UNMARKED_DIRECTORY =
             Pattern.compile(", directory (\\S+)(?=, on host )");
 
     /** Tolerance for start times, which derive from the boot time and so shift with the clock. */
     private static final Duration CLOCK_MOVES = Duration.ofSeconds(1);
 
-    /** This process, without a directory. Computed once, because that reads many files. */
+    /**
+     * Lazily computes the identity of this process, without a directory. It is cached, because
+     * computing it reads many files.
+     */
     private static final class Present {
         static final Holder HOLDER = ask();
 
@@ -167,7 +173,10 @@ record Holder(
                 && Duration.between(since, start.get()).abs().compareTo(CLOCK_MOVES) <= 0;
     }
 
-    /** Asks the kernel, because a DNS lookup can take seconds on a misconfigured network. */
+    /**
+     * Returns the host name without a DNS lookup, which can take seconds on a misconfigured
+     * network.
+     */
     private static String hostName() {
         try {
             return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();

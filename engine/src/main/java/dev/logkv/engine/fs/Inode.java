@@ -106,7 +106,11 @@ record Inode(long device, long number, int links, int user, int group, Object ke
         }
     }
 
-    /** A hard-linked file was not just created: another of root's files was linked in its place. */
+    /**
+     * Returns whether this is a regular file with several hard links. Its owner must not be
+     * changed: it is not the newly created file, but another of root's files that was linked in its
+     * place.
+     */
     private boolean isLinkedFile(Path path) {
         return links > 1 && Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS);
     }

@@ -23,10 +23,11 @@ import org.jspecify.annotations.Nullable;
  * Excludes writers on other machines, which need not see this machine's OS locks. Thread-safe.
  *
  * <p>On a file system that is not known to be local, the holder of a {@link DirectoryLock} keeps a
- * {@link LeaseFile} and rewrites it every second. An opener watches the leases of other machines.
- * It is refused if one changes, and otherwise deletes them. A holder that was only paused finds its
- * file gone at its next check. So time decides only when to take over, and no clocks are compared
- * to decide who may write. On a local file system there is neither a file nor a thread.
+ * {@link LeaseFile} and rewrites it every second. A process that opens the directory watches the
+ * leases of other machines for ten seconds. If a lease changes, the open fails. Otherwise the
+ * process deletes those leases. A holder that was only paused finds its file gone at its next
+ * check. So time decides only when to take over, and no clocks are compared to decide who may
+ * write. On a local file system there is neither a file nor a thread.
  *
  * <p>Each holder has a file of its own, for two reasons. A late renewal cannot overwrite what the
  * successor has written. And the file can be opened anew for each access, which makes the client of
@@ -38,13 +39,19 @@ final class Lease implements AutoCloseable {
 
     private static final long POLL_NANOS = RENEWAL_NANOS / 4;
 
-    /** Ten seconds, which outlasts most pauses of a JVM. Shared between releases: never lower. */
+    /**
+     * The number of polls after which an unchanged lease counts as abandoned. They take ten
+     * seconds, which outlasts most JVM pauses. Other LogKV releases rely on it: never lower.
+     */
     static final int POLLS = 40;
 
-    /** The leases of one process stop within this time of each other when it dies. */
+    /** The maximum difference between the last renewal times of a dead process's leases. */
     private static final Duration STOP_SPREAD = Duration.ofSeconds(2);
 
-    /** The last lease that was watched in vain, so that a process's stores need one wait in all. */
+    /**
+     * The last lease that was found abandoned. Leases of the same process that stopped at the same
+     * time are not watched again, so taking over several stores needs only one wait.
+     */
     private static volatile @Nullable LeaseFile lastSilent;
 
     private final @Nullable Inode inode;
@@ -75,11 +82,11 @@ final class Lease implements AutoCloseable {
     }
 
     /**
-     * Waits until no other machine renews a lease, and returns one that is not yet claimed.
+     * Waits until no other machine renews a lease, and returns a new lease that is not yet claimed.
      *
      * @param given the directory as the caller has named it
      * @param inode null on Windows, whose network file systems share locks
-     * @throws LogKVException.Locked if another machine has the directory
+     * @throws LogKVException.Locked if another machine has locked the directory
      */
     static Lease await(Path given, Path directory, @Nullable Inode inode, Mounts mounts)
             throws IOException {
@@ -89,7 +96,9 @@ final class Lease implements AutoCloseable {
         boolean isShared = !mounts.isLocal(directory);
         List<LeaseFile> found = LeaseFile.foreign(directory, inode);
         List<LeaseFile> watched = new ArrayList<>(found);
-        // A local directory may be exported, but its modification times are then this machine's.
+        // Do not wait for leases that are known to be abandoned. In a local directory, which may be
+        // exported to other machines, a lease's age is reliable, because this machine sets the
+        // modification times.
         watched.removeIf(lease -> (!isShared && !lease.isRecent()) || hasStoppedWithLast(lease));
         for (int poll = 0; poll < POLLS && !watched.isEmpty(); poll++) {
             mounts.pause(POLL_NANOS);
@@ -123,7 +132,8 @@ final class Lease implements AutoCloseable {
      * Creates this lease and deletes all others. The caller must hold the OS lock. Of two machines
      * that claim at once, at least one sees the other's file.
      *
-     * @return false, having changed nothing, if another machine has come since {@link #await}
+     * @return false, having changed nothing, if another machine has created a lease since {@link
+     *     #await}
      */
     synchronized boolean claim() throws IOException {
         if (inode == null) {
@@ -159,7 +169,10 @@ final class Lease implements AutoCloseable {
         thread.start();
     }
 
-    /** On a full disk the store must open, so that space can be freed. Renewals then try again. */
+    /**
+     * Creates the lease file. A full disk is ignored, because the store must open so that space can
+     * be freed. Each renewal then retries the creation.
+     */
     private void createFile(Inode owner) throws IOException {
         try {
             Files.createFile(file(), DiskFileSystem.ownerOnly(directory, "rw-------"));
@@ -180,20 +193,27 @@ final class Lease implements AutoCloseable {
         return lease != null && lease.isForeign(here);
     }
 
-    /** The thread is the lease's own, so that no busy pool and no other mount can delay it. */
+    /**
+     * Renews the lease every second until it is closed. Each lease has its own thread for this, so
+     * that neither a busy pool nor another slow mount can delay a renewal.
+     */
     private void keepRenewing() {
         while (Thread.currentThread().equals(renewer)) {
             LockSupport.parkNanos(RENEWAL_NANOS);
-            var ignored = Thread.interrupted(); // or it would close the channel
+            // Clear any interrupt, which would close the channel.
+            var ignored = Thread.interrupted();
             try {
                 renew();
             } catch (RuntimeException | VirtualMachineError e) {
-                // A shortage of memory, in one of its wrappers. The next renewal may succeed.
+                // An OutOfMemoryError, possibly wrapped. The next renewal may succeed.
             }
         }
     }
 
-    /** Rewrites the file, but never creates it again: a lease that was taken stays lost. */
+    /**
+     * Rewrites the lease file. A file that another process has deleted is not recreated, so a lost
+     * lease stays lost.
+     */
     synchronized void renew() {
         if (renewer == null) {
             return;
@@ -229,7 +249,8 @@ final class Lease implements AutoCloseable {
         } catch (NoSuchFileException e) {
             return true;
         } catch (IOException e) {
-            return Files.notExists(file()); // perhaps cached, but it needs no descriptor
+            // Fall back to a check that needs no file descriptor, but whose result may be cached.
+            return Files.notExists(file());
         }
     }
 
@@ -243,7 +264,7 @@ final class Lease implements AutoCloseable {
         return silent.isEmpty() ? null : silent.getFirst().words();
     }
 
-    /** Follows the directory to its new path. */
+    /** Records the directory's new path after a rename. */
     void movedTo(Path path) {
         directory = path;
     }

@@ -20,17 +20,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * The file of a {@link Lease}, as it was read at one time. Format: docs/format/lock.md.
  *
- * @param text changes with each renewal
+ * @param text the file's content, which changes with each renewal
  * @param renewed the modification time, usually by the clock of the file server
  */
 record LeaseFile(Path path, String text, Instant renewed, Inode inode) {
 
-    /** The start of the name, which a random id follows. On disk: never change. */
+    /** The prefix of a lease's file name, followed by a random id. On disk: never change. */
     static final String PREFIX = ".logkv-lease-";
 
     private static final int TEXT_BYTES_MAX = 1024;
 
-    /** Far longer than a renewal takes, and than clocks usually differ. */
+    /**
+     * The age up to which a lease counts as recently renewed. It far exceeds both the renewal
+     * interval and the usual clock skew.
+     */
     private static final Duration RECENT = Duration.ofMinutes(1);
 
     /** Returns the content after a number of renewals. Its length is constant. */
@@ -52,7 +55,7 @@ record LeaseFile(Path path, String text, Instant renewed, Inode inode) {
         return paths;
     }
 
-    /** Reads the leases of a directory whose holders do not share the locks of this mount. */
+    /** Reads the {@linkplain #isForeign foreign} leases of a directory. */
     static List<LeaseFile> foreign(Path directory, Inode inode) throws IOException {
         List<LeaseFile> leases = new ArrayList<>();
         for (Path path : list(directory)) {
@@ -64,7 +67,10 @@ record LeaseFile(Path path, String text, Instant renewed, Inode inode) {
         return leases;
     }
 
-    /** Reads a lease through a new descriptor, past the client's caches; null if it is gone. */
+    /**
+     * Reads a lease, or returns null if it is gone. Opening the file anew bypasses the caches of a
+     * network file system's client.
+     */
     static @Nullable LeaseFile read(Path path) throws IOException {
         try (InputStream in = Files.newInputStream(path, NOFOLLOW_LINKS)) {
             String text = new String(in.readNBytes(TEXT_BYTES_MAX), StandardCharsets.UTF_8);
@@ -77,8 +83,9 @@ record LeaseFile(Path path, String text, Instant renewed, Inode inode) {
     }
 
     /**
-     * Returns whether the OS lock says nothing about the holder. A lease in a copy made of hard
-     * links is not foreign: it is renewed, but for the original.
+     * Returns whether the holder may use another machine or mount, so that its OS lock may be
+     * invisible here. A lease file in a hard-linked copy of a store is not foreign, because its
+     * renewals concern the original directory.
      */
     boolean isForeign(Inode directory) {
         Holder holder = holder();
@@ -98,7 +105,7 @@ record LeaseFile(Path path, String text, Instant renewed, Inode inode) {
         return holder == null ? "a process on another machine" : holder.words();
     }
 
-    /** Returns whether it was renewed within about a minute, by this machine's clock. */
+    /** Returns whether the lease was renewed within about a minute, by this machine's clock. */
     boolean isRecent() {
         return renewed.plus(RECENT).toEpochMilli() > System.currentTimeMillis();
     }

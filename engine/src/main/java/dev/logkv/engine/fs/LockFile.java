@@ -34,7 +34,10 @@ final class LockFile implements AutoCloseable {
      */
     private static final long LOCKED_BYTE = 1 << 30;
 
-    /** Does not follow symbolic links: a planted link could make root overwrite any file. */
+    /**
+     * The options for opening the lock file. Symbolic links are not followed, because a planted
+     * link could make root overwrite any file.
+     */
     private static final Set<OpenOption> OPTIONS =
             Set.of(
                     StandardOpenOption.READ,
@@ -51,8 +54,8 @@ final class LockFile implements AutoCloseable {
     private final FileChannel channel;
 
     /**
-     * For reads on any thread; unlike a channel, it is not closed by an interrupt. Null if
-     * unavailable, as on Windows, where it would prevent the file's deletion.
+     * A second descriptor, for reads on any thread; unlike a channel, it is not closed by an
+     * interrupt. Null if unavailable, as on Windows, where it would prevent the file's deletion.
      */
     private final @Nullable RandomAccessFile reader;
 

@@ -22,7 +22,10 @@ public final class MemoryFileSystem implements FileSystem {
 
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
 
-    /** Containers often have 64 MiB, which is too little to test with. */
+    /**
+     * The minimum free space for using {@code /dev/shm}. Containers often have only 64 MiB there,
+     * which is too little even for tests.
+     */
     private static final long SHARED_MEMORY_BYTES_MIN = 512L << 20;
 
     private final Path ground = ground();

@@ -31,8 +31,8 @@ class Mounts {
     /**
      * Returns whether a directory is known to be on a local file system.
      *
-     * <p>On Linux the JDK looks a mount up by its path, and finds the lowest of those that are
-     * stacked there. The directory's device number identifies the one that serves it.
+     * <p>On Linux the mount is looked up by the directory's device number. The JDK looks it up by
+     * path, and so finds the hidden, lowest mount if several are stacked at one mount point.
      */
     boolean isLocal(Path directory) {
         try {
@@ -72,7 +72,7 @@ class Mounts {
         return LOCAL.contains(type.toLowerCase(Locale.ROOT));
     }
 
-    /** Waits for other machines, for at least this many nanoseconds. */
+    /** Sleeps for at least the given time, between two polls of other machines' leases. */
     void pause(long nanos) {
         long end = System.nanoTime() + nanos;
         for (long left = nanos; left > 0; left = end - System.nanoTime()) {

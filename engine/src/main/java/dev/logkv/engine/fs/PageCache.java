@@ -11,7 +11,7 @@ final class PageCache {
     /** Maximum bytes per read call. Chunks that are already resident are skipped. */
     private static final int PIECE_BYTES = 64 << 10;
 
-    /** Windows always reports pages as not resident. */
+    /** Whether this is Windows, which always reports pages as not resident. */
     static final boolean IS_WINDOWS = System.getProperty("os.name").startsWith("Windows");
 
     private PageCache() {}

@@ -7,20 +7,29 @@ import java.util.Map;
 /**
  * A limit on the total size of a directory's files. Thread-safe.
  *
- * <p>A store needs free space to shrink. One that was written without the limit may therefore
- * <i>borrow</i> space beyond it, until it has fitted once.
+ * <p>A store needs free space to shrink. A store that was written without the limit may therefore
+ * <i>borrow</i> space beyond the limit. This loan ends the first time that the store fits within
+ * the limit.
  */
 public final class Quota {
     /** The usual unit in which a file system allocates space. */
     private static final long BLOCK_BYTES = 4 << 10;
 
-    /** An allowance for the directory's own blocks, its lock files and other processes' holds. */
+    /**
+     * An allowance for the directory's own blocks, its lock files and other processes' {@code
+     * *.hold} files.
+     */
     private static final long OVERHEAD_BYTES = 128 << 10;
 
-    /** What a store may borrow per byte that it has: compactions reserve twice their input. */
+    /**
+     * The size of the loan, as a multiple of the size of the existing files. It must cover
+     * compactions, which reserve twice the size of their input.
+     */
     private static final int LOAN_FACTOR = 4;
 
-    /** The space of one file, whatever its name. Guarded by the quota. */
+    /**
+     * The space charged to one file, which follows the file through renames. Guarded by the quota.
+     */
     static final class Account {
         private long bytes;
         private boolean isDeleted;
@@ -45,7 +54,7 @@ public final class Quota {
         return lends;
     }
 
-    /** Enforces the limit from now on, if that leaves some space free. */
+    /** Ends the loan permanently if at least {@code bytes} are free below the limit. */
     public synchronized void endLoanIfFree(long bytes) {
         lends &= ownFreeBytes() < bytes;
     }
@@ -71,7 +80,10 @@ public final class Quota {
         return accounts.computeIfAbsent(name, ignored -> new Account());
     }
 
-    /** Must precede a write that ends at an offset. Fails as a full disk does. */
+    /**
+     * Charges a file for growing to the offset {@code end}. Must be called before the write. Throws
+     * a disk-full error if the quota would be exceeded.
+     */
     synchronized void charge(Account account, long end) throws IOException {
         long more = inBlocks(end) - account.bytes;
         if (more > 0 && !account.isDeleted) {

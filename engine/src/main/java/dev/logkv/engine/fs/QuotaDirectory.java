@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record QuotaDirectory(Directory directory, Quota quota) implements Directory {
 
-    /** Limits a directory, which the caller has locked. */
+    /**
+     * Wraps a directory in a quota, and counts its existing files. The caller must have locked the
+     * directory.
+     */
     public static Directory of(Directory directory, long bytesMax) throws IOException {
         var quota = new Quota(bytesMax);
         for (String name : directory.list()) {

@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
  * are in docs/format/lock.md. Thread-safe, and not affected by interrupts.
  *
  * <p>A JVM refuses overlapping locks even if both are shared, and copies of this class in different
- * class loaders have no common state. So each copy takes a shared lock on one free byte of a range,
- * and an exclusive lock on all of it.
+ * class loaders have no common state. So a copy locks just one free byte of a range for a shared
+ * lock, and the whole range for an exclusive lock.
  *
  * <p>POSIX drops all of a process's locks on a file when it closes any channel on it. So a copy
  * that holds locks also locks a byte of the range {@link #IN_USE}, and channels are closed only
- * when no copy does.
+ * when no copy has a lock in that range.
  */
 final class RangeLocks {
 
@@ -48,14 +48,20 @@ final class RangeLocks {
     private static final long IN_USE = 1;
     private static final long FIRST_NAMED = 2;
 
-    /** A class loader locks at most three bytes of a shared range. Never change. */
+    /**
+     * The length of each lock range. A class loader locks at most three bytes of a shared range.
+     * Never change.
+     */
     private static final int RANGE_BYTES = 256;
 
-    /** By inode, or by path where there are none. All state is guarded by the monitor. */
+    /**
+     * The open lock files, by inode, or by path if there are no inodes. All state is guarded by
+     * {@link #JVM_MONITOR}.
+     */
     private static final Map<Object, RangeLocks> OPEN = new HashMap<>();
 
     private static final class Grant {
-        /** Null only while it is being taken. */
+        /** The OS lock. Null only while it is being taken. */
         @Nullable FileLock lock;
 
         final Set<Object> holders = new HashSet<>();
@@ -150,7 +156,10 @@ final class RangeLocks {
                 DiskFileSystem.ownerOnly(path, "rw-------"));
     }
 
-    /** Allocates nothing once it has a new lock, which a full heap would then leave taken. */
+    /**
+     * Locks a range, or returns null if a conflicting lock is held. All objects are allocated
+     * before a new OS lock is taken, so that an {@link OutOfMemoryError} cannot leak the lock.
+     */
     private @Nullable NamedLock grant(Path path, Long range, Mode mode) throws IOException {
         if (inUse == null) {
             inUse = lockOneByte(IN_USE);
@@ -181,8 +190,9 @@ final class RangeLocks {
     }
 
     /**
-     * Locks a fresh byte, since the process may have lost the first one unnoticed. Releasing and
-     * relocking the first would leave a window without a lock.
+     * Renews a shared lock by locking another byte of its range, and returns whether that
+     * succeeded. POSIX may have silently dropped the original lock. Releasing and relocking the
+     * original byte would leave a window without a lock.
      */
     private boolean renew(Grant grant, long range) throws IOException {
         try (FileLock ignored = grant.renewal) {
@@ -227,7 +237,10 @@ final class RangeLocks {
         }
     }
 
-    /** Includes files that had to stay open for another class loader earlier. */
+    /**
+     * Closes all lock files in which no class loader holds a lock, including files that an earlier
+     * call had to leave open.
+     */
     private static void closeUnused() throws IOException {
         for (RangeLocks file : List.copyOf(OPEN.values())) {
             if (file.grants.isEmpty() && !file.isUsedByAnotherLoader()) {

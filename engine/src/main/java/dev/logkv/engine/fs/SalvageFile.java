@@ -77,7 +77,8 @@ final class SalvageFile implements StoreFile {
             try {
                 return file.map(bytes, false, arena);
             } catch (FileFailure.Unmappable e) {
-                // Unchecked, or a repair would give up an intact file as unreadable.
+                // Throw an unchecked exception. A repair would take an IOException to mean that
+                // this intact file is unreadable, and give it up.
                 throw new LogKVException.Io(String.valueOf(e.getMessage()), e);
             }
         }

@@ -3,10 +3,13 @@ package dev.logkv.engine.fs;
 import java.util.Locale;
 import java.util.Set;
 
-/** The rule of {@link dev.logkv.LogKV#isSystemFile}. No file of LogKV may have such a name. */
+/**
+ * Recognizes files that the OS or other tools add to a directory; see {@link
+ * dev.logkv.LogKV#isSystemFile}. No file of LogKV may have such a name.
+ */
 public final class SystemFiles {
 
-    /** In lower case, because Windows and macOS ignore it. */
+    /** The names of system files, in lower case. Matching ignores case, as Windows and macOS do. */
     private static final Set<String> NAMES =
             Set.of(
                     ("lost+found/system volume information/$recycle.bin/thumbs.db/desktop.ini"
@@ -15,8 +18,8 @@ public final class SystemFiles {
                             .split("/", -1));
 
     /**
-     * AppleDouble files, Kubernetes's projections, trash folders, and the deleted but open files of
-     * NFS and FUSE.
+     * The name prefixes of AppleDouble files, Kubernetes's projected volumes, trash folders, and
+     * the deleted but open files of NFS and FUSE.
      */
     private static final String[] PREFIXES = {"._", "..", ".trash", ".nfs", ".fuse_hidden"};
 

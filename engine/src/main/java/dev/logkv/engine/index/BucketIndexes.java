@@ -102,9 +102,9 @@ final class BucketIndexes {
     }
 
     /**
-     * Switches the layout to the declarations of a new handle if its indexes are already active and
-     * need no work, and returns whether it did. Writers use the newest handle's codecs, because
-     * those can decode the most records.
+     * Switches the layout to a new handle's index declarations. Returns false, and changes nothing,
+     * if any of these indexes is inactive or must first be checked or built. Writers use the newest
+     * handle's codecs, because those can decode the most records.
      */
     boolean tryTakeOver(List<IndexTrust> indexes) {
         synchronized (bucket) {

@@ -27,14 +27,14 @@ public record History(List<CodecRow> schemas, int migration, @Nullable Run run) 
      * The progress of one rewrite of a bucket's records by one or more migrations.
      *
      * @param number the bucket's migration number once the run is complete, negated if the run
-     *     chains several functions. Release 0cce96be, which would apply only the first, then
-     *     refuses to resume it
-     * @param function the number of the first migration whose function it applies
-     * @param target the schemas that it writes
-     * @param store the id of the store in which it began
+     *     chains several functions. The negative number keeps LogKV release 0cce96be, which would
+     *     apply only the first function, from resuming the run
+     * @param function the number of the first migration whose function the run applies
+     * @param target the schemas that the run writes
+     * @param store the id of the store in which the run began
      * @param earlier the {@code sequence} of the previous run in that store, or 0
-     * @param sequence the last sequence number of that store before it began
-     * @param next the first key that it has not rewritten, or null once it is complete
+     * @param sequence the last sequence number of that store before the run began
+     * @param next the first key not yet rewritten, or null once the run is complete
      */
     @SuppressWarnings("ArrayRecordComponent") // equals is never called
     public record Run(

@@ -31,8 +31,9 @@ final class Ids implements KeyObserver {
     private static final int AHEAD_MAX = 1023;
 
     /**
-     * A reservation extends at least a millionth of the id beyond the id. If keys are epoch
-     * timestamps, in any unit, the id row is thus written about once per half hour.
+     * The divisor that sets the minimum size of a reservation: the id row is raised to at least
+     * {@code id + id / AHEAD_PART}. If keys are epoch timestamps, in any unit, the row is thus
+     * written about once per half hour.
      */
     private static final int AHEAD_PART = 1_000_000;
 

@@ -30,7 +30,10 @@ final class IndexBuild implements Steps.Work {
     /** Whether a record could not be decoded, and was left out. */
     private boolean hasOmitted;
 
-    /** Prepares a build that continues at the least position that one of the indexes has saved. */
+    /**
+     * Prepares a build, which resumes at the lowest record key that any of the indexes has saved as
+     * its progress.
+     */
     IndexBuild(StoredBucket bucket, List<ActiveIndex> indexes) {
         this.bucket = bucket;
         this.indexes = indexes;

@@ -98,7 +98,10 @@ final class IndexDeclaration {
         return order.schema().hasFunction();
     }
 
-    /** Returns whether a stored index was built or compared with the same codecs. */
+    /**
+     * Returns whether a stored index was built with this declaration's codecs, or was verified
+     * against the records with them.
+     */
     boolean hasFingerprintOf(IndexRow row) {
         return row.keys().equals(stamp);
     }

@@ -31,8 +31,8 @@ final class IndexTrust {
     private final AtomicInteger acceptedId = new AtomicInteger();
 
     /**
-     * Whether a record that the open sampled had no index entry. A matching fingerprint is then not
-     * enough to trust the index.
+     * Whether the sample of records that was checked at open included a record without its index
+     * entry. A matching fingerprint is then not enough to trust the index.
      */
     private volatile boolean hasFailedSample;
 
@@ -74,7 +74,7 @@ final class IndexTrust {
     }
 
     private void accept(IndexRow row) {
-        if (row.id() > acceptedId.get()) { // a snapshot may have an older index
+        if (row.id() > acceptedId.get()) { // never go back: a snapshot may see an older index
             acceptedId.accumulateAndGet(row.id(), Math::max);
         }
     }

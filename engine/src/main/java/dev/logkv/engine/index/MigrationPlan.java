@@ -148,10 +148,10 @@ final class MigrationPlan<K, V> {
     }
 
     /**
-     * Returns a message if the conversion skips a later jump whose input is the current record
-     * type, otherwise null. Only the first pending jump runs, so it must include the work of later
-     * jumps. The compiler forces that update when the record type changes. If the type stays the
-     * same, the later jump's work may silently be missing.
+     * Returns a message if the work of a later jump may be lost, otherwise null. Only the first
+     * pending jump runs, so it must include the work of later jumps. The compiler forces that
+     * update when the record type changes. If the type stays the same, nothing forces it, so this
+     * method reports a skipped jump whose input is the current record type.
      *
      * @param converted a sample value that the conversion has produced
      */

@@ -51,8 +51,8 @@ public final class Rows {
         }
 
         /**
-         * Returns these schemas without notes, and marked as recorded by a LogKV release that did
-         * not support notes.
+         * Returns these schemas without their notes (annotations such as an enum's constants), and
+         * marked as recorded by a LogKV release that did not support notes.
          */
         CodecRow bare() {
             CodecRow plain = plain();

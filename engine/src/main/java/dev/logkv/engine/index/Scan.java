@@ -51,7 +51,7 @@ final class Scan<K, V> implements AutoCloseable {
     private final @Nullable Transaction transaction;
     private final BucketReader records;
 
-    /** The snapshot that this scan has taken, or null. */
+    /** The snapshot that this scan has taken and must close, or null. */
     private final @Nullable Snapshot own;
 
     private final byte[] prefix;
@@ -189,8 +189,9 @@ final class Scan<K, V> implements AutoCloseable {
     }
 
     /**
-     * Returns whether the current record was already returned under another index key, and the
-     * transaction has changed it since. Skipping it keeps an update loop from revisiting records.
+     * Returns whether to skip the current record, because it was already returned under another
+     * index key and the transaction has changed it since. This keeps an update loop from revisiting
+     * records.
      */
     private boolean isRepeated() {
         if (returned == null) {

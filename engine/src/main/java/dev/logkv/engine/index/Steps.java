@@ -21,13 +21,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class Steps {
 
-    /** The work of a pass. What it writes for a record must expire with that record. */
+    /**
+     * The work of a pass. Any entry that it writes for a record must have that record's expiry
+     * time.
+     */
     interface Work {
 
         /** Handles a record, and returns the size of its writes in bytes. */
         long visit(Transaction transaction, Entry record);
 
-        /** Saves the key at which the next step starts, which is null after the last. */
+        /** Saves the key at which the next step starts, which is null after the last step. */
         void save(Transaction transaction, byte @Nullable [] next);
     }
 

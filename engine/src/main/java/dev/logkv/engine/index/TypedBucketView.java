@@ -408,7 +408,7 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
         };
     }
 
-    /** Returns the codecs for what was written at a sequence number. */
+    /** Returns the codecs that decode a record written at the given sequence number. */
     private RecordCodecs<K, V> codecsAt(long sequence) {
         History history = bucket.history();
         codecs.check(history);

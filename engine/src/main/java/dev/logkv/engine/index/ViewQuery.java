@@ -204,7 +204,10 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
         return with(range.isReversed() ? both.reversed() : both);
     }
 
-    /** Returns the greater bound for a sign of 1, and the lesser for -1. Null is no bound. */
+    /**
+     * Returns the greater of two bounds if {@code sign} is 1, and the lesser if it is -1. A null
+     * bound is ignored.
+     */
     private static byte @Nullable [] tighter(
             byte @Nullable [] one, byte @Nullable [] other, int sign) {
         if (one == null || other == null) {
@@ -439,8 +442,8 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
         try {
             value = view.codecs.decode(key, stored.value());
         } catch (RuntimeException e) {
-            // The scan selected this record, and it is undecodable, so no typed write has replaced
-            // it since.
+            // Treat an undecodable record as still selected. It must be the record that the scan
+            // saw, because a typed write since then would have stored a decodable one.
             return true;
         }
         return (condition == null || condition.test(value))

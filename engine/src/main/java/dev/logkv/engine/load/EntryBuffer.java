@@ -94,7 +94,7 @@ final class EntryBuffer implements AutoCloseable {
         count--;
     }
 
-    /** Moves the last put into an empty buffer. */
+    /** Clears {@code next}, grows it if necessary, and moves this buffer's last put into it. */
     void moveLastTo(EntryBuffer next) {
         long length = end - last;
         next.clear();

@@ -89,7 +89,11 @@ public final class LoadInput implements AutoCloseable {
         lastKeyBytes = key.length;
     }
 
-    /** For sorted input, the last entry is held back, because the next one may overwrite it. */
+    /**
+     * Makes room for an entry, by submitting the current buffer or growing it. For sorted input,
+     * the last entry moves to the next buffer instead of being submitted, because a later entry
+     * with the same key must be able to replace it.
+     */
     private void makeRoom(byte[] key, byte[] value) {
         if (isOrdered && filling.count() > 1) {
             target.await(other);

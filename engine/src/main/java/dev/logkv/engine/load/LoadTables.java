@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LoadTables implements AutoCloseable {
 
-    /** A single snapshot that sees everything. */
+    /** The snapshot list for {@link Retention}: a single snapshot that sees every entry. */
     private static final long[] EVERYTHING = {Long.MAX_VALUE};
 
     /** Runs file I/O, and translates its failures to public exceptions. */
@@ -58,8 +58,8 @@ final class LoadTables implements AutoCloseable {
     private final List<VersionChange.AddSegment> segments = new ArrayList<>();
 
     /**
-     * The number of entries since the first that was out of order, inclusive. Owned by the loading
-     * thread.
+     * The number of entries that need sorting: the first out-of-order entry and all later ones.
+     * Used only by the loading thread.
      */
     private long sorted;
 
@@ -203,11 +203,14 @@ final class LoadTables implements AutoCloseable {
 
     private void finish(TableOutputs outputs) throws IOException {
         List<TableMeta> written = outputs.finish(null);
-        synchronized (this) { // record them first, so that a failure deletes them
+        // Record the files before the sync, so that close() deletes them if it fails.
+        synchronized (this) {
             tables.addAll(written);
             segments.addAll(outputs.segments());
         }
-        tools.directory().sync(); // an unrelated failed sync must not lose these directory entries
+        // Make the new files' directory entries durable now. Otherwise another thread's directory
+        // sync could fail and lose them, without this load seeing the error.
+        tools.directory().sync();
     }
 
     /** Returns whether the tables are in their final order and need no merge. */

@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
 public final class Loads {
 
     /**
-     * How far a load's sequence number is ahead of the store's. It is written into each entry up
-     * front, and must exceed the sequence numbers of all concurrent writes.
+     * How far a load's sequence number is ahead of the store's. The load's number is written into
+     * each entry up front, and must exceed the sequence numbers of all concurrent writes.
      */
     private static final long AHEAD = 1L << 32;
 
-    /** The divisor of the memory budget that gives the size of each of the two sort buffers. */
+    /** Each of the two sort buffers gets 1/8 of the memory budget, within the limits below. */
     private static final int SORTED_PART = 8;
 
     private static final long BUFFER_BYTES_MIN = 1 << 20;

@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class OpenLoad implements LoadInput.Target, AutoCloseable {
 
-    /** One thread writes while the disk absorbs the output of the other two. */
+    /**
+     * The number of worker threads. One can build a table while the other two wait for the disk.
+     */
     private static final int THREADS = 3;
 
     /** The number of merge threads; merging is mostly CPU-bound. */
@@ -93,7 +95,8 @@ final class OpenLoad implements LoadInput.Target, AutoCloseable {
 
     /** Waits for all running tasks, ignoring their outcomes. */
     void settle() {
-        for (int i = 0; i < THREADS; i++) { // without allocating
+        // An indexed loop allocates no iterator, so it works on a full heap.
+        for (int i = 0; i < THREADS; i++) {
             workers.get(i).settle();
         }
     }
@@ -110,7 +113,8 @@ final class OpenLoad implements LoadInput.Target, AutoCloseable {
             progress.await(
                     scheduler, CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new)));
         } finally {
-            settle(); // before their input is closed
+            // Wait for the workers, because the caller then closes the tables that they read.
+            settle();
         }
     }
 

@@ -29,9 +29,9 @@ public record BlankSegment(
     }
 
     /**
-     * Probes the first page after an mmap write to it has failed: a write call reports the reason,
-     * which the fault does not. Overwrites the zero after the header with a zero. Engine threads
-     * only.
+     * Finds out why an mmap write to the first page has failed, by writing to that page with a
+     * write call. Unlike the memory fault, the call throws an exception with the reason. The file's
+     * content does not change. Engine threads only.
      */
     public void tryHeader() throws IOException {
         MappedStores.tryPages(file, SegmentHeader.BYTES, SegmentHeader.BYTES + 1);

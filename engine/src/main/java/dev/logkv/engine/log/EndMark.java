@@ -3,9 +3,9 @@ package dev.logkv.engine.log;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Builds the mark (empty record) that ends a truncated or copied log. The mark is a witness that
- * everything before it is durable. Without it, recovery would mistake corruption there for a torn
- * tail.
+ * Builds the mark (empty record) that ends a truncated or copied log. The mark proves to recovery
+ * that everything before it is durable. Without it, recovery would mistake corruption there for a
+ * torn tail.
  */
 public final class EndMark {
 

@@ -220,9 +220,9 @@ public final class Log {
     }
 
     /**
-     * Probes the pages of the started record after an mmap write has failed: a write call reports
-     * the reason, which the fault does not. Writes one zero per page and leaves the log unchanged.
-     * Engine threads only.
+     * Finds out why an mmap write of the started record has failed, by writing one zero to each of
+     * its pages with write calls. Unlike the memory fault, a call throws an exception with the
+     * reason. The log does not change. Engine threads only.
      */
     public void tryRoom() throws IOException {
         active.tryRoom(encoder.recordBytes());

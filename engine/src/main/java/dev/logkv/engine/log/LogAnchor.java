@@ -67,8 +67,8 @@ public record LogAnchor(
     }
 
     /**
-     * Explicit because bootstrapping a record's generated method takes longer than opening a small
-     * store.
+     * Compares all components. It is written out because the first call of a record's generated
+     * {@code equals} takes longer than opening a small store.
      */
     @Override
     public boolean equals(@Nullable Object other) {

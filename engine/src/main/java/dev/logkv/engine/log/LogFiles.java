@@ -46,7 +46,10 @@ public interface LogFiles {
         }
     }
 
-    /** Fsyncs a segment that another process wrote. A deleted one is durable in tables. */
+    /**
+     * Fsyncs a segment that another process wrote. Does nothing if the segment was deleted, because
+     * its data is then durable in tables.
+     */
     default void fsync(long number) throws IOException {
         try (StoreFile file = open(number)) {
             if (file != null && file.fsyncCoversMappings()) {
@@ -77,7 +80,8 @@ public interface LogFiles {
                 if (file != null || number != LogAnchor.FIRST.number()) {
                     return file;
                 }
-                // Recovery renames the segment of an empty store away and back.
+                // Recovery briefly gives an empty store's first segment its temporary name. Try
+                // that name, and then the regular name again.
                 if (SegmentFiles.isFirstUnnamed(directory.list())) {
                     file = directory.openIfPresent(SegmentFiles.unfinishedName(number));
                 }

@@ -25,8 +25,8 @@ final class MappedStores {
     private MappedStores() {}
 
     /**
-     * Touches the same pages as {@link Segment} does before an append, but with write calls, which
-     * report why they fail.
+     * Writes one zero to each page of a range with write calls. If a page has rejected an mmap
+     * write, the call throws an exception with the reason.
      */
     static void tryPages(StoreFile file, long from, long to) throws IOException {
         MemorySegment zero = MemorySegment.ofArray(new byte[1]);

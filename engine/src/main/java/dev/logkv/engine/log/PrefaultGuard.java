@@ -47,14 +47,14 @@ final class PrefaultGuard {
         long next = pageFrom(end + STEP_BYTES);
         taken = next;
         while (touched < next) {
-            pause(); // the page faults would take as long
+            pause(); // Waiting costs nothing: faulting these pages in here would take just as long.
         }
         return next;
     }
 
     /**
-     * Prefaults the part of a range that the writer has not claimed, whose content is irrelevant.
-     * Zeros it with write calls, then writes one byte per page through the mapping.
+     * Prefaults the part of a range that the writer has not claimed. That part holds no live data,
+     * so this method zeros it with write calls, then writes one byte per page through the mapping.
      *
      * <p>The write calls go first because they do the waiting, for example for locked pages,
      * without blocking other threads. A thread that waits in a page fault delays every garbage
@@ -100,7 +100,10 @@ final class PrefaultGuard {
         }
     }
 
-    /** The monitor keeps the write lock's holder on its carrier; see Scheduler.pinHolders. */
+    /**
+     * Sleeps briefly. The method is synchronized so that a virtual thread that holds the write lock
+     * stays on its carrier thread; see {@code Scheduler.pinHolders}.
+     */
     private synchronized void pause() {
         LockSupport.parkNanos(WAIT_NANOS);
     }

@@ -23,12 +23,16 @@ import org.jspecify.annotations.Nullable;
 public final class RecordScanner {
 
     /**
-     * How many later segment numbers to try. A file is rarely recycled further ahead while it is
-     * being copied.
+     * How many later segment numbers {@link #searchOtherUse} tries for a record that does not match
+     * this segment. A file that is recycled while it is being copied rarely gets a number further
+     * ahead.
      */
     private static final int LATER_MAX = 1 << 10;
 
-    /** Budget of unsuccessfully tried segment numbers, which bounds the search time. */
+    /**
+     * The maximum number of segment numbers that {@link #searchOtherUse} tries in vain, over all
+     * records. It bounds the search time.
+     */
     private static final long TRIES_MAX = 1 << 26;
 
     private final MemorySegment bytes;
@@ -38,7 +42,7 @@ public final class RecordScanner {
         void load(long from, long to);
     }
 
-    /** The whole file, if it may not be in the page cache. */
+    /** The file being scanned, if its pages must be loaded before they are read; otherwise null. */
     private final @Nullable SegmentImage image;
 
     /** Loads the bytes that are read next; null to rely on page faults. */
@@ -61,10 +65,13 @@ public final class RecordScanner {
     private String stop = "";
     private boolean blank;
 
-    /** The number of the other segment that a record last matched, or 0. */
+    /**
+     * The segment number that {@link #searchOtherUse} last found for a record of another segment,
+     * or 0. It is tried first for the next such record.
+     */
     private long otherUse;
 
-    /** The number of a later segment that a record matched, or 0. */
+    /** The number of a later segment of which a record was found in this file, or 0. */
     private long laterUse;
 
     private long triesLeft = TRIES_MAX;
@@ -294,8 +301,9 @@ public final class RecordScanner {
      * segment is searched at every open.
      */
     private long nextPlausible(long from) throws IOException {
-        // A length has no bit above the limit's highest bit. Nor does a sequence delta, since each
-        // operation takes several bytes.
+        // Build a mask of the bits that must be zero in both fields. A record's length cannot
+        // exceed the limit. Neither can its sequence delta, since each operation takes several
+        // bytes.
         long inReach = Long.highestOneBit(limit) * 2 - 1;
         long beyond = ~(inReach | inReach << Integer.SIZE);
         long last = limit - RecordFormat.HEADER_BYTES;
@@ -341,7 +349,8 @@ public final class RecordScanner {
         if (stored == checksum(at, length)) {
             return !isOfEarlierUse(at, stored);
         }
-        // Two small integers in user data look like a mark, and an array has millions of them.
+        // Skip the search for a mark (a record without operations). Any two small integers in user
+        // data look like a mark's header, and a stored array may have millions of them.
         if (SegmentId.isOfLog(header.number()) && length > RecordFormat.HEADER_BYTES) {
             searchOtherUse(at, stored);
         }
@@ -384,7 +393,10 @@ public final class RecordScanner {
                 == stored;
     }
 
-    /** Requires that the record at the offset is the most recently checksummed one. */
+    /**
+     * Returns whether a record's checksum matches an earlier segment, from which this file may have
+     * been recycled. The record must be the one that was checksummed last.
+     */
     private boolean isOfEarlierUse(long at, int stored) {
         if (!SegmentId.isOfLog(header.number())) {
             return false; // value segments are never recycled

@@ -17,22 +17,22 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies an operation by the checksum of its record. The operations of a long record get {@link
- * Fingerprint}s at its first use, so that later reads of one of them do not cost the whole batch.
- * Thread-safe; a race only reads a record twice.
+ * Verifies an operation by the checksum of its log record. When a long record is first verified, a
+ * {@link Fingerprint} of each of its operations is cached, so that later reads check only their own
+ * operation instead of the whole record. Thread-safe; a race only verifies a record twice.
  */
 public final class RecordVerifier implements LogVerifier {
 
     /** The bytes that {@link #verifyAll} copies at a time. */
     private static final int CHUNK_BYTES = 32 << 10;
 
-    /** The least length of a long record. */
+    /** The minimum length of a record whose operations get fingerprints. */
     private static final int LONG_BYTES = 256;
 
     /** The number of operations whose fingerprints are allocated together. */
     private static final int PAGE_OPERATIONS = 256;
 
-    /** One read takes no more fingerprints, which bounds its memory. */
+    /** The maximum number of operations that one read fingerprints, which bounds its memory. */
     private static final int WINDOW_OPERATIONS = 1 << 19;
 
     private static final long[] @Nullable [] NO_PAGES = {};
@@ -42,9 +42,9 @@ public final class RecordVerifier implements LogVerifier {
     private final long seed;
 
     /**
-     * By the number of an operation, the fingerprint of its header and key in the high half, and
-     * that of its value in the low half. A missing one looks like a mismatch, so a small heap may
-     * drop them.
+     * The cached fingerprints, in pages indexed by operation number. Each long has the fingerprint
+     * of the header and key in its high half, and that of the value in its low half. The garbage
+     * collector may drop the cache: without a fingerprint, the whole record is verified again.
      */
     private volatile SoftReference<long[] @Nullable []> pages = new SoftReference<>(NO_PAGES);
 
@@ -100,8 +100,9 @@ public final class RecordVerifier implements LogVerifier {
     }
 
     /**
-     * Returns the length of the intact records at the start of a copy. An array is cheaper to read
-     * than a mapping until the JIT compiler has finished, which matters in a short fill.
+     * Returns the total length of the intact records at the start of a chunk that was copied from
+     * the segment. The copy speeds up short-running programs, because an array is faster to read
+     * than a mapping until the JIT compiler has finished.
      */
     private static int intactBytes(byte[] chunk, int count, long seed, long offset) {
         CRC32C crc = new CRC32C();
@@ -151,7 +152,8 @@ public final class RecordVerifier implements LogVerifier {
         if (expected == 0) {
             return false;
         }
-        // A corrupt header gives wrong lengths, but is itself among the verified bytes.
+        // Decoding the unverified header is safe: if its lengths are corrupt, the key's
+        // fingerprint, which covers the header, does not match.
         Operation operation = new Operation().at(bytes, offset);
         return ofKey(offset, operation) == (int) (expected >>> Integer.SIZE)
                 && (!withValue || ofValue(operation) == (int) expected);
@@ -166,8 +168,10 @@ public final class RecordVerifier implements LogVerifier {
     }
 
     /**
-     * Searches backwards for the first operation of the record, which follows a header with its
-     * number. A value can imitate that number, but not the checksum.
+     * Finds the record that contains an operation, and returns whether it is intact. The search
+     * goes back through the operations until one is preceded by a record header with that
+     * operation's number. The bytes of a value may look like such a header, but then fail the
+     * checksum.
      */
     private boolean isRecordIntact(int number, IntToLongFunction offsets, boolean withValue) {
         long offset = offsets.applyAsLong(number);
@@ -187,8 +191,9 @@ public final class RecordVerifier implements LogVerifier {
     }
 
     /**
-     * Verifies a record, and takes the fingerprints around one of its operations. They come first,
-     * so the checksum also finds corruption that has appeared meanwhile.
+     * Returns whether a record's checksum matches, and if so caches the fingerprints of the
+     * operations around {@code wanted}. The fingerprints are computed before the checksum, so that
+     * the checksum detects any corruption that they include.
      */
     private boolean matches(long record, long end, int first, int wanted, boolean withValue) {
         long at = record + RecordFormat.HEADER_BYTES;

@@ -9,7 +9,8 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.VarHandle;
 
 /**
- * Detects that a writer has recycled a segment under a reader that lost its lock. Thread-safe.
+ * Detects that a writer has recycled a segment that a reader still uses, which can happen if the
+ * reader has lost its shared lock. Thread-safe.
  *
  * <p>A writer overwrites the header before any record, and never reuses a segment number. So, as
  * with a seqlock, a read is valid if the header still has its number <em>after</em> the read.
@@ -23,7 +24,8 @@ public final class RecycleGuard {
     }
 
     /**
-     * Validates everything that this thread has read from the log so far.
+     * Checks that no segment was recycled, which validates all reads of the log that this thread
+     * has made so far.
      *
      * @throws LogKVException.Io if a segment was recycled
      */
@@ -33,18 +35,22 @@ public final class RecycleGuard {
         }
     }
 
-    /** Does the same for one mapped segment. */
+    /** Throws {@link LogKVException.Io} if a mapped segment was recycled. */
     public static void check(MemorySegment bytes, long number) {
         if (isRecycled(bytes, number)) {
             throw recycled(number, "call refresh() and read again, with a new snapshot or cursor");
         }
     }
 
-    /** Does the same for a segment that was copied from an open file. Engine threads only. */
+    /**
+     * Throws {@link LogKVException.Io} if an open segment file was recycled. Call it after copying
+     * from the file. Engine threads only.
+     */
     public static void check(StoreFile file, long number) throws IOException {
         MemorySegment header = MemorySegment.ofArray(new byte[SegmentHeader.BYTES]);
         file.read(0, header);
-        // A wrong number alone may be corruption.
+        // A wrong segment number alone may be corruption, so also require the marker of a recycled
+        // file, or a rename.
         if (isRecycled(header, number) && (SegmentHeader.isRecycled(header) || !file.isCurrent())) {
             throw recycled(number, "try again");
         }

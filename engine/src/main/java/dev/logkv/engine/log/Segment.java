@@ -399,7 +399,8 @@ public final class Segment {
         MappedStores.clear(bytes, end, to);
         MemorySegment left = MemorySegment.ofArray(new byte[MappedStores.PAGE_BYTES]);
         for (long at = end; at < to; at += MappedStores.PAGE_BYTES) {
-            // Unlike a page fault, a read call needs no space for a page that was never written.
+            // Check the result with read calls. Unlike a page fault, they need no disk space for a
+            // page that was never written.
             long count = file.read(at, left.asSlice(0, Math.min(MappedStores.PAGE_BYTES, to - at)));
             if (at == end) {
                 checkCleared(left.get(Layouts.U32, RecordFormat.LENGTH));

@@ -41,7 +41,10 @@ public record SegmentCopy(SegmentHeader header, MemorySegment bytes) {
         return length;
     }
 
-    /** Returns the length of a copy: whole pages, with room for a mark and the end marker. */
+    /**
+     * Returns the length of a copy: whole pages, with room for an {@link EndMark} and the zero
+     * terminator after it.
+     */
     public static long capacityFor(long usedBytes) {
         return (usedBytes + 2 * RecordFormat.HEADER_BYTES + MappedStores.PAGE_BYTES - 1)
                 & -MappedStores.PAGE_BYTES;

@@ -59,7 +59,7 @@ public final class SegmentFiles {
         return NumberedName.number(name, VALUES);
     }
 
-    /** Returns whether a log segment, under any file name, has a record other than a mark. */
+    /** Returns whether a log segment, under any file name, has a record with operations. */
     public static boolean holdsOperations(Directory directory, String name) throws IOException {
         MemorySegment length = MemorySegment.ofArray(new byte[Integer.BYTES]);
         try (StoreFile file = directory.open(name)) {

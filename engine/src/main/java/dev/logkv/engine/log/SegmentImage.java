@@ -30,7 +30,7 @@ public record SegmentImage(
     /** Bytes loaded into the page cache at a time; a power of two. */
     public static final int PIECE_BYTES = 256 << 10;
 
-    /** The page with the header. */
+    /** The size of the file's first page, which contains the header. */
     private static final int FIRST_PAGE_BYTES = 4 << 10;
 
     /**
@@ -69,10 +69,8 @@ public record SegmentImage(
                                 "the file has %,d bytes, which exceeds the maximum segment size",
                                 size));
             }
-            file.read(
-                    0,
-                    MemorySegment.ofArray(
-                            new byte[FIRST_PAGE_BYTES])); // a fault would read megabytes
+            // Load the header's page with a read call, because a page fault would read megabytes.
+            file.read(0, MemorySegment.ofArray(new byte[FIRST_PAGE_BYTES]));
             return new SegmentImage(files, number, file, file.map(size, writable, arena), arena);
         } catch (Throwable failure) {
             arena.close();
@@ -182,7 +180,8 @@ public record SegmentImage(
 
     /** Zeros the file from an offset to its end, and fsyncs it. */
     public void zeroFrom(long offset) throws IOException {
-        // On Java 21, a fill crashes the JVM if a page cannot be written.
+        // Copy zeros instead of calling MemorySegment.fill, which crashes Java 21 if a page cannot
+        // be written.
         MemorySegment zeros = MemorySegment.ofArray(new byte[PIECE_BYTES]);
         try {
             for (long at = offset; at < bytes.byteSize(); at = pieceEnd(at)) {

@@ -14,7 +14,10 @@ final class StageBuffers {
     /** Capacity for records in bytes, excluding the zero terminator after the last one. */
     static final int BYTES = 1 << 20;
 
-    /** Pool size; more buffers than disks can serve at once are not worth keeping. */
+    /**
+     * The maximum number of pooled buffers. Keeping more would not help, because disks serve only a
+     * few group commits at once.
+     */
     private static final int SPARE_MAX = 4;
 
     private static final AtomicReferenceArray<@Nullable MemorySegment> SPARE =
@@ -31,7 +34,9 @@ final class StageBuffers {
             }
         }
         try {
-            synchronized (Thread.currentThread()) { // Java 21 may sleep; see Scheduler.pinHolders
+            // On Java 21 the allocation may sleep. The monitor keeps a virtual thread that holds
+            // the write lock on its carrier meanwhile; see Scheduler.pinHolders.
+            synchronized (Thread.currentThread()) {
                 return Arena.ofAuto().allocate(BYTES + RecordFormat.HEADER_BYTES);
             }
         } catch (OutOfMemoryError e) {

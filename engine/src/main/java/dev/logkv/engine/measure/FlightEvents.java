@@ -18,7 +18,7 @@ import jdk.jfr.Threshold;
 final class FlightEvents implements Recorder {
 
     // Probes for {@code isEnabled}, so that no event is allocated while its type is disabled.
-    // Creating them also initializes each event class, where Recorder handles a failure.
+    // Creating them also initializes all event classes now, while Recorder can catch a failure.
     private static final Flush FLUSH = new Flush("");
     private static final Merge MERGE = new Merge("", "");
     private static final Sync SYNC = new Sync("", "");

@@ -19,7 +19,10 @@ public final class Histogram {
      */
     private static final int BAND_BITS = 4;
 
-    /** About 18 minutes. Longer durations are counted in the last band. */
+    /**
+     * The longest duration that the bands distinguish, about 18 minutes. Longer durations are
+     * counted in the last band.
+     */
     private static final long NANOS_MAX = (1L << 40) - 1;
 
     private final AtomicLong totalNanos = new AtomicLong();

@@ -61,7 +61,9 @@ public final class Measures {
         return new Stall(counter(cause), Recorder.present().stall(store, cause.name()));
     }
 
-    /** Counts a write stall that the writer spends outside the store. */
+    /**
+     * Records a write stall that the writer waits out on its own, instead of blocking in the store.
+     */
     public void addStall(Cause cause, long nanos) {
         counter(cause).add(nanos);
     }

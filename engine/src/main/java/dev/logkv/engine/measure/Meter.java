@@ -66,7 +66,8 @@ public final class Meter {
 
     private int choose(int at) {
         long seed = stripes[at + SEED];
-        long next = isFirst(seed + 1) ? seed + 1 : seed * 0x5851F42D4C957F2DL + 1; // Knuth's MMIX
+        // A linear congruential generator, with the multiplier of Knuth's MMIX.
+        long next = isFirst(seed + 1) ? seed + 1 : seed * 0x5851F42D4C957F2DL + 1;
         stripes[at + SEED] = next;
         stripes[at + LEFT] = distance(next) - 1L;
         return distance(seed);

@@ -71,7 +71,10 @@ interface Recorder {
             return loaded == null ? load() : loaded;
         }
 
-        /** A heap shortage can break the event classes. The store then works without them. */
+        /**
+         * Loads the event classes. If they fail to initialize, as they can on a full heap, logs a
+         * warning and returns the no-op recorder.
+         */
         private static synchronized Recorder load() {
             if (events == null) {
                 try {
@@ -84,7 +87,10 @@ interface Recorder {
             return events;
         }
 
-        /** The caller may hold the write lock, and the logger is user code. */
+        /**
+         * Logs a warning on a new thread, because the logger is application code and the caller may
+         * hold the write lock.
+         */
         private static void warn(String message) {
             Thread.ofPlatform()
                     .daemon()

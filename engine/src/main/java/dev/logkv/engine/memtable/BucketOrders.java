@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class BucketOrders {
 
-    /** The bucket of entries that scans do not show: range deletions. */
+    /**
+     * The bucket id used for range deletions, which are in no bucket's order because scans do not
+     * return them.
+     */
     static final int NO_BUCKET = -1;
 
     private static final int RECENT = 64;
@@ -21,7 +24,10 @@ final class BucketOrders {
     private final AtomicLong bytes = new AtomicLong();
 
     // Used by the writer only.
-    /** Spares a writer that alternates between buckets the lookup, which boxes. */
+    /**
+     * A cache of {@link #byBucket}, indexed by bucket id modulo its length. It saves a writer that
+     * alternates between buckets the map lookup, which boxes the id.
+     */
     private final @Nullable BucketOrder[] recent = new BucketOrder[RECENT];
 
     private @Nullable BucketOrder open;

@@ -58,7 +58,10 @@ final class EntrySorter {
      */
     private final int[][] ends = new int[2 * Long.BYTES][];
 
-    /** Empty if the entries are too few to be partitioned. */
+    /**
+     * For each byte value, the next free index in its part during {@link #partition}. Empty if the
+     * entries are too few to be partitioned.
+     */
     private final int[] nextFree;
 
     private final Operation left = new Operation();
@@ -72,7 +75,10 @@ final class EntrySorter {
     /** The length of the shortest key of the group whose windows were loaded last. */
     private int shortestBytes;
 
-    /** Whether it has stopped at a key of a second bucket, so that the buckets come first. */
+    /**
+     * Whether {@link #loadWindows} has stopped at an entry of a second bucket. The entries must
+     * then be sorted by bucket first.
+     */
     private boolean bucketsDiffer;
 
     private EntrySorter(EntryTable entries, int[] numbers, int count) {
@@ -83,7 +89,7 @@ final class EntrySorter {
         this.nextFree = new int[count > SMALL_GROUP ? BYTE_VALUES : 0];
     }
 
-    /** Sorts the first entry numbers of an array in place. */
+    /** Sorts the first {@code count} entry numbers of an array in place. */
     static void sort(EntryTable entries, int[] numbers, int count) {
         if (count > FEW) {
             new EntrySorter(entries, numbers, count).sort(count);
@@ -203,7 +209,10 @@ final class EntrySorter {
         return shortestBytes - depth > Long.BYTES;
     }
 
-    /** Sorts a group of keys that are equal up to a depth, and in the window there. */
+    /**
+     * Sorts a group by comparing each key with a pivot. The keys must be equal before {@code
+     * depth}, and have equal windows at that depth.
+     */
     private void splitByPivot(int from, int to, int depth) {
         Operation pivot = at(left, (from + to) >>> 1);
         long varying = 0;

@@ -30,7 +30,10 @@ final class EntryTable {
     private final MemorySegment entries;
     private final Operation probe = new Operation();
 
-    /** The entry number from which on {@link #verifyKeysOnce} has already verified the keys. */
+    /**
+     * The lowest entry number whose key {@link #verifyKeysOnce} has verified. The keys of this and
+     * later entries are not verified again.
+     */
     private int verifiedFrom = Integer.MAX_VALUE;
 
     /**

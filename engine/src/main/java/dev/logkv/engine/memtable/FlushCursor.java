@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 /** Iterates over every entry of a memtable in internal order, for a flush. Not thread-safe. */
 final class FlushCursor implements EntryCursor {
 
-    /** An array lives as long as a flush, so a new one each time would fill the old generation. */
+    /**
+     * The sort array of the last finished flush, for reuse. An array lives as long as its flush, so
+     * allocating one per flush would fill the heap's old generation.
+     */
     private static final AtomicReference<@Nullable SoftReference<int[]>> SPARE =
             new AtomicReference<>();
 

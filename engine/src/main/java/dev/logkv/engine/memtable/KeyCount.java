@@ -8,7 +8,10 @@ final class KeyCount {
 
     private static final int SAMPLES = 256;
 
-    /** Multiples of the golden ratio spread the samples evenly, but at no regular distance. */
+    /**
+     * The fractional part of the golden ratio. Its multiples shift the samples, so that they are
+     * spread evenly but not at a fixed interval.
+     */
     private static final double SPREAD = 0.618033988749895;
 
     private KeyCount() {}

@@ -22,7 +22,7 @@ final class MemtableLayout {
     static final long SLOT_BYTES = Long.BYTES;
     static final long ENTRY_BYTES = Long.BYTES;
 
-    /** Offsets have 32 bits. */
+    /** The maximum size of a log segment, because an entry's offset has 32 bits. */
     static final long LOG_BYTES_MAX = 1L << 32;
 
     private static final long LOW = 0xffff_ffffL;
@@ -84,7 +84,10 @@ final class MemtableLayout {
         words.set(WORD, index << 3, word);
     }
 
-    /** Uses a fence, because a layout's VarHandle has other coordinates on Java 21. */
+    /**
+     * Reads a word with acquire semantics. It uses a fence instead of a layout's VarHandle, whose
+     * parameters differ between Java 21 and later versions.
+     */
     static long getAcquire(MemorySegment words, long index) {
         long word = get(words, index);
         VarHandle.acquireFence();

@@ -71,7 +71,8 @@ public final class MemtableMemory implements AutoCloseable {
     /**
      * Returns how many entries fit in the given amount of memory.
      *
-     * @param heapBytesPerEntry what an entry takes besides, see {@link Memtable#heapBytes}
+     * @param heapBytesPerEntry the heap bytes that an entry takes in addition to the off-heap
+     *     arrays; see {@link Memtable#heapBytes}
      */
     public static long entriesIn(long bytes, double heapBytesPerEntry) {
         double arrayBytes = MemtableLayout.ENTRY_BYTES + MemtableLayout.SLOT_BYTES * 4.0 / 3;
@@ -102,8 +103,9 @@ public final class MemtableMemory implements AutoCloseable {
     }
 
     /**
-     * Returns more zeroed memory, freed with the rest. Java 21 sleeps here in a shortage, so the
-     * monitor keeps the write lock's holder on its carrier.
+     * Allocates zeroed memory, which {@link #close} frees. On Java 21 the allocation sleeps if
+     * direct memory is short. The method is synchronized so that a virtual thread that holds the
+     * write lock stays on its carrier thread meanwhile.
      */
     synchronized MemorySegment allocate(long size) {
         MemorySegment segment = allocator.allocate(arena, size, CACHE_LINE_BYTES);

@@ -16,12 +16,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SharedMemory implements MemoryAllocator {
 
-    /** Usage causes no debt up to the budget divided by this, and a debt of 1 at twice that. */
+    /**
+     * The {@link #debt} is 0 while at most 1/4 of the budget is used, and rises by 1 with each
+     * further quarter.
+     */
     private static final int FREE_PART = 4;
 
     private static final int PAGE_BYTES = 4 << 10;
 
-    /** The bytes of all instances that count as {@link DirectMemory}. */
+    /**
+     * The total bytes, over all instances, that count against the JVM's {@link DirectMemory} limit.
+     */
     private static final AtomicLong DIRECT = new AtomicLong();
 
     private final long budget;
@@ -57,9 +62,14 @@ public final class SharedMemory implements MemoryAllocator {
         return taken.get();
     }
 
-    /** Returns memory that is not direct memory, or null if the temporary directory has none. */
+    /**
+     * Allocates memory that does not count against the direct memory limit, by mapping a temporary
+     * file. Returns null if that fails, for example because the temporary directory is full.
+     */
     private static @Nullable MemorySegment allocateUncounted(Arena arena, long bytes) {
-        MappedReads.settle(); // a fault of the caller must not be caught below
+        // Throw any pending fault from the caller's earlier mmap reads now, so that the catch below
+        // does not swallow it.
+        MappedReads.settle();
         try {
             MemorySegment memory = DirectMemory.mapZeros(arena, bytes);
             for (long at = 0; at < bytes; at += PAGE_BYTES) {
@@ -86,7 +96,8 @@ public final class SharedMemory implements MemoryAllocator {
 
         @Override
         public MemorySegment allocate(long size, long alignment) {
-            // Nothing throttles the replay of a log, which needs all its memtables at once.
+            // Use a mapped temporary file if direct memory is running out. That can happen during
+            // log replay, which is not throttled and needs all its memtables at once.
             MemorySegment memory =
                     DIRECT.get() + size > DirectMemory.budgetMax()
                             ? allocateUncounted(arena, size)

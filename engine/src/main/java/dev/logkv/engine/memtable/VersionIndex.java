@@ -14,7 +14,10 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class VersionIndex {
 
-    /** Following this many links is cheaper than a lookup. */
+    /**
+     * The number of links to follow in a version chain before using the key's array. For shorter
+     * chains, the links are cheaper than the lookup in {@link #byKey}.
+     */
     private static final int LINKS_MAX = 16;
 
     /** Approximate heap bytes of an indexed key, without the key and its versions. */
@@ -24,14 +27,17 @@ final class VersionIndex {
     private final AtomicLong bytes = new AtomicLong();
 
     /**
-     * Returns the newest version before {@code numberEnd}, searching from {@code newest}, or -1.
+     * Returns the entry number of a key's newest version below {@code numberEnd}, or -1 if there is
+     * none. The search goes back from the entry {@code newest}.
      */
     int newestBefore(int numberEnd, int newest, EntryTable entries) {
         int number = newest;
         for (int links = 0; number >= numberEnd; links++) {
             if (links == LINKS_MAX) {
                 BucketKey key = BucketKey.of(entries.peek(number));
-                MappedReads.settle(); // an unreadable key would lead to another key's versions
+                // Throw if reading the key has failed, because wrong bytes would select another
+                // key's versions.
+                MappedReads.settle();
                 return byKey.computeIfAbsent(key, Versions::new)
                         .newestBefore(numberEnd, number, entries);
             }

@@ -17,11 +17,11 @@ import java.util.Map;
  * Validates an optimistic transaction: checks whether any write since its snapshot has changed its
  * read set. Thread-safe.
  *
- * <p>In a memtable, the cost follows the smaller of the read set and the writes since the snapshot.
- * If the writes are few, they are scanned, since they are contiguous by sequence number. Otherwise
- * each key of the read set is looked up, and each range is searched for a newer entry, which skips
- * the subtrees that have none. Tables record only their lowest and highest sequence number, so each
- * key and range is looked up in them.
+ * <p>In a memtable, the cost is proportional to the smaller of the read set and the writes since
+ * the snapshot. If the writes are few, they are scanned, since they are contiguous by sequence
+ * number. Otherwise each key of the read set is looked up, and each range is searched for a newer
+ * entry, which skips the subtrees that have none. Tables record only their lowest and highest
+ * sequence number, so each key and range is looked up in them.
  *
  * <p>The result is exact while the snapshot is registered with {@link Snapshots}, because
  * compactions keep all tombstones and sequence numbers that are newer than the oldest snapshot.
@@ -44,9 +44,10 @@ public final class ConflictChecker {
     /**
      * Returns whether the read set has changed since a sequence number.
      *
-     * @param since this or a lower sequence number must be registered with {@link Snapshots}
-     * @param upTo the newest sequence number that is visible, or indexed for a pending group; later
-     *     changes may or may not be found
+     * @param since the sequence number after which writes count as changes. This or a lower
+     *     sequence number must be registered with {@link Snapshots}
+     * @param upTo the newest sequence number that is visible, or indexed for a pending group
+     *     commit; later changes may or may not be found
      */
     public boolean any(ReadSet reads, long since, long upTo) {
         if (since >= upTo || reads.isEmpty()) {

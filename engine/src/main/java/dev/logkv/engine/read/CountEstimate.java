@@ -58,7 +58,8 @@ final class CountEstimate {
                 return counted;
             }
         } catch (LogKVException.Corruption ignored) {
-            // The store has recorded it, and an estimate does not need the block.
+            // Fall back to the estimate, which does not need the corrupt block. The scan has
+            // already reported the corruption to the store.
         }
         return Math.max(counted, estimate());
     }
@@ -68,7 +69,8 @@ final class CountEstimate {
         double entries = 0;
         for (int i = 0; i < view.memtables.length; i++) {
             Memtable memtable = view.memtables[i];
-            // Later scans rely on the order that this may sort.
+            // Verify keys as a scan would: the estimate may sort the memtable, and later scans
+            // reuse that order.
             LogVerifier verifier = view.verifier(i, readPath.verifies());
             entries +=
                     uncovered(

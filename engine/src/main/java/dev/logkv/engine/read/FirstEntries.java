@@ -19,21 +19,30 @@ import org.jspecify.annotations.Nullable;
  */
 final class FirstEntries {
 
-    /** Each change copies the array of entries, so it must stay short. */
+    /** The maximum number of entries. It is small, because each change copies the array. */
     static final int ENTRIES_MAX = 64;
 
-    /** Reading stops after this many dead keys, which the caller may not need to pass. */
+    /**
+     * The number of dead (deleted or expired) keys after which {@link #read} stops. It may be
+     * reading ahead, so the caller's scan might never have to step over them.
+     */
     private static final int DEAD_KEYS_MAX = 256;
 
     private final KeyRange range;
     private final Operation[] entries;
 
-    /** The last key up to which {@link #entries} has every live one; null for the whole range. */
+    /**
+     * The key up to which {@link #entries} contains every live entry, inclusive, or null if it
+     * contains all live entries of the range.
+     */
     private final @Nullable Operation edge;
 
     private final long sequence;
 
-    /** Omitted entries have expired by this time, and may be live for an earlier one. */
+    /**
+     * The time at which expiry was evaluated. A reader with an earlier time cannot use this object,
+     * because omitted entries may still be live for it.
+     */
     private final long nowMillis;
 
     private FirstEntries(
@@ -50,8 +59,9 @@ final class FirstEntries {
     }
 
     /**
-     * Reads up to this many entries. It stops at an entry on the heap, which would retain its
-     * block. Returns null if it stops before the first entry.
+     * Reads the first {@code count} live entries of a range. Stops early after too many dead keys,
+     * or at an entry on the heap, because keeping that entry would keep its whole block in memory.
+     * Returns null if it stops early without any entry.
      */
     static @Nullable FirstEntries read(LiveEntries.Reader reader, KeyRange range, int count) {
         LiveEntries scan = LiveEntries.open(reader, range, Overlay.NONE);
@@ -77,14 +87,15 @@ final class FirstEntries {
                 reader.nowMillis());
     }
 
-    /** Returns whether it has all that a scan with this limit returns. */
+    /** Returns whether this object has all the entries that a scan with the given limit returns. */
     boolean satisfies(int limit) {
         return edge == null || entries.length >= limit;
     }
 
     /**
-     * Returns the entries after the writes up to a later sequence number, which must all be in one
-     * memtable. The first ones up to a limit are live at the given time. Returns null after a range
+     * Returns these entries updated with the writes up to the sequence number {@code visible},
+     * which must all be in the {@code active} memtable. Expired entries are removed until the first
+     * {@code limit} are live at {@code timeMillis}. Returns null if the writes include a range
      * deletion in the bucket, or if the clock has gone back.
      */
     @Nullable FirstEntries advancedTo(Memtable active, long visible, long timeMillis, int limit) {
@@ -121,12 +132,14 @@ final class FirstEntries {
                 : new FirstEntries(range, live, last, visible, timeMillis);
     }
 
-    /** Returns a source with the first entries, of which none is dead. */
+    /** Returns a cursor over at most {@code limit} entries, all of which are live. */
     SkippingCursor cursor(int limit) {
         return new Source(Math.min(limit, entries.length));
     }
 
-    /** Returns the entries after a write. */
+    /**
+     * Returns the given entries with one put or delete applied. The given array is not modified.
+     */
     private Operation[] with(Operation[] live, Operation written, long timeMillis) {
         int index = Arrays.binarySearch(live, written, this::compare);
         if (!written.isLiveAt(timeMillis)) {
@@ -185,7 +198,10 @@ final class FirstEntries {
             return entries[index];
         }
 
-        /** Returns that of the last update, because no range deletion up to it covers the entry. */
+        /**
+         * Returns the sequence number up to which the entries were updated, instead of the entry's
+         * own. That is safe, because no range deletion up to that number covers the entry.
+         */
         @Override
         public long sequence() {
             return sequence;

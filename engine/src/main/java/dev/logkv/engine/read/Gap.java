@@ -16,12 +16,15 @@ public final class Gap {
 
     final BucketKey from;
 
-    /** Exclusive. */
+    /** The upper bound of the range, exclusive. */
     final BucketKey to;
 
     final long sequence;
 
-    /** The latest expiry that the gap relies on. It holds only for readers at or past this time. */
+    /**
+     * The time by which all entries that the scan skipped as expired had expired. The gap is valid
+     * only for readers at or past this time.
+     */
     final long expiryMillis;
 
     /** About how many entries a scan would step over without this gap. */
@@ -30,7 +33,10 @@ public final class Gap {
     /** Steps that scans have wasted because this gap is out of date. */
     int waste;
 
-    /** Decides which gaps are evicted: {@link #entries}, halved at each eviction since last use. */
+    /**
+     * The gap's usefulness; the gaps with the least credit are evicted first. Each use resets it to
+     * {@link #entries}, and each eviction pass halves it.
+     */
     long credit;
 
     Gap(BucketKey from, BucketKey to, long sequence, long expiryMillis, long entries) {
@@ -42,7 +48,7 @@ public final class Gap {
         this.credit = entries;
     }
 
-    /** Returns a range in which a transaction sees no stored entry. */
+    /** Returns a gap for a range in which a transaction's own deletions hide all stored entries. */
     public static Gap hidden(BucketKey from, BucketKey to) {
         return new Gap(from, to, Long.MAX_VALUE, Long.MIN_VALUE, 0);
     }

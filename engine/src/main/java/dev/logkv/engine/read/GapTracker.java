@@ -14,7 +14,7 @@ final class GapTracker {
     /** Recording a gap pays off from about this many wasted steps. */
     private static final int WASTE_MAX = 16;
 
-    /** A skip seeks in several sources, and counts as this many steps. */
+    /** The cost of skipping a gap, in steps. A skip seeks in several memtables and sorted runs. */
     static final int SKIP_STEPS = 4;
 
     private final Gaps known;
@@ -23,14 +23,17 @@ final class GapTracker {
     private final long sequence;
     private final long nowMillis;
 
-    /** The first known gap that the scan has not left, once it was looked up. */
+    /**
+     * The known gap that the scan is in or will reach next, or null if there is none. Valid once
+     * {@link #hasLookedAhead} is true.
+     */
     private @Nullable Gap ahead;
 
     private boolean hasLookedAhead;
 
     /**
-     * The latest expiry that the scan has relied on. It is not reset for each gap, because a skip
-     * also passes expired entries beyond the next live key.
+     * The latest expiry time of the entries that the scan has passed as expired. It is not reset
+     * for each gap, because a skip also passes expired entries beyond the next live key.
      */
     private long expiryMillis = Long.MIN_VALUE;
 
@@ -38,8 +41,8 @@ final class GapTracker {
     private boolean isOpen;
 
     /**
-     * The start of that gap, or null if it starts at {@link #firstKey}, which is only copied when
-     * needed.
+     * The start of the gap that the scan is in, or null if it starts at {@link #firstKey}. That key
+     * is copied into a bound only if the gap is reported.
      */
     private @Nullable BucketKey start;
 
@@ -50,8 +53,10 @@ final class GapTracker {
     private @Nullable Gap lastSkipped;
 
     /**
+     * Creates the tracker of one scan.
+     *
      * @param found receives new gaps
-     * @param sequence the sequence number to record in them
+     * @param sequence the sequence number to record in new gaps
      * @param start the bound at which the scan starts
      */
     GapTracker(
@@ -151,7 +156,11 @@ final class GapTracker {
         lastSkipped = null;
     }
 
-    /** Returns whether the gap is worth recording. An outdated one collects the waste of scans. */
+    /**
+     * Ends the current gap, and returns whether enough steps were wasted in it to record it. If the
+     * scan has skipped a known gap but still wasted a few steps, that gap is outdated. The steps
+     * are added to its total, so that repeated scans eventually replace it.
+     */
     private boolean close() {
         isOpen = false;
         Gap outdated = firstSkipped;

@@ -62,7 +62,8 @@ public final class Gaps {
 
     /** Returns the most useful gaps that fit into half of the present size. */
     Gaps halved() {
-        record Ranked(Gap gap, long credit) {} // scans change credits during the sort
+        // Copy the credits, because concurrent scans may change them during the sort.
+        record Ranked(Gap gap, long credit) {}
         List<Ranked> ranked = new ArrayList<>();
         for (PersistentMap.Node<Gap> entry : byFrom.entries()) {
             ranked.add(new Ranked(entry.value(), entry.value().credit));

@@ -124,12 +124,18 @@ public final class Health {
         }
     }
 
-    /** Sets what decides the outcome of a failed write. Call it before the first write. */
+    /**
+     * Sets the action that <em>settles</em> a failed write, that is, determines whether the write
+     * has taken effect. Must be called before the first write.
+     */
     public void onUnsettled(Runnable settlement) {
         settle = settlement;
     }
 
-    /** Sets whether a write has failed with its outcome still open. Requires the write lock. */
+    /**
+     * Sets whether a write has failed and may or may not have taken effect. Requires the write
+     * lock.
+     */
     public void setUnsettled(boolean unsettled) {
         isUnsettled = unsettled;
     }
@@ -139,8 +145,9 @@ public final class Health {
     }
 
     /**
-     * Checks that the store is open, and settles a write that has failed for lack of memory. If a
-     * read missed that write and a later one saw it, the caller could build on the wrong state.
+     * Checks that the store is open. If a write has failed for lack of memory, also determines now
+     * whether it has taken effect. Otherwise this read could miss the write and a later read see
+     * it, and the caller would act on the wrong state.
      */
     public void checkReadable() {
         if (isUnsettled || closed) {

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The search for one key in the memtables and sorted runs of a view, newest first. {@link #find}
- * takes all its steps; {@link StagedSearches} takes the same steps for many keys. The steps take
- * the key as parameters, because an object with them would double what a get allocates beside its
- * value.
+ * runs the whole search, with one step per source (memtable or run); {@link StagedSearches} runs
+ * the same steps for many keys. The steps are static methods with many parameters, because a search
+ * object would double a get's allocations, not counting the value.
  *
  * <p>The search stops at the first memtable or run with a visible version of the key, because all
  * its versions are newer than those in later sources. The key is absent if a range deletion in a
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeySearch {
 
-    /** A step's result: the key is absent from this source, and the next one decides. */
+    /** A step's result: the key is absent from this source, so the search continues in the next. */
     static final int OPEN = 0;
 
     /** The step has positioned the operation at the key's newest visible version. */

@@ -29,7 +29,10 @@ final class LiveEntries {
     /** A key with more versions than this is resolved by a point lookup. */
     private static final int VERSIONS_MAX = 8;
 
-    /** Steps until the next attempt to skip a gap in which a table has newer entries. */
+    /**
+     * The number of steps to wait before trying again to skip a gap, after a table with entries
+     * newer than the gap has blocked the skip.
+     */
     private static final int RETRY_STEPS = 16;
 
     /** A sentinel sequence number: the reader sees no version of the key. */
@@ -46,10 +49,13 @@ final class LiveEntries {
     private final int sourceCount;
     private final GapTracker gaps;
 
-    /** Null unless the scan is in a transaction that has deleted something. */
+    /**
+     * Tracks the ranges that the scan's transaction has deleted. Null outside a transaction, or if
+     * it has deleted nothing.
+     */
     private final @Nullable GapTracker hidden;
 
-    /** Null if the view has no range deletions. */
+    /** Finds the range deletions that cover a key. Null if the view has none. */
     private final @Nullable ScanDeletions deletions;
 
     /** Whether sequence numbers matter, for visibility or range deletions. */
@@ -60,12 +66,18 @@ final class LiveEntries {
     /** The stored form of the current entry, once its deferred value has been read. */
     private @Nullable Operation stored;
 
-    /** The table of the last deferred value; the view finds a table by a linear search. */
+    /**
+     * The table of the last deferred value. It is cached, because the view finds a table by a
+     * linear search.
+     */
     private @Nullable Table lastTable;
 
     private boolean isStarted;
 
-    /** Whether the merge is at an operation, and whether that is past the current key. */
+    /**
+     * Whether the merging cursor is at an operation. {@link #isKeyPassed} tells whether the cursor
+     * has moved past all versions of the current key.
+     */
     private boolean hasEntry;
 
     private boolean isKeyPassed = true;
@@ -75,7 +87,7 @@ final class LiveEntries {
     /**
      * The view, sequence number and time at which a scan reads.
      *
-     * @param gaps taken from the hints before the view was pinned
+     * @param gaps the known gaps, read from {@code hints} before the view was pinned
      */
     record Reader(
             View view,
@@ -113,7 +125,8 @@ final class LiveEntries {
         this.sourceCount = sources.length;
         this.merge = MergingCursor.ofSkipping(sources, reversed);
         this.needsSequences = deletions != null || view.lastSequence() > visible;
-        // A view that was just replaced lacks the newest visible operations.
+        // Record new gaps at a sequence number that this view fully contains. A view that was just
+        // replaced lacks the newest visible operations.
         long sequence = Math.min(visible, view.active().lastSequence());
         BucketKey start = start();
         Consumer<Gap> record =
@@ -212,8 +225,9 @@ final class LiveEntries {
     }
 
     /**
-     * The fast path of a forward scan after a live key, where no gap is open. If the next operation
-     * is not the live version of another key, {@link #findLiveKey} continues from it.
+     * Tries the fast path of a forward scan that is at a live key: advances by one operation, and
+     * returns true if that is the live version of another key. Otherwise {@link #findLiveKey}
+     * continues from that operation.
      */
     private boolean stepToLiveKey() {
         if (isKeyPassed || needsSequences || hidden != null || nextVersion() || !hasEntry) {
@@ -267,9 +281,11 @@ final class LiveEntries {
     }
 
     /**
-     * Makes the reader's version of the next key current. It is the first that is not too new.
+     * Sets {@link #current} to the newest version of the next key that the reader can see. Versions
+     * arrive newest first, so this skips those above the reader's sequence number.
      *
-     * @return its sequence number, if that matters, or {@link #INVISIBLE}
+     * @return the sequence number to compare with range deletions, or {@link #INVISIBLE} if the
+     *     reader sees no version
      */
     private long resolveForward() {
         isKeyPassed = false;
@@ -287,7 +303,8 @@ final class LiveEntries {
     }
 
     /**
-     * Like {@link #resolveForward} in reverse, where the reader's version follows the older ones.
+     * Like {@link #resolveForward}, for a reverse scan. Versions arrive oldest first, so the last
+     * visible one is chosen.
      */
     private long resolveReversed() {
         long newest = INVISIBLE;
@@ -306,7 +323,7 @@ final class LiveEntries {
         return lookUp();
     }
 
-    /** Moves the merge, and returns whether it is still at the current key. */
+    /** Advances the merging cursor, and returns whether it is still at the current key. */
     private boolean nextVersion() {
         hasEntry = merge.next();
         isKeyPassed = !hasEntry || !current.isOnKeyOf(merge.operation());
@@ -337,12 +354,17 @@ final class LiveEntries {
     private void seekPastKey() {
         hasEntry = merge.skip(BucketKey.boundBefore(current, !reversed), Long.MAX_VALUE, 0);
         while (hasEntry && current.isOnKeyOf(merge.operation())) {
-            hasEntry = merge.next(); // a corruption barrier on this key has blocked the seek
+            // The seek has stopped at a barrier on this key: the artificial tombstone that a
+            // cursor returns just before a corrupt block.
+            hasEntry = merge.next();
         }
         isKeyPassed = true;
     }
 
-    /** Skips the current key and its neighbors if the transaction has deleted it. */
+    /**
+     * If the transaction has deleted the current key, skips the whole deleted range and returns
+     * true.
+     */
     private boolean skipIfHidden() {
         Gap own = hidden == null ? null : hidden.at(current);
         if (hidden == null || own == null) {
@@ -356,7 +378,10 @@ final class LiveEntries {
         return true;
     }
 
-    /** Passes the current key if it is dead, and skips what is known to be dead after it. */
+    /**
+     * If the current key is dead, moves past it and any following keys that are known to be dead,
+     * and returns true.
+     */
     private boolean passIfDead(long sequence) {
         if (deletions != null && sequence != INVISIBLE) {
             CoverQuery deletion = deletions.hiding(current, sequence);
@@ -385,7 +410,10 @@ final class LiveEntries {
         return true;
     }
 
-    /** Skips the gap that the merge is in, if any, and returns whether it has tried to. */
+    /**
+     * Tries to skip the known gap at the merging cursor's position. Returns whether a skip was
+     * attempted.
+     */
     private boolean skipGap() {
         Gap gap = hasEntry ? gaps.at(merge.operation()) : null;
         if (gap == null || !isSkippable(gap) || retrySteps-- > 0) {
@@ -397,7 +425,8 @@ final class LiveEntries {
 
     private void skip(Gap gap) {
         gaps.skipped(gap);
-        // Without writes since the gap was found, it also holds for entries that are too new.
+        // If the reader sees no write that is newer than the gap, skip every entry in the gap,
+        // because any newer entry is invisible to this reader.
         int firstHidden = gap.sequence >= visible ? 0 : sourceCount;
         hasEntry = merge.skip(gap.end(reversed), gap.sequence, firstHidden);
         boolean isBlocked =

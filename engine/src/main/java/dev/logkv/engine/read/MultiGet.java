@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Looks up many keys in one view, a batch at a time, so that their waits overlap. Each pass over a
- * batch tries its remaining keys without waiting for the disk, and the caller then loads all that
- * they have missed in parallel. Not thread-safe.
+ * batch tries its remaining keys without waiting for the disk, and the caller then loads the data
+ * for all their cache misses in parallel. Not thread-safe.
  */
 final class MultiGet {
 
@@ -23,12 +23,19 @@ final class MultiGet {
      */
     static final int KEYS = 64;
 
-    /** Enough for an index, a locator, a block and a large value. The rest is read serially. */
+    /**
+     * The number of passes that do not wait for the disk. It allows a key one cache miss each for a
+     * table's index, its locator (hash index), a block and a large value. Keys that still miss are
+     * then read one at a time.
+     */
     private static final int PASSES = 4;
 
     /** Takes the result for one key. If it throws {@link CacheMiss}, the key is tried again. */
     interface Receiver {
-        /** The operation is null unless the key is live. */
+        /**
+         * Receives the result for the key at {@code index}: its operation, or null if the key is
+         * not live.
+         */
         void found(int index, @Nullable Operation operation, View view);
     }
 
@@ -78,7 +85,8 @@ final class MultiGet {
         for (from = 0; from < keys.size(); from += KEYS) {
             left.clear();
             left.set(0, Math.min(KEYS, keys.size() - from));
-            // Where memory is scarce, a prefetch of the processor would be a page fault.
+            // The staged search prefetches mapped data into the CPU cache. Avoid it if memory is
+            // scarce, because the prefetches would cause page faults.
             CacheOnly.run(isMemoryScarce ? this::searchEach : this::searchInStages);
             for (int pass = 1; !left.isEmpty() && loader.test(misses); pass++) {
                 if (pass < PASSES) {

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe. A read never waits for a writer. It takes a lock only to build or extend a
  * memtable's index of key order, range deletions or old versions.
  *
- * <p>A sequence number may exceed the visible one, if its operations are indexed: updates build on
- * the pending group of synced writes in this way.
+ * <p>A read may use a sequence number above the visible one, if those operations are already in the
+ * memtable. Read-modify-write operations use this to see the writes of a pending group commit.
  */
 public final class ReadPath {
 
@@ -106,8 +106,8 @@ public final class ReadPath {
     }
 
     /**
-     * Returns a read path that verifies on every read. What is read in order to be written again
-     * must use it, or corrupt bytes would get a new, valid checksum.
+     * Returns a read path that verifies checksums on every read. A caller that writes back what it
+     * reads must use it, or corrupt bytes would get a new, valid checksum.
      */
     public ReadPath verifying() {
         return verifies ? this : new ReadPath(this, state, fork, true);
@@ -251,11 +251,15 @@ public final class ReadPath {
         if (found.valueBytes() <= valueBytesMax) {
             return new Peek(Peek.Status.FOUND, copyOfValue(found, view));
         }
-        view.values.load(found); // misses unless it is in memory
+        view.values.load(found); // throws CacheMiss unless the value is in memory
         return new Peek(Peek.Status.TOO_LONG, null);
     }
 
-    /** The loader is that of {@link MultiGet#run}. */
+    /**
+     * Looks up several keys in one view, and passes the results to the receiver.
+     *
+     * @param loader handles cache misses; see {@link MultiGet#run}
+     */
     private void findAll(
             int bucket,
             List<byte[]> keys,
@@ -329,7 +333,8 @@ public final class ReadPath {
         int measured = gets.next();
         Recorded event = measured == 0 ? Recorded.NONE : measures.read("read");
         long began = measured == 0 ? 0 : System.nanoTime();
-        View view = state.pin(); // the function runs once and needs the mapping throughout
+        // Pin the view, because the function needs the mapping for as long as it runs.
+        View view = state.pin();
         try {
             Operation found = find(view, bucket, key, sequence);
             MemorySegment value = null;
@@ -339,7 +344,8 @@ public final class ReadPath {
                     reads.expiresAt(found.expiryMillis());
                 }
             }
-            settle(view); // before the function, which may have side effects
+            // Validate the reads before calling the function, which may have side effects.
+            settle(view);
             if (measured != 0) {
                 gets.ended(measured, began);
                 event.ended(value == null ? 0 : value.byteSize(), 0);
@@ -361,7 +367,10 @@ public final class ReadPath {
         }
     }
 
-    /** Validates what was read from the mappings of a view. */
+    /**
+     * Throws if an earlier read from the view's mappings was invalid, because a page was unreadable
+     * or a segment was recycled.
+     */
     static void settle(View view) {
         MappedReads.settle();
         if (view.guard != null) {
@@ -369,7 +378,10 @@ public final class ReadPath {
         }
     }
 
-    /** Reads the clock only for an entry that expires, because that is a large part of a get. */
+    /**
+     * Returns whether an operation is a put that has not expired. The clock is read only if the
+     * entry has an expiry, because reading it is a large part of a get's cost.
+     */
     private boolean isLive(Operation found) {
         return found.isLiveAt(found.expiryMillis() == Operation.NEVER ? 0 : clock.millis());
     }
@@ -389,7 +401,10 @@ public final class ReadPath {
         return sequence == LATEST ? state.visibleSequence() : sequence;
     }
 
-    /** The view is taken before the sequence number, see {@link ReadState}. */
+    /**
+     * Returns the newest visible operation on a key, or null. It resolves {@link #LATEST} after the
+     * caller has taken the view, in the order that {@link ReadState} requires.
+     */
     private @Nullable Operation find(View view, int bucket, byte[] key, long sequence) {
         long hash = KeyHash.of(hashSeed, bucket, key);
         return KeySearch.find(view, hash, bucket, key, visible(sequence), verifies);
@@ -444,14 +459,15 @@ public final class ReadPath {
             }
             settle(view);
             long visible = visible(sequence);
-            if (visible > state.visibleSequence()) { // other readers must not skip what it deletes
+            // This scan sees unpublished deletions, so do not share its gaps with other readers.
+            if (visible > state.visibleSequence()) {
                 hints = hints.detached();
             }
             var reader =
                     new LiveEntries.Reader(
                             view, visible, nowMillis, hints, gaps, hashSeed, verifies);
-            // Without gaps, scans are cheap enough. A verifying reader checks its entries each
-            // time.
+            // Use the scan cache only if there are skip hints; otherwise scans are cheap enough. A
+            // verifying reader bypasses it, because it must check the entries each time.
             boolean usesCache = !gaps.isEmpty() && !verifies && overlay.hidden().isEmpty();
             FirstEntries first = usesCache ? view.scanCache.find(reader, keys, limit) : null;
             LiveEntries entries;

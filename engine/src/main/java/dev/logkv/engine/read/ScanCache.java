@@ -11,22 +11,36 @@ import org.jspecify.annotations.Nullable;
  * FirstEntries}, instead of sorting them into the memtable's tree, seeking in every source and
  * skipping the dead keys.
  *
- * <p>Thread-safe. A slot is immutable and a fact about the view, so a lost update is harmless.
+ * <p>Thread-safe. A slot's content is immutable and stays correct for the view, so a lost update is
+ * harmless.
  */
 final class ScanCache {
 
     private static final int SLOT_BITS = 6;
 
-    /** The greatest limit of a scan that is cached, which leaves room to read ahead. */
+    /**
+     * The greatest scan limit that the cache serves. It is half of a cached range's capacity, which
+     * leaves room to read ahead.
+     */
     private static final int LIMIT_MAX = FirstEntries.ENTRIES_MAX / 2;
 
-    /** With more writes between two scans, applying them costs about as much as a seek. */
+    /**
+     * The maximum number of writes between two scans for a range to stay cached. Applying more
+     * writes would cost about as much as an ordinary seek.
+     */
     private static final int WRITES_MAX = 64;
 
-    /** The close scans that precede the caching of a range, so that failed attempts cost little. */
+    /**
+     * How many times in a row a range must be scanned, at most {@link #WRITES_MAX} writes apart,
+     * before it is cached. This keeps the cost of useless caching attempts low.
+     */
     private static final int SCANS_MIN = 32;
 
-    /** A range is read again after this many writes, so that no scan has very many to sort. */
+    /**
+     * The number of writes after which a cached range is read again with an ordinary scan. That
+     * sorts the writes into the memtable's tree, so that no later scan finds a large backlog to
+     * sort.
+     */
     private static final int UNSORTED_MAX = 4096;
 
     private sealed interface Slot {
@@ -39,8 +53,10 @@ final class ScanCache {
     private record Candidate(KeyRange range, long sequence, int scans) implements Slot {}
 
     /**
-     * @param readSequence when the entries were read from the sources
-     * @param readCount how many entries were asked for then
+     * A range whose first entries are cached.
+     *
+     * @param readSequence the sequence number at which an ordinary scan last read the entries
+     * @param readCount the number of entries requested from that scan
      */
     private record Cached(
             KeyRange range, long sequence, FirstEntries first, long readSequence, int readCount)
@@ -51,7 +67,8 @@ final class ScanCache {
 
     /** Notes a scan, and returns its entries if the cache can provide them. */
     @Nullable FirstEntries find(LiveEntries.Reader reader, KeyRange range, long limit) {
-        // Around a roll or a bulk load, the latest writes may not be in the active memtable.
+        // Around a switch to a new log segment or a bulk load, the latest writes may not be in the
+        // active memtable.
         Memtable active = reader.view().active();
         boolean applies =
                 limit > 0
@@ -69,18 +86,24 @@ final class ScanCache {
                         ? reader.visible() - old.sequence()
                         : Long.MAX_VALUE;
         if (writes < 0) {
-            return null; // a snapshot, or a reader that was overtaken
+            // The slot is newer than this reader, which uses a snapshot or was overtaken by
+            // another.
+            return null;
         }
         Slot next = old != null && writes <= WRITES_MAX ? advance(old, reader, limit) : null;
         if (next != old || next == null) {
-            ReadPath.settle(reader.view()); // entries with unreadable keys must not be kept
+            // Throw if a mapped read has failed, before wrong entries are cached.
+            ReadPath.settle(reader.view());
             slots.setRelease(
                     index, next == null ? new Candidate(range, reader.visible(), 1) : next);
         }
         return next instanceof Cached cached ? cached.first() : null;
     }
 
-    /** Returns the slot after another close scan, or null to start over. */
+    /**
+     * Returns a slot's new content when its range is scanned again within {@link #WRITES_MAX}
+     * writes, or null to restart the count of scans.
+     */
     private static @Nullable Slot advance(Slot slot, LiveEntries.Reader reader, int limit) {
         return switch (slot) {
             case Candidate(KeyRange range, long ignored, int scans) when scans < SCANS_MIN ->
@@ -99,7 +122,8 @@ final class ScanCache {
             return null;
         }
         if (!first.satisfies(limit) || visible - cached.readSequence() > UNSORTED_MAX) {
-            // Doubling keeps the entries that were read in vain below those that were used.
+            // Read twice as many entries as last time. Doubling keeps the wasted read-ahead in
+            // proportion to the entries that were used.
             int count = Math.clamp(2L * cached.readCount(), limit, FirstEntries.ENTRIES_MAX);
             return read(reader, cached.range(), count, limit);
         }
@@ -118,7 +142,8 @@ final class ScanCache {
                     ? null
                     : new Cached(range, reader.visible(), first, reader.visible(), count);
         } catch (RuntimeException | InternalError ignored) {
-            // It may lie beyond the limit. If not, the ordinary scan meets it again and reports it.
+            // Ignore the failure, which may be in an entry beyond the scan's limit. Otherwise the
+            // ordinary scan fails in the same way, and reports it.
             return null;
         }
     }

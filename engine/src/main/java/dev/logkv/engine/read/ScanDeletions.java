@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which entries of one scan are covered by range tombstones. The view's range deletions are
- * searched on demand, and each answer is reused for as many keys as it holds. Sources are numbered
- * newest first: memtables, then sorted runs. Not thread-safe.
+ * searched on demand, and each answer is reused for the following keys while it applies. Sources
+ * are numbered newest first: memtables, then sorted runs. Not thread-safe.
  */
 final class ScanDeletions {
 
@@ -42,12 +42,18 @@ final class ScanDeletions {
         return query.covering() > sequence ? query : null;
     }
 
-    /** Returns the first source that the last answer hides completely. */
+    /**
+     * Returns the number of the first source that is older than the range deletion found last.
+     * Within the deleted range, all entries of that source and of later ones are hidden.
+     */
     int firstHiddenSource() {
         return source + 1;
     }
 
-    /** Returns whether a transaction's deletions and those in newer sources cover a span. */
+    /**
+     * Returns whether a corrupt key span in the source {@code inSource} is completely covered by
+     * the transaction's deletions ({@code hidden}) and the range deletions of newer sources.
+     */
     boolean hideAll(KeySpan span, int inSource, Gaps hidden) {
         BucketKey key = span.from();
         while (key.compareTo(span.to()) < 0) {
@@ -69,14 +75,18 @@ final class ScanDeletions {
     }
 
     /**
-     * Returns whether a source may have passed a corrupt block that only the transaction has
-     * deleted. The scan then knows nothing about committed data there.
+     * Returns whether the scan may have skipped a corrupt block because its transaction has deleted
+     * the block's keys. The committed data there is unknown, so the scan must not record skip
+     * hints.
      */
     boolean hasHiddenCorruption() {
         return hasHiddenCorruption;
     }
 
-    /** Searches the first sources until one covers the key, and returns its number. */
+    /**
+     * Searches the newest {@code sources} sources for a range deletion that covers the query's key.
+     * Returns the number of the first source with one, or {@code sources} if there is none.
+     */
     private int search(CoverQuery query, int sources) {
         int memtables = view.memtables.length;
         for (int i = 0; i < sources; i++) {

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SkipHints {
 
-    /** The store's gaps take at most this fraction of the memory budget, as do all forks. */
+    /**
+     * The store's gaps take at most 1/32 of the memory budget. All forks together may add as much
+     * again.
+     */
     private static final int BUDGET_FRACTION = 32;
 
     private final long bytesMax;
@@ -41,12 +44,18 @@ public final class SkipHints {
         this.gaps = gaps;
     }
 
-    /** Returns hints for a snapshot or transaction that begins now. It must {@link #close} them. */
+    /**
+     * Returns a copy of these hints for a snapshot or transaction that begins now. The caller must
+     * {@link #close} the copy.
+     */
     public SkipHints fork() {
         return new SkipHints(bytesMax, this, forkBytes, gaps);
     }
 
-    /** Returns a copy that passes no gaps on, for a reader of writes that are not visible yet. */
+    /**
+     * Returns a copy whose new gaps are not shared with the store, for a reader that sees writes
+     * which are not yet visible to others.
+     */
     SkipHints detached() {
         return new SkipHints(bytesMax, null, new AtomicLong(), gaps);
     }
@@ -59,7 +68,10 @@ public final class SkipHints {
         return gaps;
     }
 
-    /** Adds a gap of committed data. It is kept even if it exceeds the limit by itself. */
+    /**
+     * Adds a gap that a scan has found in committed data, evicting other gaps if the memory limit
+     * is reached. The new gap is kept even if it alone exceeds the limit.
+     */
     void add(Gap gap) {
         if (origin != null) {
             origin.add(gap);

@@ -59,7 +59,9 @@ final class LinkedSegments {
         directory.deleteIfPresent(unfinished);
         try (StoreFile linked = directory.open(name)) {
             if (!isLinked && directory.freeBytes() < 2 * linked.size()) {
-                return; // the previous writer has probably died, and a full store must open
+                // Skip the copy for lack of space. The previous writer has probably died, and the
+                // store must open even on a full disk.
+                return;
             }
             checkSpace(linked);
             copy(linked, unfinished);
@@ -99,7 +101,8 @@ final class LinkedSegments {
 
     /**
      * Reads a chunk repeatedly until two reads agree. A single read that races with appends may see
-     * a newer end than start. An appender soon moves past the chunk, which ends the loop.
+     * later records but miss earlier ones. An appender soon moves past the chunk, which ends the
+     * loop.
      */
     private static byte[] read(StoreFile linked, long from, int bytes) throws IOException {
         byte[] piece = new byte[bytes];

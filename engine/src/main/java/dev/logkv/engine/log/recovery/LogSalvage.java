@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogSalvage {
 
-    /** The position for a loss that a crash cannot explain; below every durable position. */
+    /**
+     * The log position given to a loss that a crash cannot explain. It is below every durable
+     * position, so the loss always counts as corruption.
+     */
     private static final long NEVER_TORN = -1;
 
     private final List<SegmentImage> images;
@@ -175,7 +178,9 @@ public final class LogSalvage {
                 return null;
             }
             boolean isFirst =
-                    image.number() == LogAnchor.FIRST.number(); // synced before its rename
+                    // The first segment's header is synced before the file gets its name, so it
+                    // cannot be torn.
+                    image.number() == LogAnchor.FIRST.number();
             lost(
                     image.name(),
                     0,
@@ -203,7 +208,8 @@ public final class LogSalvage {
 
     /**
      * Reports a file whose length differs from its header; a truncated one has lost its tail. A
-     * file that was trimmed for a hold ends with its end marker and lacks nothing.
+     * file that {@code SegmentTrimmer} has shortened is complete: it ends with the zero terminator
+     * after its last record.
      */
     private void checkLength(SegmentImage image, SegmentHeader header) {
         long bytes = image.bytes().byteSize();

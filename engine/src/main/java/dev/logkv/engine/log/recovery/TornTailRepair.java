@@ -123,11 +123,13 @@ final class TornTailRepair {
 
     /** Deletes the prepared segment after the last one, if there is any. */
     private void dropPrepared(LogInspection.Scanned last) throws IOException {
-        if (last.endPosition() == SegmentHeader.BYTES) { // the first segment, without records
-            // Delete the prepared segment first: alone, it would be a log that lacks its start.
+        if (last.endPosition() == SegmentHeader.BYTES) {
+            // The log is only its first segment, without records. Delete the prepared segment
+            // before renaming the first. Otherwise a crash could leave only the prepared one,
+            // which would be a log that lacks its start.
             delete(inspection.blank());
-            if (LogAnchor.at(last.header())
-                    .equals(LogAnchor.FIRST)) { // a repaired store has synced its name
+            // Any other anchor comes from a repair, which has already made the name durable.
+            if (LogAnchor.at(last.header()).equals(LogAnchor.FIRST)) {
                 nameAgain(last.header().number());
             }
         } else if (inspection.corruption() == null) { // otherwise the truncation has deleted it

@@ -62,7 +62,8 @@ public final class FinishedSegments {
     /** Held while a file is being deleted, so that {@link #makeRoom} can wait for the space. */
     private final Object deleting = new Object();
 
-    // Guarded by this. The sizes are read without the monitor, which is held during I/O.
+    // The fields below are guarded by this. The methods that return sizes read them without the
+    // monitor, because it is held during I/O.
 
     /** The files that are kept for holds, by segment number. */
     private final NavigableMap<Long, Finished> finished = new ConcurrentSkipListMap<>();
@@ -240,7 +241,10 @@ public final class FinishedSegments {
         return null;
     }
 
-    /** The file is missing if an earlier attempt removed it and then failed. */
+    /**
+     * Returns whether the file still exists. An earlier attempt may have deleted it and then
+     * failed.
+     */
     private boolean isThere(Finished file) throws IOException {
         return directory.list().contains(file.name());
     }
@@ -409,8 +413,9 @@ public final class FinishedSegments {
     }
 
     /**
-     * Deletes the spare, and never recycles the file of a segment before the given one. A recycled
-     * file keeps its length, and its stale records until they are overwritten.
+     * Deletes the spare, and never recycles the file of a segment before the given one. Recycling
+     * would keep such a file's disk space in use, and its old records on disk until they are
+     * overwritten.
      */
     public void stopRecyclingBefore(long number) throws IOException {
         synchronized (this) {

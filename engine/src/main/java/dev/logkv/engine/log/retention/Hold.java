@@ -26,7 +26,7 @@ public record Hold(
         long createdMillis,
         long movedMillis) {
 
-    /** Starts the name of a backup repository's hold. On disk: never change. */
+    /** The name prefix of a backup repository's hold. On disk: never change. */
     public static final String BACKUP_PREFIX = "backup ";
 
     /** Placeholder for an unknown timeline. */
@@ -38,7 +38,10 @@ public record Hold(
     /** Default age limit: seven days, in milliseconds. */
     public static final long AGE_MILLIS_MAX = 7L * 24 * 60 * 60 * 1000;
 
-    /** The position of a marker: after every segment. On disk: never change. */
+    /**
+     * The position of a {@link #marker}. It is after every segment, so it keeps none. On disk:
+     * never change.
+     */
     private static final LogPosition NOWHERE = new LogPosition(Long.MAX_VALUE, 0, 1);
 
     public Hold {

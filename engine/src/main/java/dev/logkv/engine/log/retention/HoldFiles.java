@@ -81,7 +81,8 @@ final class HoldFiles {
      */
     static Optional<String> holdOf(String file) {
         if (!file.endsWith(".hold")) {
-            return Optional.empty(); // as most files do, for which the pattern is slow
+            // Most files are not holds, so reject them without the slow regular expression.
+            return Optional.empty();
         }
         Matcher matcher = NAME.matcher(file);
         if (!matcher.matches()) {

@@ -39,7 +39,7 @@ final class HoldWatch {
         this.faults = faults;
     }
 
-    /** Reads all holds except markers. */
+    /** Reads all holds except {@linkplain Hold#marker markers}, which keep no segments. */
     synchronized List<Hold> read() throws IOException {
         List<Hold> found = new ArrayList<>();
         for (String name : holds.names()) {

@@ -79,7 +79,9 @@ final class KeptLoads {
         tidy(NEVER - 1);
     }
 
-    /** Returns the space that the load after a segment occupies only for the log's readers. */
+    /**
+     * Returns the disk space that deleting the kept files of the load after a segment would free.
+     */
     long bytes(long segment) throws IOException {
         return dueMillis.containsKey(segment) ? files.bytes(segment) : 0;
     }

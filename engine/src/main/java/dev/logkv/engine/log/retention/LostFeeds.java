@@ -11,15 +11,19 @@ import java.util.UUID;
  * Carries the names of feeds into a checkpoint, a restored store or a repaired store, where they
  * are marked as lost. Without the name, a consumer would start as a new one and skip changes.
  *
- * <p>No feed resumes there, even if the log after its position was copied: the consumer may since
- * have applied changes of the original that the new store never had. Engine threads only.
+ * <p>No feed can resume in the new store, even if the log after its position was copied: the
+ * consumer may since have applied changes of the original that the new store never had. Engine
+ * threads only.
  */
 public final class LostFeeds {
 
-    /** Starts the name of a feed's hold. On disk: never change. */
+    /** The name prefix of a feed's hold. On disk: never change. */
     public static final String PREFIX = "feed ";
 
-    /** Stands for every name, where the original's feeds are not known. No feed has this name. */
+    /**
+     * A wildcard name that marks every feed as lost, used if the original store's feeds are
+     * unknown. No real feed has this name.
+     */
     public static final String ANY = "";
 
     private LostFeeds() {}

@@ -108,9 +108,9 @@ public final class SegmentFactory {
     }
 
     /**
-     * Creates a blank segment with room for only a mark, ignoring the free-space floor. This allows
-     * the previous segment to be sealed and flushed, which reclaims space. A write needs yet
-     * another segment, so it still fails below the floor.
+     * Creates a blank segment with room for only a mark (an empty record), ignoring the free-space
+     * floor. This allows the previous segment to be sealed and flushed, which reclaims space. A
+     * write needs yet another segment, so it still fails below the floor.
      */
     public BlankSegment createForFlush(long number) throws IOException {
         return create(number, SEAL_BYTES, 0, true, bytes -> {});
@@ -167,7 +167,7 @@ public final class SegmentFactory {
             throw outOfSpace(free, capacity, left, null);
         }
         String unfinished = SegmentFiles.unfinishedName(number);
-        // A failed attempt may have left one.
+        // A failed attempt may have left the temporary file.
         directory.deleteIfPresent(unfinished);
         String name = unfinished;
         StoreFile file = createFile(name, capacity);
@@ -228,14 +228,20 @@ public final class SegmentFactory {
         }
     }
 
-    /** Any call can fail on a full disk, regardless of the reported free space. */
+    /**
+     * Throws {@link LogKVException.OutOfSpace} if a failure means that the disk is full. Any file
+     * operation can fail that way, regardless of the reported free space.
+     */
     private void throwIfFull(Throwable failure, long capacity) throws IOException {
         if (failure instanceof IOException e && FullDevice.isReasonOf(e)) {
             throw outOfSpace(directory.freeBytes(), capacity, 0, e);
         }
     }
 
-    /** Uses a write call, because the page may have been evicted from the page cache. */
+    /**
+     * Replaces a file's header with the marker of a recycled file. It uses a write call instead of
+     * the mapping, because the page may have been evicted from the page cache.
+     */
     private static void writeRecycled(StoreFile file, long number) throws IOException {
         MemorySegment begin =
                 MemorySegment.ofArray(new byte[SegmentHeader.BYTES + RecordFormat.HEADER_BYTES]);

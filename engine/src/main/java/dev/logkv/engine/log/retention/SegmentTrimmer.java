@@ -45,7 +45,8 @@ public final class SegmentTrimmer {
                             ? LogFiles.of(directory).header(file.number() + 1)
                             : null;
             if (next != null && SegmentSizes.isOversized(file.bytes(), next.previousBytes())) {
-                long bytes = next.previousBytes() + RecordFormat.HEADER_BYTES; // the end marker
+                // Keep the records and the zero terminator after them.
+                long bytes = next.previousBytes() + RecordFormat.HEADER_BYTES;
                 if (finished.hasSpaceFor(bytes) && !hasReaders()) {
                     trim(file, bytes);
                 }
@@ -61,7 +62,7 @@ public final class SegmentTrimmer {
 
     private void trim(Finished file, long bytes) throws IOException {
         String unfinished = SegmentFiles.unfinishedName(file.number());
-        directory.deleteIfPresent(unfinished); // a failed attempt may have left one
+        directory.deleteIfPresent(unfinished); // A failed attempt may have left the temporary file.
         try {
             if (copy(file.name(), unfinished, bytes) && finished.replace(file, unfinished, bytes)) {
                 directory.sync();

@@ -17,7 +17,8 @@ import java.util.UUID;
  *
  * <p>An unsynced batch is not returned, because a power failure could lose it and its sequence
  * numbers would be reused. Each record stores the durable position at the time of its append, so
- * the reader looks ahead for a witness. A caller with better information uses {@link #durableTo}.
+ * the reader looks ahead for a <em>witness</em>: a later record whose durable position covers the
+ * batch. A caller with better information uses {@link #durableTo}.
  *
  * <p>The caller needs a {@code Hold}, so that files are not recycled while they are read. Not
  * thread-safe; engine threads only.
@@ -27,7 +28,11 @@ public final class BatchReader implements AutoCloseable {
     /** An unknown {@link #stamp}. */
     public static final int NO_STAMP = 0;
 
-    /** A writer that knows of a hold syncs within a second, and appends a mark within another. */
+    /**
+     * How long to wait for a running writer to append a witness, before this reader fsyncs the log
+     * itself. A writer that knows of a hold syncs within a second, and appends a witness within
+     * another second.
+     */
     private static final long WITNESS_MILLIS_MAX = 3_000;
 
     private final LogFiles files;
@@ -93,8 +98,8 @@ public final class BatchReader implements AutoCloseable {
      * Detects that the current segment's file was deleted or replaced. Call it before each sequence
      * of calls to {@link #next}; the current batch can no longer be read afterwards.
      *
-     * @return whether that happened. The caller then checks the manifest, because a restored store
-     *     can have the same log so far
+     * @return whether that happened. The caller then checks the manifest, because the store may
+     *     have been replaced by a restored one whose log is identical up to here
      * @throws LogGap if the current files do not continue what was read
      */
     public boolean refresh() throws IOException {
@@ -108,8 +113,8 @@ public final class BatchReader implements AutoCloseable {
      * Fsyncs complete batches that have no witness, so that {@link #next} returns them. Recovery
      * keeps every complete record that is on disk, whichever process synced it.
      *
-     * <p>A running writer is given time to sync them itself, since it rolls back a group of synced
-     * writes that finds the disk full.
+     * <p>A running writer is given time to sync them itself, because it may still roll them back,
+     * as it does when a group commit finds the disk full.
      *
      * @return whether the known durable position has advanced
      */
@@ -146,7 +151,10 @@ public final class BatchReader implements AutoCloseable {
         tailPosition = 0;
     }
 
-    /** Returns where the last unread batch up to a log position ends, or 0; notes all witnesses. */
+    /**
+     * Returns the end position of the last unread batch that ends at or before {@code limit}, or 0
+     * if there is none. Also advances the durable position from the witnesses on the way.
+     */
     private long lastBatchEnd(long limit) throws IOException {
         long end = 0;
         if (!batches.isBeforeLoad()) {
@@ -196,7 +204,7 @@ public final class BatchReader implements AutoCloseable {
     /** Looks ahead for a witness that the next record is durable. */
     private boolean isMoreDurable() throws IOException {
         if (batches.isBeforeLoad()) {
-            return true; // a load flushes the log before it
+            return true; // everything before a bulk load is flushed, and thus durable
         }
         ahead.moveTo(batches.position());
         while (ahead.next() || isIntactByNow()) {
@@ -209,7 +217,8 @@ public final class BatchReader implements AutoCloseable {
             return false;
         }
         durablePosition =
-                Math.max(durablePosition, ahead.endPosition()); // a load flushes the log before it
+                // Everything before a bulk load is flushed, and thus durable.
+                Math.max(durablePosition, ahead.endPosition());
         return true; // even at the end of the segment, so that next() detects the load
     }
 

@@ -108,7 +108,10 @@ public final class LogFollower implements AutoCloseable {
         }
     }
 
-    /** Substitutes an empty segment, since the anchor can be durable before the header is. */
+    /**
+     * Adds an empty in-memory segment in place of a first segment that has no header yet. The
+     * manifest can name a segment as the start of the log before its header is durable.
+     */
     private void addWithoutHeader(SegmentImage image, long nowMillis) throws IOException {
         lacksHeader = true;
         SegmentHeader header = anchor.header(storeId, nowMillis, image.bytes().byteSize());
@@ -165,7 +168,10 @@ public final class LogFollower implements AutoCloseable {
         return scanner.end() > from;
     }
 
-    /** A recycled segment counts as deleted: a later manifest no longer needs it. */
+    /**
+     * Throws the exception for a missing file if the writer has recycled the segment. As with a
+     * deleted segment, a newer manifest no longer needs it.
+     */
     private void checkNotRecycled(LogTailer tailer) throws IOException {
         try {
             if (tailer.isRecycled()) {
@@ -235,7 +241,10 @@ public final class LogFollower implements AutoCloseable {
         return scanner.end() == end && scanner.lastChecksum() == checksum;
     }
 
-    /** A file that is overwritten in place, as by {@code cp}, keeps its identity. */
+    /**
+     * Returns whether the file still contains the last record that was read. This detects a file
+     * that was overwritten in place, as by {@code cp}, which the file's identity does not reveal.
+     */
     private boolean hasLastRecord(Followed last) throws IOException {
         MemorySegment header = MemorySegment.ofArray(new byte[RecordFormat.HEADER_BYTES]);
         last.tailer().file().read(lastRecord, header);
@@ -261,7 +270,8 @@ public final class LogFollower implements AutoCloseable {
 
     private boolean readLast() throws IOException {
         Followed last = followed.getLast();
-        last.tailer().setFollowing(null); // a recovery may have replaced that segment
+        // Read the next segment's header again, because a recovery may have replaced that segment.
+        last.tailer().setFollowing(null);
         VarHandle.fullFence(); // order the scan after the read that showed more data
         boolean found = scanToEnd(last.tailer());
         if (found) {
@@ -281,7 +291,8 @@ public final class LogFollower implements AutoCloseable {
         SegmentImage image = SegmentImage.open(directory, last.number() + 1, false);
         boolean isAdded = false;
         try {
-            boolean isAfterLoad = image.header().isAfterLoad(); // the manifest has the anchor
+            // Stop at a bulk load. The log restarts after it, at an anchor that is in the manifest.
+            boolean isAfterLoad = image.header().isAfterLoad();
             if (!isAfterLoad && image.header().previousBytes() <= last.scanner().end()) {
                 add(image, last.end());
                 isAdded = true;
@@ -347,8 +358,9 @@ public final class LogFollower implements AutoCloseable {
     }
 
     /**
-     * Returns the parts that the records witness as durable. This excludes the tail, since a record
-     * only knows of the fsyncs before it.
+     * Returns the part of each segment that is known to be durable, from the durable positions
+     * stored in the records. This excludes the newest records, since a record reflects only the
+     * fsyncs before it.
      */
     public List<Part> durableParts() throws IOException {
         long durable = 0;

@@ -14,14 +14,17 @@ import java.lang.foreign.MemorySegment;
  * A fingerprint of the log before a position. It distinguishes two copies of a store's files that
  * have given the same sequence numbers to different batches. See docs/format/position.md.
  *
- * @param offset of the segment's last batch before the position, or 0 if there is none
+ * @param offset the offset of the segment's last batch before the position, or 0 if there is none
  * @param value the checksum of that batch, or one derived from the segment's header
  */
 record LogStamp(long offset, int value) {
 
     static final LogStamp UNKNOWN = new LogStamp(0, BatchReader.NO_STAMP);
 
-    /** Returns the stamp at the start of a segment. Only its time identifies a load before it. */
+    /**
+     * Returns the stamp at the start of a segment. After a bulk load, the stamp includes the
+     * segment's creation time, because nothing else in the log distinguishes two different loads.
+     */
     static LogStamp of(SegmentHeader header) {
         int load = header.isAfterLoad() ? Long.hashCode(header.createdMillis()) : 0;
         return new LogStamp(0, header.previousChecksum() ^ load);

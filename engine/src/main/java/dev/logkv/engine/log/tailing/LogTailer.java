@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A segment does not record its own end: the first incomplete record may be one that is being
  * written. Only the next segment's header proves that no more will come, and the writer may have
  * appended between the last scan and that header. {@link #next} therefore scans again after it has
- * seen the header. Once it returns false with a {@link #following} header, it has read all there
- * will ever be, and that header must match {@link #end}.
+ * seen the header. Once it returns false with a {@link #following} header, it has read the
+ * segment's final record, and that header must match {@link #end}.
  */
 final class LogTailer implements AutoCloseable {
 
@@ -29,12 +29,15 @@ final class LogTailer implements AutoCloseable {
     private final RecordScanner scanner;
     private @Nullable SegmentHeader following;
 
-    /** Starts before the first record. The file stays open, to detect a replacement. */
+    /**
+     * Creates a tailer positioned before the first record. The file stays open, so that its
+     * replacement can be detected.
+     */
     LogTailer(SegmentImage image, SegmentHeader header) {
         this(image, header, new RecordScanner(image, header));
     }
 
-    /** Continues where a scanner is. */
+    /** Creates a tailer that continues at a scanner's position. */
     LogTailer(SegmentImage image, SegmentHeader header, RecordScanner scanner) {
         this.image = image;
         this.header = header;
@@ -46,7 +49,10 @@ final class LogTailer implements AutoCloseable {
         return scanner.next() || (following == null && findFollowing() && scanner.next());
     }
 
-    /** Reads the next segment's header, and returns whether it exists. Scan again if it does. */
+    /**
+     * Reads the next segment's header, and returns whether it exists. If so, the caller must scan
+     * this segment again, for records appended in the meantime.
+     */
     boolean findFollowing() throws IOException {
         following = image.files().header(number() + 1);
         VarHandle.fullFence(); // order the next scan after the read of that header
@@ -63,7 +69,10 @@ final class LogTailer implements AutoCloseable {
         following = next;
     }
 
-    /** Returns the start of a segment that continues the log after the current record. */
+    /**
+     * Returns the anchor that the next segment must have if the current record is this segment's
+     * last.
+     */
     LogAnchor end() {
         return new LogAnchor(
                 number() + 1,

@@ -37,7 +37,10 @@ final class LogWalk implements AutoCloseable {
     /** The stamp of the last batch that was read in this segment. */
     private LogStamp stamp = LogStamp.UNKNOWN;
 
-    /** Whether the file is deleted, and its mapping was found to lead to the next segment. */
+    /**
+     * Whether the current segment's file was deleted, but is still read through its mapping,
+     * because its records were found to match the next segment's header.
+     */
     private boolean isDeleted;
 
     /**
@@ -49,7 +52,10 @@ final class LogWalk implements AutoCloseable {
         this.tailer = open(from);
     }
 
-    /** Opens the segment of a position, or a later one if only deleted marks are in between. */
+    /**
+     * Opens the segment that contains a position. If that segment was deleted, opens the next
+     * existing one, provided that no operation is missing in between.
+     */
     private LogTailer open(LogPosition from) throws IOException {
         while (true) {
             LogTailer segment = open(from.segment());
@@ -106,8 +112,9 @@ final class LogWalk implements AutoCloseable {
     }
 
     /**
-     * Follows the segment's name if it no longer refers to the mapped file. The old file receives
-     * no more records, or those of a copy of the store that has a hard link to it.
+     * Checks whether the current segment's file was deleted or replaced, and if so moves on to the
+     * log's current files. The old file gets no more records of this store, although a hard-linked
+     * copy of the store may append to it.
      *
      * @param knownPosition log position up to which a new file must equal the old one
      * @return whether the file was deleted or replaced
@@ -151,7 +158,10 @@ final class LogWalk implements AutoCloseable {
         stamp = same;
     }
 
-    /** Compares copies, because an unreadable page under {@code mismatch} would crash the JVM. */
+    /**
+     * Returns whether two mappings are equal in their first {@code bytes} bytes. It compares
+     * copies, because {@code MemorySegment.mismatch} crashes the JVM on an unreadable page.
+     */
     private static boolean startsAlike(MemorySegment a, MemorySegment b, long bytes) {
         long end = Math.min(bytes, a.byteSize());
         if (Math.min(bytes, b.byteSize()) != end) {
@@ -197,7 +207,10 @@ final class LogWalk implements AutoCloseable {
         return isDeleted ? requireNonNull(tailer.following()).basePosition() : 0;
     }
 
-    /** Maps the segment of another walk again if this one has a different file for it. */
+    /**
+     * Reopens the current segment at the position of {@code other}, if both cursors are in that
+     * segment but only this one still has a replaced file.
+     */
     void useFileOf(LogWalk other) throws IOException {
         if (number() == other.number()
                 && !tailer.file().isCurrent()
@@ -254,7 +267,7 @@ final class LogWalk implements AutoCloseable {
             return false;
         }
         if (tailer.findFollowing()) {
-            return true; // it was started just now, and so is no gap
+            return true; // the next segment was started just now, so there is no gap
         }
         LogPosition later = LogGap.resume(files, position());
         if (later.segment() == number()) {
@@ -316,7 +329,8 @@ final class LogWalk implements AutoCloseable {
     private void enter(SegmentHeader next) throws IOException {
         LogTailer segment = open(next.number());
         if (segment == null) {
-            segment = open(LogPosition.at(next)); // it may have been empty
+            // The segment was deleted. If it had no operations, a later one continues the log.
+            segment = open(LogPosition.at(next));
         } else if (!segment.header().equals(next)) {
             segment.close();
             throw LogGap.ofReplaced(position());
@@ -325,14 +339,15 @@ final class LogWalk implements AutoCloseable {
         isChained = true;
     }
 
-    /** Reports invalid bytes at the current position, like the method below. */
+    /** Calls {@link #corruption(String, long, String)} for the current position. */
     IOException corruption(String reason) throws IOException {
         return corruption(SegmentFiles.name(number()), tailer.scanner().end(), reason);
     }
 
     /**
-     * Returns a {@link LogGap} if the segment was released, since recycling also invalidates bytes.
-     * Otherwise throws {@link LogKVException.Corruption}.
+     * Reports invalid bytes. Returns a {@link LogGap} if the store has released the segment,
+     * because recycling its file explains the bytes. Otherwise throws {@link
+     * LogKVException.Corruption}.
      */
     private IOException corruption(String file, long offset, String reason) throws IOException {
         LogGap gap = LogGap.after(files, position());

@@ -9,7 +9,7 @@ import dev.logkv.engine.log.RecordFormat;
 import dev.logkv.engine.log.SegmentHeader;
 import java.io.IOException;
 
-/** The sweep of a value segment. Its parts are the records. */
+/** Verifies the checksums of a value segment incrementally, record by record. */
 record SegmentSweep(ValueSegment segment) implements FileSweep {
 
     @Override

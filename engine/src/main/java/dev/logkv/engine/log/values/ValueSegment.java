@@ -33,7 +33,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ValueSegment {
 
-    /** The minimum length of a value, so no two values start in the same granule. */
+    /**
+     * The size of a <em>granule</em>, the part of the file that one bit of {@link #verified}
+     * covers. It is the minimum length of a value, so no two values start in the same granule.
+     */
     private static final int GRANULE_BYTES = ValuePointer.VALUE_BYTES_MIN;
 
     private static final VarHandle WORD = MethodHandles.arrayElementVarHandle(long[].class);
@@ -161,7 +164,7 @@ public final class ValueSegment {
         }
     }
 
-    /** Returns a sweep of the records, for the background scrub. */
+    /** Returns an incremental verifier of the records' checksums, for the background scrub. */
     public FileSweep sweep() {
         return new SegmentSweep(this);
     }
@@ -215,8 +218,9 @@ public final class ValueSegment {
     }
 
     /**
-     * Returns the offset of a value and always verifies the value. A copy gets new checksums, which
-     * would hide corruption that has occurred since an earlier verification.
+     * Returns the offset of a value that will be copied to another file, and always verifies the
+     * value. The copy gets new checksums, which would hide corruption that has occurred since an
+     * earlier verification.
      */
     public long offsetForCopy(Operation operation) {
         return offsetOf(operation, false, Check.ALWAYS_AFTER_LOAD);
@@ -231,13 +235,16 @@ public final class ValueSegment {
     private enum Check {
         ONCE,
         ALWAYS,
-        /** Also loads the value into the page cache, even if it was read before. */
+        /**
+         * Like {@link #ALWAYS}, but first loads the value into the page cache, even if it was read
+         * before.
+         */
         ALWAYS_AFTER_LOAD
     }
 
     /**
-     * Returns a verified copy of a value through the block cache, or null if it is to be read in
-     * the mapping.
+     * Returns a verified copy of a value through the block cache, or null if the caller must read
+     * the value from the mapping instead.
      */
     byte @Nullable [] cachedCopy(Operation operation) {
         if (!file.isScarce() || operation.valueBytes() > CachedFile.READ_BYTES_MAX) {
@@ -248,7 +255,9 @@ public final class ValueSegment {
         MappedReads.settle();
         byte[] value = file.read(offset, operation.valueBytes(), checksum);
         if (value == null) {
-            offsetOf(operation, true, Check.ALWAYS); // throws unless only the read call has failed
+            // Either the read call has failed or the value is corrupt. Verify it in the mapping,
+            // which throws if it is corrupt.
+            offsetOf(operation, true, Check.ALWAYS);
         }
         return value;
     }

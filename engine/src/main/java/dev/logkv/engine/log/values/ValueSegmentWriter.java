@@ -45,7 +45,10 @@ public final class ValueSegmentWriter implements AutoCloseable {
 
     private int records;
 
-    /** A record up to the end of its key. Its time delta is always 0. */
+    /**
+     * The buffer for the start of a record, up to the end of its key. The time delta in the
+     * record's header is always 0.
+     */
     private byte[] preamble = {};
 
     private boolean finished;
@@ -130,7 +133,10 @@ public final class ValueSegmentWriter implements AutoCloseable {
         return offset + preambleBytes;
     }
 
-    /** Checksums a copy, because CRC32C over the mapping of a truncated file crashes the JVM. */
+    /**
+     * Adds a range to {@link #crc}. The bytes are copied first, because CRC32C over the mapping of
+     * a truncated file crashes the JVM.
+     */
     private void checksum(MemorySegment bytes, long from, long length) {
         for (long done = 0; done < length; done += PIECE_BYTES) {
             int count = (int) Math.min(length - done, PIECE_BYTES);

@@ -28,10 +28,10 @@ public final class ValueSegments {
     /** Parallel to {@link #ids}. */
     private final ValueSegment[] segments;
 
-    /** Null unless the store is read-only. */
+    /** Detects log segments that the writer has recycled. Null unless the store is read-only. */
     private final @Nullable RecycleGuard guard;
 
-    /** The same segments for readers that always verify; null if this is that instance. */
+    /** The result of {@link #verifying()}, or null if this instance already verifies every read. */
     private final @Nullable ValueSegments verifying;
 
     private ValueSegments(ValueSegment[] segments, @Nullable RecycleGuard guard) {
@@ -56,7 +56,10 @@ public final class ValueSegments {
                 null);
     }
 
-    /** Returns these segments for a read-only store, whose writer may recycle them and its log. */
+    /**
+     * Returns a copy for a read-only store, which detects when the writing process recycles one of
+     * these segments or of the given log segments.
+     */
     public ValueSegments guardedWith(Segment[] log) {
         return new ValueSegments(segments, new RecycleGuard(log));
     }
@@ -77,14 +80,17 @@ public final class ValueSegments {
         return guard;
     }
 
-    /** Validates what was read from the log, see {@link RecycleGuard#check()}. */
+    /** Throws if the writer has recycled a log segment; see {@link RecycleGuard#check()}. */
     public void checkNotRecycled() {
         if (guard != null) {
             guard.check();
         }
     }
 
-    /** Also validates what was read from the {@link #value} of an operation. */
+    /**
+     * Like {@link #checkNotRecycled()}, but also checks the segment that contains the operation's
+     * value.
+     */
     public void checkNotRecycled(Operation operation) {
         if (guard != null) {
             guard.check();
@@ -100,7 +106,10 @@ public final class ValueSegments {
         }
     }
 
-    /** Returns why a read failed: a recycled log makes reads fail in arbitrary ways. */
+    /**
+     * Returns the exception for a recycled segment if the writer has recycled one, and otherwise
+     * the given failure. Reads of a recycled segment can fail in arbitrary ways.
+     */
     public Throwable causeOf(Throwable failure) {
         try {
             checkNotRecycled();
@@ -160,7 +169,10 @@ public final class ValueSegments {
                 operation.bytes(), operation.valueOffset(), operation.valueBytes());
     }
 
-    /** Makes the disk reads that a lone {@link #value} would, but does not touch its pages. */
+    /**
+     * Reads an operation's separated value from the disk, like {@code value(operation, true)}, but
+     * without returning the value or touching each of its mapped pages.
+     */
     public void load(Operation operation) {
         if (operation.isSeparated()) {
             ValueSegment segment = of(operation);
