@@ -67,8 +67,9 @@ public final class Snapshots {
     }
 
     /**
-     * Sets the listener for the release of a snapshot, if a flush or compaction may have kept data
-     * for it. It runs on the thread that closes the snapshot, so it must be cheap.
+     * Sets the listener that runs when a snapshot is released. It is skipped if no flush or
+     * compaction can have kept data for that snapshot. It runs on the thread that closes the
+     * snapshot, so it must be cheap.
      */
     public synchronized void onRelease(Runnable onRelease) {
         this.onRelease = onRelease;

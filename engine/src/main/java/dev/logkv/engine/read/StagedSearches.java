@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs several {@link KeySearch}es so that their cache misses overlap. A search waits for memory
- * two or three times in each source. Here all keys visit a source together, and what they will read
- * there is prefetched first. Each stage is a tight loop of its own, because the processor looks
- * only a few hundred instructions ahead for the next load. Not thread-safe.
+ * two or three times in each source (a memtable or a sorted run). Here all keys visit a source
+ * together, and what they will read there is prefetched first. Each stage is a tight loop of its
+ * own, because the processor looks only a few hundred instructions ahead for the next load. Not
+ * thread-safe.
  */
 final class StagedSearches {
 
@@ -26,17 +27,19 @@ final class StagedSearches {
     private final List<byte[]> keys;
     private final @Nullable Operation[] results;
 
-    // The first 'count' of these belong to the searches that have not ended.
+    // For each unfinished search, the index of its key in 'keys' and the key's hash. Only the first
+    // 'count' elements are valid.
     private final int[] indexes;
     private final long[] hashes;
     private int count;
 
-    // For each of those, in the current source.
+    // For each unfinished search, the table of the current run that may contain its key, and the
+    // first candidate position in that table.
     private final @Nullable Table[] tables;
     private final long[] places;
     private final Touches touches;
 
-    /** Becomes the result of the next search that finds its key. */
+    /** The object that the next successful search fills in and keeps as its result. */
     private Operation operation = new Operation();
 
     StagedSearches(
@@ -64,7 +67,7 @@ final class StagedSearches {
         }
     }
 
-    /** Returns what {@link KeySearch#find} does, for each key. */
+    /** Runs the searches, and returns for each key the same result as {@link KeySearch#find}. */
     @Nullable Operation[] run() {
         for (int i = 0; i < view.memtables.length; i++) {
             if (view.memtables[i].entries() > 0) {
@@ -112,7 +115,10 @@ final class StagedSearches {
         count = kept;
     }
 
-    /** Takes the result of a step, and returns the new number of searches that stay open. */
+    /**
+     * Records a search's result in the current source. An unfinished search is moved to index
+     * {@code kept} of the arrays. Returns the number of unfinished searches kept so far.
+     */
     private int note(int search, int result, int kept) {
         if (result == KeySearch.FOUND) {
             results[indexes[search]] = operation;
@@ -152,7 +158,10 @@ final class StagedSearches {
         touches.read();
     }
 
-    /** Returns false if a prefetch fails. A search that needs those bytes then fails by itself. */
+    /**
+     * Runs prefetch reads, and returns false if they fail. The error is ignored, because a search
+     * that needs the unreadable bytes gets the same error itself.
+     */
     private static boolean prefetch(Runnable reads) {
         MappedReads.settle(); // a fault of an earlier search must not be swallowed
         try {

@@ -23,7 +23,10 @@ public final class StoreCursor implements Cursor {
     /** The kind under which {@link Leaks} tracks cursors. */
     public static final String KIND = "cursor";
 
-    /** The first step and one in this many are timed, because a step is too short to time each. */
+    /**
+     * The number of cursor steps per timed step; timing every step would cost too much. The first
+     * step of a sampled scan is also timed.
+     */
     private static final int STEPS_MEASURED = 256;
 
     private final LiveEntries entries;
@@ -38,7 +41,10 @@ public final class StoreCursor implements Cursor {
 
     private long left;
 
-    /** The sampling weight of this scan; 0 if it is not sampled, and after its first step. */
+    /**
+     * The number of scans that this scan represents in the latency metrics. It is 0 if the scan is
+     * not sampled, and is reset to 0 by the first step.
+     */
     private int measured;
 
     /** The time taken to open this cursor, in nanoseconds, if the scan is sampled. */
@@ -137,7 +143,8 @@ public final class StoreCursor implements Cursor {
             values.checkNotRecycled();
             atEntry = found;
         } catch (RuntimeException | Error e) {
-            failure = e; // explain rethrows most errors
+            // Record the failure first, because explain() throws most Errors instead of returning.
+            failure = e;
             RuntimeException explained = explain(e);
             failure = explained;
             throw explained;
@@ -225,7 +232,10 @@ public final class StoreCursor implements Cursor {
         return slice;
     }
 
-    /** In a read-only store, the writer can overwrite a slice while the caller uses it. */
+    /**
+     * Throws if a slice that was returned to the caller may have been overwritten since. This can
+     * happen in a read-only store, when the writing process recycles a log segment.
+     */
     private void checkLent() {
         if (isLent) {
             Operation lent = lentValue;
@@ -270,7 +280,7 @@ public final class StoreCursor implements Cursor {
         return entries.currentWithValue();
     }
 
-    /** Discards the outcome of a read during which another thread moved or closed this cursor. */
+    /** Ends a read, and throws if another thread moved or closed this cursor during it. */
     private void endRead(int stamp) {
         try {
             guard.endRead(stamp);
@@ -300,7 +310,8 @@ public final class StoreCursor implements Cursor {
     @Override
     public void close() {
         closed = true;
-        // A move on another thread still needs the files, and calls this again when it ends.
+        // If another thread is inside next(), it still needs the files. That thread then calls
+        // close() again and releases them.
         if (!released && !guard.isChanging()) {
             released = true;
             try {

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The open tables of one sorted run, with a binary search from a key to its table. A table's range
- * starts where the version says, which may be after its first stored key. Immutable.
+ * starts at the key that the manifest records for it, which may be after the first key in its file.
+ * Immutable.
  */
 public final class TableRun {
 
@@ -108,7 +109,8 @@ public final class TableRun {
     }
 
     /**
-     * Throws unless a key is after the end of the corrupt table that {@link #tableFor} returned.
+     * Rethrows a table's corruption if the key is within the table's range. The table from {@link
+     * #tableFor} may end before the key, in which case the corruption does not affect the read.
      */
     static void rethrowIfWithin(
             Table table, int bucket, byte[] key, LogKVException.Corruption cause) {
@@ -183,7 +185,8 @@ public final class TableRun {
     }
 
     /**
-     * Samples a table that is only partly in the range, because its tombstones may be elsewhere.
+     * Estimates (puts - tombstones) / entries for the part of a table that is in a range. A table
+     * that is only partly in the range is sampled, because its tombstones may all be outside it.
      */
     private static double liveShare(Table table, BucketKey from, BucketKey to) {
         TableProperties properties = table.properties();

@@ -107,7 +107,10 @@ final class TableRunCursor implements SkippingCursor {
         }
     }
 
-    /** Returns a bound, or the start of the first table before it that may have newer entries. */
+    /**
+     * Returns how far a forward scan may skip: to {@code bound}, but not past the start of a table
+     * that may have entries newer than the sequence number {@code upTo}.
+     */
     private BucketKey skippableUpTo(BucketKey bound, long upTo) {
         for (int i = current == null ? begin : opened;
                 i < end && run.first(i).compareTo(bound) < 0;

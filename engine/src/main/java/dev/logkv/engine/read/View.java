@@ -97,8 +97,8 @@ public final class View {
 
     /**
      * Returns a copy of this view with the tables of a new version, and without the segments that
-     * the version has flushed. The active segment always stays, even after a bulk load, when the
-     * log is about to roll.
+     * the version has flushed. The active segment is always kept, even if the version's log starts
+     * after it. That happens between a bulk load and the following roll of the log.
      */
     public View withTables(Version version, TableRun[] runs, ValueSegments values) {
         assert version.log().number() >= this.version.log().number() : "versions are out of order";

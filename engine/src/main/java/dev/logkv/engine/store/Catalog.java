@@ -47,14 +47,14 @@ final class Catalog {
     }
 
     /**
-     * A slot is added before the commit, so that running out of memory cannot leave a bucket in the
-     * log but not in this map. Modified only while synchronized on this.
+     * The buckets by name. A slot is added before the commit, so that running out of memory cannot
+     * leave a bucket in the log but not in this map. Modified only while synchronized on this.
      */
     private volatile Map<String, Slot> byName = new ConcurrentHashMap<>();
 
     private volatile int count;
 
-    /** Whether a commit has failed that may have taken effect, so that the map must be reloaded. */
+    /** Whether {@link #byName} must be reloaded, because a failed commit may have taken effect. */
     private volatile boolean isStale;
 
     /** Guarded by this. */
@@ -210,7 +210,8 @@ final class Catalog {
             bucket.dropped(sequence);
             return true;
         } catch (Throwable failure) {
-            bucket.dropping(isStale); // if it has taken effect, later writes would be lost
+            // Keep rejecting writes if the drop may have taken effect, because they would be lost.
+            bucket.dropping(isStale);
             throw failure;
         }
     }
@@ -255,7 +256,8 @@ final class Catalog {
         try {
             return parts.groupCommit().write(batch.finish(), parts.options().durability());
         } catch (Throwable failure) {
-            isStale = true; // first: the test below may fail too
+            // Set the flag first, in case the check below also runs out of memory or stack.
+            isStale = true;
             isStale = failure instanceof StackOverflowError || OutOfMemory.caused(failure);
             throw failure;
         }

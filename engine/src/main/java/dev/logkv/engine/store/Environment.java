@@ -43,7 +43,8 @@ public record Environment(
      * Returns the production environment.
      *
      * @param name the store's name, used in thread names
-     * @param options has the threads and memory shared with other stores
+     * @param options the store's options, which supply the threads and memory shared with other
+     *     stores
      */
     public static Environment real(FileSystem fileSystem, String name, Options options) {
         StoreResources shared = StoreResources.of(options.resources());
@@ -57,7 +58,10 @@ public record Environment(
                 shared.reads());
     }
 
-    /** Returns the clock by which entries expire. {@link #clock} stands for the system clock. */
+    /**
+     * Returns the clock by which entries expire. This is the options' expiry clock, except that the
+     * system clock is replaced by {@link #clock}, which tests can simulate.
+     */
     InstantSource expiryClock(Options options) {
         return options.expiryClock().equals(InstantSource.system()) ? clock : options.expiryClock();
     }

@@ -9,9 +9,9 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Releases what an open has acquired if it fails, above all the directory's lock. It is created
- * first, because the open may fail for lack of memory: its worker then repeats the release until
- * there is some.
+ * Releases the resources of a store that failed to open, above all the directory lock. If the open
+ * ran out of memory, the release may do so too, and a background worker then retries it. This
+ * object and its worker are therefore created before the open starts.
  */
 final class FailedOpen implements Scheduler.Step {
 
@@ -21,7 +21,7 @@ final class FailedOpen implements Scheduler.Step {
     private final Callable<Boolean> release = this::release;
     private final Scheduler.Worker worker;
 
-    /** Set by the open as it proceeds. */
+    /** The store's directory, or null if it has not been opened yet. */
     volatile @Nullable Directory directory;
 
     volatile @Nullable StoreParts parts;
@@ -37,7 +37,7 @@ final class FailedOpen implements Scheduler.Step {
         this.worker = scheduler.standBy("open", this);
     }
 
-    /** Call it when the open has succeeded. */
+    /** Stops the cleanup worker. Must be called once the store has opened successfully. */
     void dismiss() {
         worker.stop();
     }

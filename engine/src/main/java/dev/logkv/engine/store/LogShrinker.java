@@ -24,7 +24,10 @@ final class LogShrinker {
         this.parts = parts;
     }
 
-    /** Trims the held files. The log must already be flushed. */
+    /**
+     * Trims the unused space of the flushed segments that are retained for change feeds or backups.
+     * Must be called after the log has been flushed.
+     */
     void afterCompaction() {
         try {
             parts.environment()
@@ -51,7 +54,10 @@ final class LogShrinker {
         // acquiring the monitor is the wait
     }
 
-    /** Call it on an engine thread, after the tasks have stopped and the log is durable. */
+    /**
+     * Shrinks the log of a closing store and catches up on compaction. Must be called on an engine
+     * thread, after the background tasks have stopped and the log is durable.
+     */
     void atClose() throws Exception {
         boolean isInMemory = parts.environment().fileSystem() instanceof MemoryFileSystem;
         if (!isInMemory && !parts.health().isReadOnly()) {

@@ -47,7 +47,8 @@ final class MappedFiles {
         for (SegmentMeta segment : version.segments()) {
             String name = SegmentFiles.name(segment.id());
             FileStamp stamp = directory.stamp(name);
-            // Writes through a mapping may update the modification time much later.
+            // Compare only the file's identity, not its modification time, which can change long
+            // after a write through a mapping.
             check(name, stamp == null ? null : stamp.key());
         }
     }

@@ -47,9 +47,9 @@ final class OwnWrites {
     private final List<KeySpan> rangesToJoin = new ArrayList<>();
 
     /**
-     * The deleted keys and ranges, which scans coalesce across keys that are already dead. Point
-     * reads must not use it: an absent key that the transaction did not delete belongs in the read
-     * set.
+     * The ranges that the transaction's scans skip: its deletions, which scans merge if no live key
+     * is between them. Point reads must not use these ranges, because they also cover absent keys
+     * that the transaction did not delete, and a read of such a key must be checked for conflicts.
      */
     private Gaps hidden = Gaps.NONE;
 
@@ -111,7 +111,8 @@ final class OwnWrites {
     }
 
     Overlay overlay() {
-        keysToHide.sort(null); // neighbors share most of their path in the tree
+        // Insert in key order, because adjacent keys share most of their path in the tree.
+        keysToHide.sort(null);
         keysToHide.forEach(key -> hidden = hidden.with(Gap.hidden(key, key.successor())));
         keysToHide.clear();
         rangesToHide.forEach(range -> hidden = hidden.with(range));

@@ -22,7 +22,10 @@ record ReadPoint(
         return of(parts, parts.readPath(), Snapshots::take);
     }
 
-    /** A transaction always verifies, because it may write what it reads. */
+    /**
+     * Registers the read point of a transaction. Its reads always verify checksums, because it
+     * could otherwise write corrupt data back.
+     */
     static ReadPoint ofTransaction(StoreParts parts, long sequenceMin) {
         return of(
                 parts,
@@ -47,7 +50,8 @@ record ReadPoint(
             ReadPath base,
             Function<Snapshots, Snapshots.Held> taking,
             ReadPath.@Nullable PinnedView pinned) {
-        SkipHints hints = parts.state().view().hints().fork(); // must precede the sequence number
+        // The skip hints must be forked before the snapshot's sequence number is taken.
+        SkipHints hints = parts.state().view().hints().fork();
         ReadPath path = (pinned == null ? base : pinned.path()).with(hints);
         return new ReadPoint(
                 parts.isolation().snapshots(),

@@ -20,7 +20,10 @@ import java.util.List;
  */
 final class RecoveredMemtables implements LogSink, AutoCloseable {
 
-    /** Limits the estimate for a short segment that follows a long one. */
+    /**
+     * The assumed minimum size of an entry. It caps the estimated entry count of a short segment
+     * that follows a long one.
+     */
     private static final int SMALL_ENTRY_BYTES = 16;
 
     private final MemoryAllocator allocator;

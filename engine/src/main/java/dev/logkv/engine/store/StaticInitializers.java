@@ -9,7 +9,7 @@ import java.util.List;
  */
 final class StaticInitializers {
 
-    /** Names, because some of these classes are package-private. */
+    /** The classes to initialize. They are listed by name because some are package-private. */
     private static final List<String> CLASSES =
             List.of(
                     "dev.logkv.ProgressListener",
@@ -27,8 +27,10 @@ final class StaticInitializers {
     private StaticInitializers() {}
 
     /**
-     * @param needsIndexRows whether the store is writable and has a typed bucket, in which case the
-     *     first write to any bucket reads the list of indexes
+     * Initializes the classes.
+     *
+     * @param needsIndexRows whether to include the class that reads the list of secondary indexes.
+     *     A writable store with a typed bucket needs it for the first write to any bucket.
      */
     static void run(boolean needsIndexRows) {
         CLASSES.forEach(StaticInitializers::initialize);
@@ -41,7 +43,7 @@ final class StaticInitializers {
         try {
             Class.forName(name);
         } catch (ClassNotFoundException ignored) {
-            // A shrinker has removed or renamed it.
+            // A code shrinker, such as ProGuard, has removed or renamed the class.
         }
     }
 }

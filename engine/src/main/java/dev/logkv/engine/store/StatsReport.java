@@ -76,8 +76,7 @@ final class StatsReport {
                     segments.stream().mapToLong(SegmentStats::entries).sum(),
                     segments.stream().mapToLong(SegmentStats::indexBytes).sum(),
                     parts.options().memoryBudget(),
-                    // The unsynced bytes are the newest; those already flushed are durable in
-                    // tables.
+                    // Cap at the unflushed log's size, because flushed data is durable in tables.
                     Math.min(parts.writePath().unsyncedBytes(), logBytes),
                     parts.writePath().syncs(),
                     parts.writePath().syncedWrites(),
@@ -184,8 +183,9 @@ final class StatsReport {
     }
 
     /**
-     * A read-only store has no compaction task that would measure it. In another, it may not have
-     * yet.
+     * Returns the estimated size of the garbage. The compaction task normally measures it. It is
+     * measured here if that has not happened yet, or if the store is read-only and has no such
+     * task.
      */
     private static long reclaimableBytes(StoreParts parts) {
         if (parts.health().isForReading() || !parts.pressure().garbage().hasMeasured()) {

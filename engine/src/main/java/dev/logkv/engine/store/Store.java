@@ -74,7 +74,8 @@ final class Store extends StoreBucket implements LogKV {
         this.feeds = new StoreFeeds(parts, catalog, reader);
         catalog.load();
         StaticInitializers.run(reader == null && catalog.find(Rows.TYPES) != null);
-        this.closer = new StoreCloser(parts, reader, feeds::close); // last: it must be closed
+        // Create the closer last, because its worker would leak if a later step threw.
+        this.closer = new StoreCloser(parts, reader, feeds::close);
     }
 
     @Override

@@ -403,7 +403,8 @@ final class StoreAssembly {
         supervisor.supervise(
                 "index-rebuild",
                 () -> {
-                    pages.run(); // cheap, and the rebuilder is almost always idle
+                    // Prefaulting is cheap, so it shares the rebuilder's mostly idle task.
+                    pages.run();
                     return rebuilder.run();
                 },
                 toRebuild);
@@ -422,7 +423,10 @@ final class StoreAssembly {
         }
     }
 
-    /** Rounds up, so that only a zero interval disables the background sync. */
+    /**
+     * Converts the sync interval to milliseconds. Rounds up, so that only a zero interval disables
+     * the background sync.
+     */
     private static long syncMillis(Duration interval) {
         return interval.plusNanos(999_999).toMillis();
     }

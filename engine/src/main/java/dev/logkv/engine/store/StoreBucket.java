@@ -101,8 +101,9 @@ class StoreBucket implements Bucket {
     private final Object guard = new Object();
 
     /**
-     * How writes are currently treated. It never changes back to {@code REPORTED}, so a write is
-     * reported by its first check, and never by the second check under the store's write lock.
+     * How writes are currently treated. A write may check this twice, the second time under the
+     * store's write lock. The value never changes back to {@code REPORTED}, so no write is reported
+     * under that lock.
      */
     private volatile Access access;
 

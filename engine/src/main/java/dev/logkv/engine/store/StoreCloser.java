@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * <p>It waits briefly for point reads, and not at all for cursors. A reader whose memory is
  * released gets an {@link IllegalStateException} in its own thread, and nothing worse.
  *
- * <p>Every step can be repeated. If a {@linkplain OutOfMemory shortage} interrupts them, a worker
- * that was registered at the open repeats them until they succeed, so the lock is released even if
- * the caller never calls again.
+ * <p>Every step can be repeated. If a step fails with a {@linkplain OutOfMemory memory shortage}, a
+ * background worker repeats the steps until they succeed, so the lock is released without another
+ * call to {@code close}. The worker is registered in advance, when the store is opened.
  */
 final class StoreCloser {
 
@@ -40,7 +40,8 @@ final class StoreCloser {
     private static final long CALL_NANOS = 1_000_000;
 
     /**
-     * The longest that a caller waits during a shortage, which may last until the caller returns.
+     * The maximum time for which {@link #close} waits for the background retries during a memory
+     * shortage. The wait is limited because memory may not be freed until the call returns.
      */
     private static final long PATIENCE_MILLIS_MAX = 5_000;
 
@@ -60,7 +61,10 @@ final class StoreCloser {
     // Guarded by this.
     private boolean hasEndedLog;
 
-    /** The first failure that is not a shortage, until a caller has been told. */
+    /**
+     * The first failure of a step, other than a memory shortage. Cleared when it is thrown to a
+     * caller.
+     */
     private @Nullable Throwable failure;
 
     /** Creates the closer. It must be closed, or its worker keeps the engine's threads alive. */
@@ -86,7 +90,8 @@ final class StoreCloser {
      */
     void close(boolean shrinks) {
         if (closed.isDone()) {
-            throwFailure(); // of a close that has ended in the background
+            // Report any failure of a close that finished in the background.
+            throwFailure();
             return;
         }
         Scheduler scheduler = parts.environment().scheduler();
@@ -137,7 +142,10 @@ final class StoreCloser {
         }
     }
 
-    /** Synchronized to wait for a concurrent close, so that the directory can be reopened. */
+    /**
+     * Makes one attempt to close the store. Synchronized so that a concurrent caller also returns
+     * only when the directory can be reopened.
+     */
     private synchronized void closeOnce(boolean shrinks) {
         if (closed.isDone()) {
             return;
@@ -182,7 +190,8 @@ final class StoreCloser {
             run(this::deleteUnused);
             if (shrinks && failure == null) {
                 run(shrinker::atClose);
-                run(this::deleteUnused); // the short segment, if the roll has failed
+                // Delete the shrinker's new segment, in case the log failed to roll to it.
+                run(this::deleteUnused);
             }
             hasEndedLog = true;
         }
@@ -204,7 +213,10 @@ final class StoreCloser {
         run(parts.directory()::close);
     }
 
-    /** Runs a step, and keeps its failure. Only a shortage keeps the later steps from running. */
+    /**
+     * Runs a step, and records any failure so that the later steps still run. Only a memory
+     * shortage is rethrown.
+     */
     private void run(Cleanup.Step step) {
         try {
             step.run();
@@ -239,8 +251,9 @@ final class StoreCloser {
     }
 
     /**
-     * Deletes the preallocated next segment. A store that is poisoned or in doubt keeps it, because
-     * the log may start with that segment by now; the next open decides.
+     * Deletes the preallocated next segment. The file is kept if a failure has left the state on
+     * disk uncertain, because the manifest may already name it as the start of the log. The next
+     * open then decides whether it is needed.
      */
     private void deleteUnused() throws Exception {
         SegmentSupply.Ready unused = parts.segments().supply().surrender();

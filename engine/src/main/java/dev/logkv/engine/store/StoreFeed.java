@@ -97,7 +97,7 @@ final class StoreFeed implements ChangeFeed {
      */
     private long givenSequence;
 
-    /** The reason that the feed was lost, or null. */
+    /** The exception that ended this feed because its changes are no longer available, or null. */
     private @Nullable FeedLost lost;
 
     private boolean isClosed;
@@ -244,7 +244,8 @@ final class StoreFeed implements ChangeFeed {
 
     /**
      * Moves the hold past bucket creations and the changes of other buckets, which come without a
-     * batch to acknowledge. Otherwise an idle feed would be lost when their segment expires.
+     * batch to acknowledge. Otherwise an idle feed would fail with {@link FeedLost} once those
+     * records exceed its retention limits.
      */
     private void skipUnseen() throws IOException {
         if (hold != null && hold.isNamed() && pending.isEmpty()) {

@@ -96,7 +96,8 @@ final class StoreFeeds {
         }
         FeedPoint from = FeedPoint.of(position);
         if (from.log().segment() > parts.state().view().segments()[0].header().number()) {
-            throw FeedLosses.of(LogGap.ofReplaced(from.log())); // its file may exist, still blank
+            // The position is past the active segment, even if a preallocated file has its number.
+            throw FeedLosses.of(LogGap.ofReplaced(from.log()));
         }
         return openWith(
                 name,
@@ -143,7 +144,8 @@ final class StoreFeeds {
         try {
             // The log must durably contain the bucket changes that the feed already knows of.
             parts.groupCommit().sync();
-            // From now on the log is synced every second, regardless of the options.
+            // Make the store notice the feed's hold file. While a hold retains the log, the log is
+            // synced every second, regardless of the options.
             call("changes", parts.segments().finished()::isHeldNow);
             feed.skip();
             return feed;
@@ -277,7 +279,8 @@ final class StoreFeeds {
             long number = parts.environment().random().nextLong();
             return feeds.open(feeds.beginPassing(number, store, nowMillis()));
         } catch (IOException | RuntimeException e) {
-            return null; // a slow feed may then be lost, which it reports
+            // Continue without a hold. The feed throws FeedLost if it falls too far behind.
+            return null;
         }
     }
 

@@ -52,7 +52,10 @@ public final class StoreOpener {
      */
     private static final int GARBAGE_FILES = 32;
 
-    /** Each file of an in-memory store takes a file descriptor. */
+    /**
+     * The minimum file size of an in-memory store. Each file uses a file descriptor, so there must
+     * not be too many.
+     */
     private static final long MEMORY_FILE_BYTES_MIN = 1 << 20;
 
     private final Environment environment;
@@ -127,7 +130,8 @@ public final class StoreOpener {
 
     /** Opens the store in a directory of any file system. */
     public static LogKV open(Environment environment, Path directory, Options options) {
-        // With tiny entries, writing a table takes nearly its size in native memory.
+        // Cap the table size, because writing a table of tiny entries needs almost as much native
+        // memory as the table's size.
         long tableBytes = Math.min(options.tableBytes(), DirectMemory.budgetMax() / 4);
         return open(environment, directory, options, TreeShape.of(tableBytes));
     }
@@ -350,7 +354,8 @@ public final class StoreOpener {
             manifest.rollBegun();
             return true;
         } catch (IOException e) {
-            // Accept either sign: the message may be localized, and the free space is an estimate.
+            // Detect a full disk by the error message or by the free space. Neither is reliable
+            // alone: the message may be localized, and the free space is an estimate.
             if (FullDevice.isReasonOf(e) || directory.freeBytes() < manifest.rollBytes()) {
                 return false;
             }

@@ -60,14 +60,17 @@ record StoreParts(
             ActiveSegment active,
             FinishedSegments finished) {}
 
-    /** What isolates snapshots and transactions from other writers. */
+    /** The components that isolate snapshots and transactions from other writers. */
     record Isolation(
             Snapshots snapshots,
             ConflictChecker conflicts,
             StarvationGuard starvationGuard,
             TransactionScope scope) {}
 
-    /** What delays writers when memory or disk space is short, and the estimates of that space. */
+    /**
+     * The components that delay writers when memory or disk space is short, and that estimate the
+     * available and reclaimable disk space.
+     */
     record Pressure(
             Throttle throttle, SpaceWait spaceWait, Headroom headroom, GarbageMeter garbage) {}
 

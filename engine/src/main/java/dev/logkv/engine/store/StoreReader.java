@@ -43,7 +43,10 @@ final class StoreReader {
 
     private Followed followed;
 
-    /** Kept only while the log is known to continue the history that they describe. */
+    /**
+     * The key ranges that scans can skip for lack of live keys. They are discarded on a refresh
+     * unless the new log is known to continue the log that was read before.
+     */
     private SkipHints hints;
 
     /** Whether the log must be replayed again from its start. */
@@ -204,7 +207,8 @@ final class StoreReader {
                     catchUp();
                     reach.check(followed.log().lastNumber());
                     if (followed.log().nextSequence() <= parts.state().visibleSequence()) {
-                        throw StoredManifest.replaced(stored.name()); // by an older copy
+                        // The log has shrunk, so an older copy has replaced the store.
+                        throw StoredManifest.replaced(stored.name());
                     }
                     show();
                     files.forgetUnlisted();
@@ -243,10 +247,11 @@ final class StoreReader {
     }
 
     /**
-     * Publishes the sequence number and then the view. With the old view, the new number exposes
-     * only the log that this view has, and no table lacks a version that a reader still needs. A
-     * new snapshot or transaction pins its view, so the lock makes it wait until both are
-     * published; see {@link ReadPoint}.
+     * Publishes the sequence number and then the view. In this order, a concurrent reader may
+     * combine the new number with the old view, which is safe: it sees only that view's part of the
+     * log. In the other order, it could read at the old number from new tables that have dropped
+     * the versions it needs. A new snapshot or transaction pins its view, so the lock makes it wait
+     * until both are published; see {@link ReadPoint}.
      */
     private void show() {
         synchronized (parts.isolation().snapshots()) {

@@ -14,7 +14,10 @@ import java.lang.foreign.Arena;
  */
 public final class StoreResources implements Resources {
 
-    /** The queue depth at which most disks reach their highest rate. */
+    /**
+     * The maximum number of threads for parallel reads. Most disks reach their peak throughput at
+     * this queue depth.
+     */
     private static final int READ_THREADS_MAX = 32;
 
     /** The default, shared by all stores without resources of their own. */

@@ -142,8 +142,9 @@ final class StoreSnapshot implements Snapshot {
     }
 
     /**
-     * Called before and after each read. Once the snapshot is closed, a compaction may drop
-     * versions visible to it, and a concurrent read of that compaction's output would miss them.
+     * Throws if the snapshot is closed. Called before and after each read. Once the snapshot is
+     * closed, a compaction may drop versions visible to it, and a concurrent read of that
+     * compaction's output would miss them.
      */
     private void checkOpen() {
         if (closed) {

@@ -26,7 +26,10 @@ final class StoreSource extends BucketSource {
         return bucket.removeFirst(range, key, value);
     }
 
-    /** {@inheritDoc} Takes priority over the range's writers, which could starve it. */
+    /**
+     * {@inheritDoc} If the first attempt fails, the retries get priority over other writers to the
+     * range, which could otherwise starve them.
+     */
     @Override
     public void retry(Range range, BooleanSupplier attempt) {
         if (!attempt.getAsBoolean()) {

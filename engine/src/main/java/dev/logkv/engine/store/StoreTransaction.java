@@ -78,7 +78,10 @@ final class StoreTransaction implements Transaction {
      */
     private final @Nullable Invitation invitation;
 
-    /** The invitation for the next attempt, received when the commit conflicted, or null. */
+    /**
+     * Lets the next attempt join the pending group of synced writes with which this commit
+     * conflicted. Null if no such invitation was received.
+     */
     private @Nullable Invitation next;
 
     private volatile boolean ended;

@@ -37,8 +37,8 @@ final class TransactionScope extends ThreadLocal<TransactionScope.@Nullable Call
     private static final int STRIPE_INTS = 16;
 
     /**
-     * The number of running callbacks in all stores, striped by thread. If it is zero, a read skips
-     * the thread-local lookup, which allocates on each new thread.
+     * The number of running callbacks in all stores, striped by thread. If its thread's counter is
+     * zero, a read skips the thread-local lookup, which allocates on each new thread.
      */
     private static final AtomicIntegerArray RUNNING = new AtomicIntegerArray(STRIPES * STRIPE_INTS);
 

@@ -24,7 +24,7 @@ final class BlockBuilder {
     private final int blockBytes;
     private final int entriesMax;
 
-    /** The offsets of the entries, as they are stored. */
+    /** The offsets of the current block's entries, encoded as in the file. */
     private final byte[] offsets;
 
     /** The part of the block that is not in the output yet. */
@@ -32,7 +32,10 @@ final class BlockBuilder {
 
     private int filled;
 
-    /** The length of the block's entries, of which an oversized one is not in {@link #bytes}. */
+    /**
+     * The total length of the block's entries, including an oversized entry that was written
+     * straight to the output.
+     */
     private long entriesBytes;
 
     private int entries;
@@ -42,13 +45,16 @@ final class BlockBuilder {
 
     private long separator;
 
-    /** The current block, if it goes to the {@link #queue}. */
+    /** The current block if it will be compressed, otherwise null. */
     private @Nullable PlainBlock plain;
 
-    /** What the next block may be a copy of. */
+    /** The compaction input block that the next block is expected to equal, or null. */
     private @Nullable StoredBlock expected;
 
-    /** What the current block may be a copy of. */
+    /**
+     * The compaction input block that the current block is expected to equal, or null. If they are
+     * equal, its compressed bytes are reused.
+     */
     private @Nullable StoredBlock original;
 
     BlockBuilder(FileOutput output, IndexBuilder index, TableSettings settings) {
@@ -82,7 +88,7 @@ final class BlockBuilder {
         }
     }
 
-    /** Returns about how many bytes the entries that are not in the output yet will take there. */
+    /** Estimates how many bytes the buffered entries will add to the file. */
     long pendingBytes() {
         return filled + (queue == null ? 0 : queue.expectedBytes());
     }
@@ -90,7 +96,8 @@ final class BlockBuilder {
     /**
      * Starts a block.
      *
-     * @param separator what the index has returned for it
+     * @param separator the offset of the block's separator key, from {@link
+     *     IndexBuilder#startBlock}
      * @param entryBytes the length of its first entry
      * @param keyBytes the length of that entry's key
      */

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class BlockIndex {
 
-    /** Pieces are larger by this many bits, up to twice, if there is no memory for their sums. */
+    /**
+     * A verifying index keeps a checksum in memory for each small piece of its bytes. If the
+     * checksums do not fit, the piece size is shifted left by this many bits, at most twice.
+     */
     private static final int COARSER_BITS = 3;
 
     private final MemorySegment bytes;
@@ -30,12 +33,18 @@ final class BlockIndex {
     private final long pageChecksums;
     private final long separators;
 
-    /** Null unless this index {@linkplain #verifying verifies} each entry that it uses. */
+    /**
+     * The in-memory checksums of the index's pieces. Null unless this index {@linkplain #verifying
+     * verifies} each entry that it uses.
+     */
     private final @Nullable Sums sums;
 
     private record Sums(PieceSums pieces, int pieceBytes, String name) {}
 
-    /** Null if this index is not read from the mapping of an open table. */
+    /**
+     * Loads the index's pages before they are accessed. Null if this index is not read from the
+     * mapping of an open table.
+     */
     private final @Nullable WarmPages pages;
 
     /**
@@ -50,7 +59,8 @@ final class BlockIndex {
                 file.mapping().asSlice(footer.indexOffset(), footer.indexBytes()),
                 footer);
         verify(file.mapping(), footer, file.name());
-        if (!isFresh) { // only a file from elsewhere can be malformed under a valid checksum
+        // Check the structure too, unless this process has just written the file.
+        if (!isFresh) {
             checkParts(footer, file.name());
         }
     }
@@ -120,9 +130,9 @@ final class BlockIndex {
     }
 
     /**
-     * Returns this index for readers that verify on every read. Its searches and separators throw
-     * {@link LogKVException.Corruption} rather than use a corrupt entry. A descriptor must be
-     * {@linkplain #verifyEntry verified} before it is used.
+     * Returns a view of this index that verifies checksums on every read. Its searches and
+     * separators throw {@link LogKVException.Corruption} rather than use a corrupt entry. A
+     * descriptor must be {@linkplain #verifyEntry verified} before it is used.
      *
      * @throws LogKVException.Corruption if the index is already corrupt
      */
@@ -142,7 +152,8 @@ final class BlockIndex {
         }
         PieceSums pieces = new PieceSums(bytes, 0, size, bits, known, 0);
         while (!pieces.record(actual -> actual == footer.indexChecksum())) {
-            verifyAll(footer, name); // throws, with both checksums
+            // Throws a corruption error that reports the expected and the actual checksum.
+            verifyAll(footer, name);
         }
         return new BlockIndex(new Sums(pieces, 1 << bits, name), pages, bytes, footer);
     }
@@ -168,7 +179,10 @@ final class BlockIndex {
         verifyBytes(descriptor(block), IndexLayout.DESCRIPTOR_BYTES);
     }
 
-    /** Prepares a range for access, with the neighbors that its verification would read. */
+    /**
+     * Loads a byte range of the index if memory is scarce. A verifying index extends the range to
+     * whole checksummed pieces.
+     */
     private void load(long at, int count) {
         if (pages != null) {
             int piece = sums == null ? 1 : sums.pieceBytes();
@@ -276,7 +290,8 @@ final class BlockIndex {
                 high = middle;
             }
         }
-        // Only the comparisons on either side of the result decide whether it is right.
+        // The search did not verify checksums. Repeat the two comparisons next to the result with
+        // verification: if they are right, so is the result.
         for (int block = Math.max(low - 1, 0);
                 sums != null && block <= low && block < blocks;
                 block++) {

@@ -5,11 +5,14 @@ import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Operation;
 
 /**
- * The part of a {@link PointLookup} that knows a key's block, but not its entry. It works in any
- * table. Thread-safe.
+ * Searches data blocks for a key, when a {@link PointLookup} cannot read the entry directly from
+ * the mapping. Works in compressed and uncompressed tables. Thread-safe.
  */
 final class BlockLookup {
-    /** Returned instead of a sequence number if the key is not where it was searched. */
+    /**
+     * Returned instead of a sequence number if the searched block or entry does not contain the
+     * key.
+     */
     static final long OTHER_KEY = -2;
 
     private final TableContents contents;
@@ -36,9 +39,10 @@ final class BlockLookup {
         return found == Table.ABSENT ? findAfter(block, bucket, key, sequenceMax, view) : found;
     }
 
-    /** Like {@link Table#find}, given that no block up to this one has a visible version. */
+    /** Like {@link Table#find}, but searches only the blocks after block {@code passed}. */
     private long findAfter(int passed, int bucket, byte[] key, long sequenceMax, Operation view) {
-        // Many snapshots keep many versions, so search their blocks exponentially.
+        // With many snapshots, a key's versions can span many blocks. Use an exponential search to
+        // skip the blocks whose versions are newer than sequenceMax.
         int first = passed;
         int step = 1;
         while (step > 0) {
@@ -55,12 +59,18 @@ final class BlockLookup {
         return Math.max(found, Table.ABSENT);
     }
 
-    /** Returns whether a block may start with a key, without touching it: it may be corrupt. */
+    /**
+     * Returns whether a block may start with a key. Reads only the index, so that a corrupt block
+     * does not fail a lookup that does not need it.
+     */
     private boolean startsWith(int block, int bucket, byte[] key) {
         return block < index.blocks() && index.isSeparator(block, bucket, key);
     }
 
-    /** Returns whether a block starts with a version of a key that is too new for a reader. */
+    /**
+     * Returns whether a block starts with a version of a key that is newer than {@code
+     * sequenceMax}.
+     */
     private boolean startsTooNew(int block, int bucket, byte[] key, long sequenceMax) {
         try {
             return startsWith(block, bucket, key)
@@ -73,8 +83,8 @@ final class BlockLookup {
     /**
      * Searches one block for the newest visible version of a key, and positions the view at it.
      *
-     * @return its sequence number, {@link Table#ABSENT} if the versions in this block are too new,
-     *     or {@link #OTHER_KEY} if there are none
+     * @return its sequence number, {@link Table#ABSENT} if the versions in this block are all newer
+     *     than {@code sequenceMax}, or {@link #OTHER_KEY} if there are none
      */
     long search(int block, int bucket, byte[] key, long sequenceMax, Operation view) {
         contents.mappedBlocks().releaseIfScarce();
@@ -88,7 +98,8 @@ final class BlockLookup {
         }
         long found = searchStored(block, bucket, key, sequenceMax, view);
         if (found == OTHER_KEY) {
-            large.stub(block); // spares the next lookup that is led here
+            // Cache the block's only key, so that later misses need not read this large block.
+            large.stub(block);
         }
         return found;
     }

@@ -7,8 +7,7 @@ import java.util.Arrays;
 /** Turns a finished block into its compressed form, see {@link PackedBlock}. Not thread-safe. */
 final class BlockPacker {
     /**
-     * Compression must save at least a block's size divided by this, or the block is stored
-     * uncompressed.
+     * Compression must save at least 1/8 of a block's size, or the block is stored uncompressed.
      */
     private static final int GAIN_MIN = 8;
 

@@ -70,6 +70,8 @@ final class BlockSearch {
     }
 
     /**
+     * Prepares to search a table file for its blocks.
+     *
      * @param known the table's properties from the manifest, or null
      * @param losses receives what cannot be recovered without a footer
      */

@@ -34,7 +34,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Blocks {
 
-    /** A larger block has a single entry, and is verified in place. */
+    /**
+     * The size of the largest block that a scan copies in order to verify it. A larger block has a
+     * single entry, and is verified in the mapping.
+     */
     static final int COPIED_BYTES_MAX = 64 << 10;
 
     private final CachedFile cache;
@@ -47,10 +50,15 @@ final class Blocks {
     private final BooleanSupplier trusted;
     private final ColdPages cold;
 
-    /** Not kept if memory is scarce, because most blocks then come from the disk anyway. */
+    /**
+     * Records which blocks are verified. Not allocated while memory is scarce, because most blocks
+     * are then reread from disk and verified anyway.
+     */
     private final PartStates states;
 
     /**
+     * Creates the reader of a table's blocks.
+     *
      * @param arePacked whether the compressed blocks are {@link PackedBlock}s
      * @param trusted whether a block may be used without verification; evaluated on its first use
      * @param cold loads a block into the page cache before it is verified
@@ -75,8 +83,8 @@ final class Blocks {
     }
 
     /**
-     * Returns the memory that has a block in the {@linkplain EntryLayout plain layout}, at {@link
-     * #start}.
+     * Returns memory that contains a block in its {@linkplain EntryLayout uncompressed layout}.
+     * {@link #start} gives the block's offset in that memory.
      *
      * @throws LogKVException.Corruption if the block is corrupt
      */
@@ -90,8 +98,8 @@ final class Blocks {
     }
 
     /**
-     * Like {@link #read}, for a reader that may stay in the block for long. If reads always verify,
-     * it gets a copy, which cannot change after its verification.
+     * Like {@link #read}, for a reader that may stay in the block for long. If checksums are
+     * verified on every read, returns a copy, which cannot change after its verification.
      */
     MemorySegment readForScan(int block) {
         if (!verifiesAlways || isCompressed(block) || index.storedBytes(block) > COPIED_BYTES_MAX) {
@@ -125,7 +133,10 @@ final class Blocks {
         cache.load(index.offset(block), index.storedBytes(block));
     }
 
-    /** Returns whether {@link #readForGet} gains by the cache, and returns a copy. */
+    /**
+     * Returns whether {@link #readForGet} reads a block through the block cache, and so returns a
+     * copy instead of the mapping.
+     */
     boolean isCacheable(int block) {
         return (cache.isScarce() || isPacked(block))
                 && index.storedBytes(block) <= CachedFile.READ_BYTES_MAX;
@@ -162,7 +173,9 @@ final class Blocks {
         return arePacked && isCompressed(block);
     }
 
-    /** Verifies the first use of a block of an uncompressed table. */
+    /**
+     * Verifies a block of an uncompressed table, unless the block is trusted or already verified.
+     */
     void touchPlain(int block) {
         if (isCompressed(block)) {
             throw corruption(block, "needs compressor " + index.compression(block));
@@ -171,7 +184,8 @@ final class Blocks {
     }
 
     /**
-     * Prepares the use of a block. Trust ends once memory is scarce.
+     * Loads a block on its first use, and verifies it if it is uncompressed. The blocks of a newly
+     * written table are trusted without this until memory is scarce.
      *
      * @return whether this call has verified the block
      */
@@ -186,7 +200,8 @@ final class Blocks {
             cold.loadFirst(index.offset(block), index.storedBytes(block));
         }
         if (isTrusted || isCompressed(block)) {
-            MappedReads.settle(); // the index is read through the mapping too
+            // Surface any pending I/O error from reading the mapped index.
+            MappedReads.settle();
             states.set(block, TRUSTED, !cache.isScarce());
             return false;
         }

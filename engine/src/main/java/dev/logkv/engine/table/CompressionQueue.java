@@ -18,13 +18,16 @@ import java.util.concurrent.Executor;
  */
 final class CompressionQueue {
 
-    /** The most bytes that wait. */
+    /** The maximum uncompressed size of the queued blocks. */
     private static final int WAITING_BYTES_MAX = 512 << 10;
 
-    /** A helper is asked for after each this many bytes. */
+    /** The number of bytes queued between two requests for a helper thread. */
     private static final int BATCH_BYTES = 128 << 10;
 
-    /** At most the table's size so far divided by this waits, which keeps its estimate close. */
+    /**
+     * The queue holds at most 1/4 of the bytes written so far, so that the estimate of the table's
+     * compressed size stays accurate.
+     */
     private static final int WAITING_PART = 4;
 
     private final FileOutput output;
@@ -37,7 +40,7 @@ final class CompressionQueue {
     /** The waiting blocks that no thread has begun to compress. */
     private final Queue<PlainBlock> unclaimed = new ConcurrentLinkedQueue<>();
 
-    // All without compression.
+    // These three sizes are in uncompressed bytes.
     private long waitingBytes;
     private long writtenBytes;
     private long batchBytes;
@@ -77,7 +80,7 @@ final class CompressionQueue {
         return expectedBytes;
     }
 
-    /** Runs on another thread. */
+    /** Compresses unclaimed blocks until none is left. Runs on a helper thread. */
     private void help() {
         BlockPacker own = new BlockPacker(compressor);
         for (PlainBlock block = unclaimed.poll(); block != null; block = unclaimed.poll()) {

@@ -15,8 +15,8 @@ public final class CompressionTrial {
     public static final int SAMPLE_BYTES = 1 << 10;
 
     /**
-     * A sample must shrink by its size divided by this. A block must gain more, but a short input
-     * compresses worse.
+     * A sample must shrink by more than 1/32 of its size. This is less than is required of a block,
+     * because short inputs compress worse.
      */
     private static final int GAIN_MIN = 32;
 

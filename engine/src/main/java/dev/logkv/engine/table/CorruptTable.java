@@ -36,8 +36,9 @@ public final class CorruptTable {
         RangeDeletions read = MappedReads.settled(() -> readDeletions(table)).orElse(null);
         this.deletions = read == null ? RangeDeletions.NONE : read;
         table.readWith(index.isWhole() ? index.blocks() : null, read);
-        findLostBlocks(); // even if the whole table is lost: catalog entries are never covered by a
-        // range tombstone
+        // Find the intact blocks even if lost range tombstones invalidate the whole table. Entries
+        // of the bucket catalog stay valid, because no range tombstone ever covers them.
+        findLostBlocks();
         if (read == null) {
             lost.clear();
             lost.add(table.span());

@@ -4,9 +4,10 @@ import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.ValuePointer;
 
 /**
- * What a {@linkplain Table#scan scan} returns instead of a large value that is expensive to read: a
- * {@link ValuePointer} whose segment is the complement of the table's number, and whose offset is
- * the block's. It exists only in memory.
+ * A placeholder that a {@linkplain Table#scan scan} returns instead of a large value that is
+ * expensive to read. It is encoded as a {@link ValuePointer}: the segment field holds the bitwise
+ * complement of the table number, and the offset field holds the block number. It is never written
+ * to a file.
  */
 public final class DeferredValue {
 
@@ -25,7 +26,8 @@ public final class DeferredValue {
     /**
      * Returns the stored operation, with its value or its value pointer.
      *
-     * @param verifies as for the scan that returned the stub
+     * @param verifies whether to verify checksums again; the same setting as in the scan that
+     *     returned the placeholder
      * @throws dev.logkv.LogKVException.Corruption if its block is corrupt
      */
     public static Operation read(Table table, Operation stub, boolean verifies) {

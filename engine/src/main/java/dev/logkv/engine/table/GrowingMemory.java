@@ -13,12 +13,15 @@ import java.nio.ByteOrder;
  */
 final class GrowingMemory implements AutoCloseable {
 
-    /** The longest buffer that the JDK maps. */
+    /** The maximum size of a memory segment that the JDK can wrap in a {@link ByteBuffer}. */
     private static final int BYTES_MAX = Integer.MAX_VALUE - 8;
 
     private Arena arena = Arena.ofConfined();
 
-    /** A view, because that is cheaper than the segment to interpret and to compile. */
+    /**
+     * The memory, as a {@link ByteBuffer}, whose accessors cost the JVM less to interpret and
+     * compile than those of a {@link MemorySegment}.
+     */
     private ByteBuffer bytes;
 
     /**

@@ -38,7 +38,10 @@ final class IndexBuilder implements AutoCloseable {
         return separator;
     }
 
-    /** Ends the oldest block that has not ended. It is the current section of the output. */
+    /**
+     * Adds the descriptor of a block that has just been written as the output's current section.
+     * Blocks must be ended in the order in which they were started.
+     */
     void endBlock(FileOutput output, long separator, int dataBytes, int entries, byte compression) {
         IndexLayout.writeDescriptor(
                 descriptors.append(IndexLayout.DESCRIPTOR_BYTES),

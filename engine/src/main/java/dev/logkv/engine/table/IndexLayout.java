@@ -35,7 +35,8 @@ final class IndexLayout {
 
     /**
      * Maximum size of a block that is compressed, in bytes; larger blocks consist of one large
-     * entry. On disk: never lower. It also limits the allocation that a corrupt length can cause.
+     * entry. This limit is part of the file format, and must never be lowered. It also limits the
+     * allocation that a corrupt length can cause.
      */
     static final int COMPRESSED_BYTES_MAX = 1 << 20;
 

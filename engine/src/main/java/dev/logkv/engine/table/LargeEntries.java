@@ -11,14 +11,17 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a table that have a large block to themselves, where reading that block means
- * decompressing or checksumming all of it. A reader that only passes such an entry uses its
- * <i>stub</i>: a block in the {@linkplain EntryLayout plain layout} whose entry has a {@link
- * DeferredValue} instead of the value. Stubs are cached while the heap has room. Thread-safe.
+ * Lets readers step over a large entry without decompressing or checksumming its value. Such an
+ * entry has a block to itself. A reader that does not need the value uses the entry's <i>stub</i>:
+ * a block in the {@linkplain EntryLayout plain layout} whose entry has a {@link DeferredValue}
+ * instead of the value. Stubs are cached while the heap has room. Thread-safe.
  */
 final class LargeEntries {
 
-    /** A block is large from about twice the size of a compressed one. */
+    /**
+     * The uncompressed size above which a block counts as large: about twice the normal block size
+     * of a compressed table.
+     */
     private static final int LARGE_BYTES = 8 << 10;
 
     private final Blocks blocks;
@@ -38,7 +41,10 @@ final class LargeEntries {
         this.table = table;
     }
 
-    /** Returns whether a block consists of such an entry. */
+    /**
+     * Returns whether a block consists of one large entry that each read would have to decompress
+     * or checksum.
+     */
     boolean contains(int block) {
         return (index.compression(block) != 0 || index.isVerifying())
                 && index.dataBytes(block) > LARGE_BYTES
@@ -55,7 +61,7 @@ final class LargeEntries {
         return !Operation.isOn(stub, EntryLayout.operation(stub, 0), bucket, key);
     }
 
-    /** Returns whether {@link #stub} has no need to read a block. */
+    /** Returns whether a block's stub is cached. */
     boolean isCached(int block) {
         return cached(block) != null;
     }

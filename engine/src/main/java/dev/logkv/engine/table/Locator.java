@@ -38,10 +38,15 @@ final class Locator {
 
     private final PartStates states;
 
-    /** If reads always verify, the fingerprint of each line whose page has matched its checksum. */
+    /**
+     * An in-memory checksum of each 64-byte line, recorded when its page is verified. It lets a
+     * reader that verifies on every read check one line instead of a whole page.
+     */
     private final SideArray<int[]> sums;
 
     /**
+     * Creates the reader of a table's locator.
+     *
      * @param trusted whether a page may be used without verification; evaluated on its first use
      * @param indexCheck verifies the index, which has the pages' checksums, once memory is scarce
      */
@@ -90,10 +95,11 @@ final class Locator {
     }
 
     /**
-     * Returns the place in a slot that has the tag of a hash, or {@link PointLookup#NOWHERE}. In
-     * probing order, the first such place that has the key is that of its newest version.
+     * Returns the entry address in a slot whose tag matches a key's hash, or {@link
+     * PointLookup#NOWHERE}. Other keys may have the same tag. The first match that really contains
+     * the key is its newest version.
      *
-     * @param passed the number of such slots to pass over; a second one is rare
+     * @param passed the number of matching slots to skip; usually 0
      * @throws LogKVException.Corruption if the locator is corrupt
      */
     long probe(long hash, int passed) {
@@ -120,7 +126,10 @@ final class Locator {
         return PointLookup.NOWHERE;
     }
 
-    /** Adds the home line of a hash to a batch, unless its page has not been used yet. */
+    /**
+     * Adds the first line that a lookup of a hash probes to a prefetch batch. Does nothing if the
+     * line's page has never been read.
+     */
     void prefetch(long hash, Touches batch) {
         long line = LocatorLayout.home(hash, lines);
         if (lines > 0 && states.of(LocatorLayout.page(line)) != UNTOUCHED) {
@@ -135,7 +144,8 @@ final class Locator {
         if (cache.isScarce()) {
             indexCheck.run();
             warm.require(pageOffset(page), pageBytes(page));
-            // A trusted page may have been read back from disk.
+            // Verify even a newly written page, because it may have been evicted and reread from
+            // disk.
             if (states.of(page) != VERIFIED) {
                 verify(page);
             }
@@ -184,7 +194,9 @@ final class Locator {
     }
 
     /**
-     * The fingerprints come first, so the checksum also finds corruption that appears meanwhile.
+     * Verifies a page's checksum, and records the fingerprints of its lines. The fingerprints are
+     * computed before the checksum, so that corruption that appears in between is detected and not
+     * recorded.
      */
     private void verify(int page) {
         int expected = index.pageChecksum(page);

@@ -71,7 +71,11 @@ final class LocatorBuilder implements AutoCloseable {
         }
     }
 
-    /** A line's count exceeds its slots by one once it has the overflow bit. */
+    /**
+     * Inserts a key into the first line with a free slot, and sets the overflow bit of each full
+     * line that it passes. {@code used} counts the occupied slots of each line, plus one if its
+     * overflow bit is set.
+     */
     private static void enter(
             MemorySegment target, LocatorLayout layout, byte[] used, long hash, long place) {
         int slots = LocatorLayout.LINE_BYTES / layout.slotBytes();

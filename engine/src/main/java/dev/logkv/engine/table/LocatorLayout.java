@@ -45,9 +45,9 @@ record LocatorLayout(int slotBytes, int lineKeys, int blockBits, int offsetBits)
     static final LocatorLayout WIDE = new LocatorLayout(Long.BYTES, 6, BLOCK_BITS_MAX, BLOCK_SHIFT);
 
     /**
-     * Returns the layout of a table. A packed block is searched from its start anyway, so those
-     * slots have no offset. Their block number is only as wide as necessary, which leaves the rest
-     * to the tag, and the load factor is seven eighths.
+     * Returns the layout of a table. In a table of {@link PackedBlock}s, slots store no entry
+     * offset, because such a block is always searched from its start. Their block number is only as
+     * wide as necessary, which leaves the rest to the tag, and the load factor is seven eighths.
      */
     static LocatorLayout of(int version, int blocks) {
         int bits = Integer.SIZE - Integer.numberOfLeadingZeros(Math.min(blocks, BLOCKS_MAX));
@@ -98,7 +98,10 @@ record LocatorLayout(int slotBytes, int lineKeys, int blockBits, int offsetBits)
         return tag(slot >>> placeBits());
     }
 
-    /** Returns the {@linkplain #place entry address} in a slot; its offset is 0 if it has none. */
+    /**
+     * Returns the {@linkplain #place entry address} in a slot; its offset is 0 if this layout
+     * stores no offsets.
+     */
     long placeOf(long slot) {
         return (lowBits(slot, placeBits()) << (BLOCK_SHIFT - offsetBits)) - ONE_BLOCK;
     }

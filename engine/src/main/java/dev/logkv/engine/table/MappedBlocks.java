@@ -13,20 +13,28 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The data blocks of an uncompressed table that fits into memory, for readers that use a few
- * entries and not a whole block. If reads always verify, only the {@linkplain PieceSums pieces} of
- * those entries are verified. Thread-safe.
+ * entries and not a whole block. If checksums are verified on every read, each block is divided
+ * into small {@linkplain PieceSums pieces} with in-memory checksums, and a read verifies only the
+ * pieces that it uses. Thread-safe.
  */
 final class MappedBlocks {
 
-    /** The width of the length in an {@linkplain #extents extent}, at which it saturates. */
+    /**
+     * The number of low bits that hold the block length in an element of {@link #extents}. Longer
+     * lengths are capped at {@link #LENGTH_MAX}.
+     */
     private static final int LENGTH_BITS = 20;
 
     private static final int LENGTH_MAX = (1 << LENGTH_BITS) - 1;
 
-    /** The least {@link #likelyBytes}, so that a header is verified before it is decoded. */
+    /**
+     * The lower limit of {@link #likelyBytes}, so that a header is verified before it is decoded.
+     */
     private static final int HEADER_BYTES_MAX = Varint.LONG_BYTES_MAX + Operation.HEADER_BYTES_MAX;
 
-    /** The most {@link #likelyBytes}; the hardware prefetcher loads the rest of an entry. */
+    /**
+     * The upper limit of {@link #likelyBytes}; the hardware prefetcher loads the rest of an entry.
+     */
     private static final int LIKELY_BYTES_MAX = 256;
 
     private final CachedFile cache;
@@ -37,15 +45,20 @@ final class MappedBlocks {
     private final boolean isPlain;
 
     /**
-     * The offset and the length of each block, which spare a lookup a cache miss in the index; 0
-     * until its first use. Racing threads store the same value.
+     * The file offset and length of each block, packed into a long, or 0 until the block's first
+     * use. This saves a lookup a CPU cache miss in the index. Racing threads store the same value.
      */
     private final SideArray<long[]> extents;
 
-    /** The sums of all pieces. Two blocks may share a piece, so each block adds one more. */
+    /**
+     * The checksums of all pieces. A piece that spans two blocks needs a checksum for each, so
+     * there is one extra element per block.
+     */
     private final SideArray<int[]> sums;
 
-    /** The mean length of an entry, within limits. */
+    /**
+     * The number of bytes that a lookup expects to read: the table's mean entry length, clamped.
+     */
     private final int likelyBytes;
 
     MappedBlocks(CachedFile cache, TableFooter footer, BlockIndex index, Blocks blocks) {
@@ -67,7 +80,10 @@ final class MappedBlocks {
         return isPlain && !cache.isScarce();
     }
 
-    /** Leaves the memory of the arrays to the locators and indexes, if memory is scarce. */
+    /**
+     * Frees the cached checksums and extents if memory is scarce, to make room for locators and
+     * indexes.
+     */
     void releaseIfScarce() {
         if (cache.isScarce()) {
             sums.release();
@@ -75,7 +91,7 @@ final class MappedBlocks {
         }
     }
 
-    /** Returns the file offset of a block, after verifying its first use. */
+    /** Returns the file offset of a block. The block is verified on its first use. */
     long offset(int block) {
         return extent(block) >>> LENGTH_BITS;
     }
@@ -99,7 +115,9 @@ final class MappedBlocks {
         return extent;
     }
 
-    /** Adds the entry at a place to a batch, if its block has been used before. */
+    /**
+     * Adds the entry at a locator address to a prefetch batch, if its block has been used before.
+     */
     void prefetch(long place, Touches batch) {
         int block = LocatorLayout.block(place);
         long[] known = extents.known();
@@ -111,7 +129,10 @@ final class MappedBlocks {
         }
     }
 
-    /** Returns where the bytes end that a get of an entry probably reads, including its header. */
+    /**
+     * Estimates the file offset at which an entry ends. The estimate always covers the entry's
+     * header, and is rounded up to a whole piece if every read is verified.
+     */
     long likelyEnd(long entry) {
         long end = entry + likelyBytes;
         return verifiesAlways ? ((end - 1) | (PieceSums.PIECE_BYTES - 1)) + 1 : end;
@@ -122,8 +143,8 @@ final class MappedBlocks {
     }
 
     /**
-     * Returns whether a range of a block may be used, which it verifies if reads always verify. If
-     * not, the caller must read the whole block.
+     * Verifies a byte range of a block, if every read must be verified. Returns false if the piece
+     * checksums needed for that are unavailable; the caller must then read the whole block.
      *
      * @throws LogKVException.Corruption if the block is corrupt
      */
@@ -138,7 +159,10 @@ final class MappedBlocks {
         return true;
     }
 
-    /** Returns the sums by which parts of a block are verified, or null if they are not. */
+    /**
+     * Returns the checksums of a block's pieces, or null if the block is not verified piece by
+     * piece.
+     */
     @Nullable PieceSums pieces(int block) {
         int[] known = verifiesAlways && isUsable() ? sums.get() : null;
         if (known == null || (extent(block) & LENGTH_MAX) > Blocks.COPIED_BYTES_MAX) {
@@ -164,11 +188,15 @@ final class MappedBlocks {
         }
     }
 
-    /** Lets the stored checksum decide a mismatch: the sums may not have been recorded yet. */
+    /**
+     * Verifies a whole block against its stored checksum, and records its piece checksums. Called
+     * after a piece mismatches, which may only mean that its checksum has not been recorded yet.
+     */
     private void record(int block, PieceSums pieces) {
         index.verifyEntry(block);
         while (!pieces.record(actual -> actual == index.checksum(block))) {
-            blocks.checkStored(block); // throws, with both checksums
+            // Throws a corruption error that reports the expected and the actual checksum.
+            blocks.checkStored(block);
         }
     }
 }

@@ -21,7 +21,8 @@ import java.util.function.IntUnaryOperator;
  * key    := shared bytes varint, the remaining bytes
  * </pre>
  *
- * An instance serves one call. Malformed input causes a {@link RuntimeException}.
+ * An instance can be searched or unpacked only once. Malformed input causes a {@link
+ * RuntimeException}.
  */
 final class PackedBlock {
     private static final int HEADER_NUMBERS = 4;
@@ -29,10 +30,13 @@ final class PackedBlock {
     /** How far decompression runs ahead, so that it is not resumed for every key. */
     private static final int STEP_BYTES = 128;
 
-    /** The most bytes that precede the compressed ones. */
+    /** The maximum size of the four lengths that precede the compressed data. */
     static final int HEADER_BYTES_MAX = HEADER_NUMBERS * Varint.BYTES_MAX;
 
-    /** The ends of the three columns precede the packed bytes in the {@link #decompressed} form. */
+    /**
+     * The size of the prefix of the {@link #decompressed} form, which holds the end offsets of the
+     * headers, the keys and the values.
+     */
     private static final int ENDS_BYTES = 3 * Integer.BYTES;
 
     /** The stored bytes while the constructor runs, and then the packed ones. */
@@ -49,7 +53,8 @@ final class PackedBlock {
     /** The number of packed bytes that are decompressed so far. */
     private int available;
 
-    // The current entry. Each of its three parts ends where that of the next entry starts.
+    // The current entry. The next entry's header, key suffix and value start at headerEnd,
+    // suffixEnd and valueEnd.
     private long sequence;
     private int header;
     private int headerEnd;
@@ -118,7 +123,9 @@ final class PackedBlock {
                 .array();
     }
 
-    /** Returns the length of the block that starts with some bytes, or -1 if none does. */
+    /**
+     * Returns a block's stored length, given its first bytes, or -1 if they are not a valid header.
+     */
     static int storedBytes(byte[] header) {
         MemorySegment bytes = MemorySegment.ofArray(header);
         int at = 0;
@@ -134,7 +141,8 @@ final class PackedBlock {
     }
 
     /**
-     * Encodes the difference of two sequence numbers, modulo 2^63, so that a small one is short.
+     * Zigzag-encodes the difference of two sequence numbers, modulo 2^63, so that a small
+     * difference of either sign makes a short varint.
      */
     static long delta(long previous, long sequence) {
         long difference = (sequence - previous) << 1 >> 1;
@@ -194,14 +202,19 @@ final class PackedBlock {
         return new LargeEntries.Entry(sequence, first);
     }
 
-    /** Decompresses the packed bytes up to an index, or all that there are. */
+    /**
+     * Decompresses at least the first {@code end} packed bytes, or all of them if there are fewer.
+     */
     private void need(int end) {
         if (end > available && available < valuesEnd) {
             available = decompression.applyAsInt(Math.min(end + STEP_BYTES, valuesEnd));
         }
     }
 
-    /** Returns the block in the {@linkplain EntryLayout plain layout}, which is left unchecked. */
+    /**
+     * Returns the block in the {@linkplain EntryLayout plain layout}. The entries of the result are
+     * not validated.
+     */
     byte[] unpack(int entries, int dataBytes) {
         need(valuesEnd);
         byte[] plain = new byte[dataBytes];
@@ -275,7 +288,7 @@ final class PackedBlock {
         return true;
     }
 
-    /** Reads the length of something within a block. */
+    /** Reads a varint length, and checks it against the maximum block size. */
     private int length() {
         long length = number();
         require(length <= IndexLayout.COMPRESSED_BYTES_MAX);

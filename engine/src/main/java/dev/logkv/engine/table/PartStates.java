@@ -4,8 +4,9 @@ import dev.logkv.engine.cache.CachedFile;
 import dev.logkv.engine.cache.SideArray;
 
 /**
- * Which blocks or locator pages of a table have been used. A part whose state is not kept is
- * verified again. Thread-safe; a race has the same effect.
+ * Records for each part of a table (a block or a locator page) whether it is unused, trusted
+ * without verification, or verified. Thread-safe. If a state is lost through a race or for lack of
+ * memory, the part is just verified again.
  */
 final class PartStates {
     static final byte UNTOUCHED = 0;
@@ -14,7 +15,10 @@ final class PartStates {
 
     private final SideArray<byte[]> states;
 
-    /** The part that was verified last, if there is no array. One read may ask several times. */
+    /**
+     * The last part verified while {@link #states} was not allocated. It saves a read from
+     * verifying the same part several times.
+     */
     private int lastVerified = -1;
 
     PartStates(CachedFile file, long parts) {
@@ -30,7 +34,9 @@ final class PartStates {
     }
 
     /**
-     * @param mayAllocate whether the states are worth their memory
+     * Records the state of a part.
+     *
+     * @param mayAllocate whether to allocate the state array if it does not exist yet
      */
     void set(int part, byte state, boolean mayAllocate) {
         byte[] known = mayAllocate ? states.get() : states.known();

@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class PlainBlock {
 
-    /** A get steps through the entries of a packed block, so their number is limited too. */
+    /**
+     * The maximum number of entries in a compressed block. It is small because a lookup searches
+     * them linearly.
+     */
     static final int ENTRIES_MAX = 48;
 
     /** The entries, without the array of their offsets. */
@@ -27,7 +30,8 @@ final class PlainBlock {
     final long separator;
 
     /**
-     * The bytes for the file, once they are known: compressed, unless they are as long as before.
+     * The bytes to write to the file, or null until compression has run. They are compressed if
+     * they are shorter than {@link #dataBytes}.
      */
     volatile byte @Nullable [] stored;
 

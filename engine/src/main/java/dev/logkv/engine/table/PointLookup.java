@@ -9,23 +9,27 @@ import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The point lookup of an open {@link Table}: the locator names the places that may have a key, and
- * the first one that has it leads to its newest version. Its {@link TableContents} decide whether
- * each read is verified. An entry is read in the mapping if the table is uncompressed and fits into
- * memory; otherwise {@link BlockLookup} searches its block. Thread-safe.
+ * Looks up single keys in an open {@link Table}. The table's hash index, the {@link Locator}, gives
+ * a key's candidate <i>places</i>: entry addresses made of a block number and an offset. The first
+ * place that contains the key has its newest version. The table's {@link TableContents} decide
+ * whether each read is verified. An entry is read in the mapping if the table is uncompressed and
+ * fits into memory; otherwise {@link BlockLookup} searches its block. Thread-safe.
  */
 public final class PointLookup {
 
-    /** Stands for a place if the locator has no further one for a key. */
+    /** Returned instead of a place if the locator has no more candidates for a key. */
     public static final long NOWHERE = Long.MIN_VALUE;
 
-    /** Stands for the first place of a key if the locator has not been probed yet. */
+    /** Passed instead of the first place of a key if the locator has not been probed yet. */
     public static final long UNPROBED = Long.MIN_VALUE + 1;
 
-    /** Stands for the sequence number of an entry that cannot be read without its block. */
+    /**
+     * Returned instead of a sequence number if an entry can only be read by reading its whole
+     * block.
+     */
     private static final long UNREAD = -1;
 
-    /** The limit of {@link #absences}, in both directions. */
+    /** The maximum absolute value of {@link #absences}. */
     private static final int ABSENCES_MAX = 64;
 
     private final TableContents contents;
@@ -106,7 +110,7 @@ public final class PointLookup {
         return contents.isMemoryScarce();
     }
 
-    /** Adds the locator line of a hash to a batch. */
+    /** Adds the locator's cache line for a hash to a prefetch batch. */
     public void prefetchLocator(long hash, Touches batch) {
         locator.prefetch(hash, batch);
     }
@@ -116,7 +120,7 @@ public final class PointLookup {
         return locator.probe(hash, 0);
     }
 
-    /** Adds the entry at a place, if there is one, to a batch. */
+    /** Adds the entry at a place, if there is one, to a prefetch batch. */
     public void prefetchEntry(long place, Touches batch) {
         blocks.prefetch(place, batch);
     }
@@ -125,7 +129,7 @@ public final class PointLookup {
         return contents;
     }
 
-    /** Returns the lookup in the {@linkplain TableContents#verifying verifying contents}. */
+    /** Returns a lookup of the same table that verifies checksums on every read. */
     PointLookup verifying() {
         PointLookup known = verifying;
         if (known == null) {
@@ -135,7 +139,11 @@ public final class PointLookup {
         return known;
     }
 
-    /** Like {@link BlockLookup#findFrom}, which it spares if the entry at a place decides. */
+    /**
+     * Like {@link BlockLookup#findFrom}, but first tries the entry at a place. The block is
+     * searched only if that entry cannot be read directly, or is a version newer than {@code
+     * sequenceMax}.
+     */
     private long findAt(long place, int bucket, byte[] key, long sequenceMax, Operation view) {
         int block = LocatorLayout.block(place);
         long sequence = blocks.isUsable() ? read(block, LocatorLayout.offset(place), view) : UNREAD;
@@ -151,8 +159,8 @@ public final class PointLookup {
     }
 
     /**
-     * Positions a view at an entry in the mapping. Its probable extent is verified before its
-     * length is known, so that all those cache misses overlap.
+     * Positions a view at an entry in the mapping. The bytes of an average-sized entry are verified
+     * before the actual length is decoded, so that the CPU fetches their cache lines in parallel.
      *
      * @return its sequence number, or {@link #UNREAD}
      */

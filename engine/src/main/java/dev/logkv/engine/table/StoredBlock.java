@@ -10,7 +10,7 @@ public final class StoredBlock {
     final byte compression;
     final int entries;
 
-    /** The block as it is in the file, where it has matched its checksum. */
+    /** The block's compressed bytes, already verified against their checksum. */
     final byte[] stored;
 
     /** The decompressed entries, without the array of their offsets. */

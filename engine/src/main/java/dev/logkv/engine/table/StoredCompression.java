@@ -36,8 +36,9 @@ public final class StoredCompression {
     }
 
     /**
-     * The newest table decides, unless the largest was compressed in format version 1, in which a
-     * table without a compressible block does not record its compressor.
+     * Returns the compression of the newest table, or LZ4 if the largest table is an LZ4 table of
+     * format version 1. In that version, the newest table alone can mislead, because a table
+     * without a compressible block does not record its compressor.
      */
     public static Compression of(List<Found> tables) {
         if (tables.isEmpty()) {
@@ -50,7 +51,10 @@ public final class StoredCompression {
                 : Compression.NONE;
     }
 
-    /** Skips tables that are unfinished or corrupt, or that a running writer has just deleted. */
+    /**
+     * Reads the compression of each table in a directory. Skips tables that are unfinished or
+     * corrupt, or that a running writer has just deleted.
+     */
     private static List<Found> intactTables(Directory directory) throws IOException {
         List<Found> tables = new ArrayList<>();
         MemorySegment header = MemorySegment.ofArray(new byte[Envelope.BYTES]);

@@ -43,7 +43,10 @@ public final class Table {
      */
     public static final long ABSENT = -1;
 
-    /** Enough for the footer and the bounds, unless their keys are unusually long. */
+    /**
+     * The number of bytes preloaded from the end of the file. Enough for the footer and the bounds,
+     * unless their keys are unusually long.
+     */
     private static final int END_BYTES = 4 << 10;
 
     private final MemorySegment bytes;
@@ -344,7 +347,7 @@ public final class Table {
         new Table(this).checkSums();
     }
 
-    /** Returns a sweep of the file, for the background scrub. */
+    /** Returns an incremental checksum verifier of the file, for the background scrub. */
     public FileSweep sweep() {
         return new TableSweep(this);
     }
@@ -352,7 +355,7 @@ public final class Table {
     /**
      * The numbers of readable entries in a table.
      *
-     * @param before entries before the key at which the table is cut
+     * @param before entries before the key at which the table's live part starts
      * @param after entries at or after that key
      */
     public record Entries(long before, long after) {}
@@ -360,7 +363,7 @@ public final class Table {
     /**
      * Like {@link #verify}, but reports corruption and continues.
      *
-     * @param place the key at which the table is cut, or null
+     * @param place the key at which the table's live part starts, or null if all of it is live
      * @param separated receives the operations at or after that key whose values are in the value
      *     log
      * @param problems receives each corrupt part once, with the data that it makes unreadable
@@ -408,7 +411,10 @@ public final class Table {
         return bytes;
     }
 
-    /** Releases the descriptor of positional reads. The owner of the arena calls this. */
+    /**
+     * Closes the file descriptor used for reads that bypass the mapping. The mapping stays open
+     * until its arena is closed. Called by the arena's owner.
+     */
     public void close() {
         file.close();
     }

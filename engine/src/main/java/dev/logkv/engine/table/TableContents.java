@@ -7,8 +7,9 @@ import dev.logkv.engine.cache.ColdPages;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The index, locator and data blocks of an open {@link Table}, and when they are loaded and
- * verified. Created on the table's first use, after its index has been verified. Thread-safe.
+ * The index, locator and data blocks of an open {@link Table}. This class decides when they are
+ * loaded and verified. Created on the table's first use, after its index has been verified.
+ * Thread-safe.
  */
 final class TableContents {
 
@@ -75,7 +76,7 @@ final class TableContents {
     }
 
     /**
-     * Returns these contents for readers that verify every part each time they use it.
+     * Returns a view of these contents that verifies checksums on every read.
      *
      * @throws LogKVException.Corruption if the index is corrupt
      */
@@ -90,7 +91,10 @@ final class TableContents {
         return known;
     }
 
-    /** Returns contents whose reads do not count as the first use of a block in these. */
+    /**
+     * Returns a copy with its own record of verified blocks. A block read through the copy is still
+     * verified on its first use through this object.
+     */
     TableContents separate() {
         return new TableContents(file, footer, index, compressor, fresh);
     }
@@ -160,7 +164,8 @@ final class TableContents {
 
     /**
      * Verifies the index of a table that this process has just written, once memory is scarce. Must
-     * be called before the index is used, because a corrupt fence would make a key appear absent.
+     * be called before the index is used, because a corrupt index key would make a key appear
+     * absent.
      *
      * @throws LogKVException.Corruption if the index is corrupt
      */

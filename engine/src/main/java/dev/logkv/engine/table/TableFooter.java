@@ -52,7 +52,7 @@ record TableFooter(
         long boundsBytes,
         int boundsChecksum) {
 
-    /** Size of the footer. On disk: never change. */
+    /** Size of the footer. It is part of the file format, and must never change. */
     static final int BYTES = 256;
 
     private static final int ENTRIES = 40;

@@ -11,7 +11,10 @@ import java.util.UUID;
  */
 final class TableHeader {
 
-    /** Size of the header; the first block follows it. On disk: never change. */
+    /**
+     * Size of the header; the first block follows it. It is part of the file format, and must never
+     * change.
+     */
     static final int BYTES = 64;
 
     /**
@@ -26,7 +29,10 @@ final class TableHeader {
     /** The newest format version that this release reads. */
     static final short VERSION = PACKED;
 
-    /** The offset of the compressor's id, for a repair without the footer; 0 in version 1. */
+    /**
+     * The offset of the compressor's id, which repair reads if the footer is lost. In format
+     * version 1, the byte there is always 0.
+     */
     static final int COMPRESSION = Envelope.BYTES;
 
     private TableHeader() {}

@@ -43,15 +43,13 @@ final class TableInspection {
     private long entriesBefore;
     private long entriesAfter;
 
-    /**
-     * Whether the locator is intact; {@link #isWhole} is whether no problem has been found so far.
-     */
+    /** Whether all pages of the locator match their checksums. */
     private boolean locatorIsIntact = true;
 
     private boolean isWhole = true;
 
     /**
-     * @param cutFrom the key at which the table is cut, or null
+     * @param cutFrom the key at which the table's live part starts, or null if all of it is live
      * @param separated receives the operations at or after that key whose values are in the value
      *     log
      * @param problems receives each problem; it may throw to end the inspection

@@ -16,8 +16,8 @@ import java.util.List;
  * @param rangeDeletions the number of range deletions
  * @param first the first key, or the start of the first range deletion if that is earlier
  * @param last the last key, or the end of the last range deletion if that is later
- * @param sequenceMin the lowest sequence number; 0 in the bottom level, where those that no reader
- *     needs are zeroed
+ * @param sequenceMin the lowest sequence number; may be 0 in the bottom level, where sequence
+ *     numbers that no reader needs are replaced by 0
  * @param sequenceMax the highest sequence number
  * @param fileBytes length of the file
  * @param dataBytes total size of all entries, before compression
@@ -44,7 +44,10 @@ public record TableProperties(
         references = List.copyOf(references);
     }
 
-    /** Returns whether some entries may be obsolete at a time, whatever other tables contain. */
+    /**
+     * Returns whether this table by itself shows signs of garbage: tombstones, old versions, range
+     * deletions, or entries that have expired by {@code nowMillis}.
+     */
     public boolean mayHaveGarbage(long nowMillis) {
         return deadBytes > 0
                 || rangeDeletions > 0

@@ -56,8 +56,8 @@ public final class TableSalvage implements EntryCursor {
     private long lastSequence;
 
     /**
-     * This and {@link #logSegmentMax} are also updated from the entries, because the footer may be
-     * a substitute.
+     * The highest sequence number in the footer or in any entry examined. The footer alone is not
+     * enough, because it may have been reconstructed.
      */
     private long sequenceMax;
 
@@ -99,7 +99,7 @@ public final class TableSalvage implements EntryCursor {
      * Opens a table and examines all of it.
      *
      * @param known the table's properties from the manifest, or null
-     * @param from the key at which the table is cut, or null
+     * @param from the key at which the table's live part starts, or null if all of it is live
      * @param arena a shared arena that owns the mapping, even if this method fails
      * @param losses receives what is lost
      * @return null if no part of the table is readable
@@ -176,7 +176,7 @@ public final class TableSalvage implements EntryCursor {
         }
     }
 
-    /** Returns the range deletions, clipped to the part of the table after the cut. */
+    /** Returns the range deletions, clipped to the table's live part. */
     public List<RangeDeletion> rangeDeletions() {
         return from == null
                 ? deletions
@@ -226,7 +226,8 @@ public final class TableSalvage implements EntryCursor {
     private void examine(int number) {
         BucketKey after = separatorAfter(number);
         if (from != null && indexIsIntact && after.compareTo(from) < 0) {
-            return; // the entire block is cut off
+            // The entire block precedes the table's live part.
+            return;
         }
         try {
             if (!index.isPlausible(number, footer.locatorOffset())) {

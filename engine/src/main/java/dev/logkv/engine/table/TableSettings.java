@@ -64,15 +64,15 @@ public record TableSettings(
     }
 
     /**
-     * Returns the settings for tables that do not fit into memory. Compressed blocks are small
-     * already.
+     * Returns the settings for tables that do not fit into memory. They use smaller blocks, except
+     * with compression, where blocks are already small.
      */
     public TableSettings forColdTables() {
         int bytes = compressor != null ? blockBytes : Math.min(blockBytes, COLD_BLOCK_BYTES);
         return new TableSettings(storeId, hashSeed, bytes, compressor, true, helpers);
     }
 
-    /** Returns these settings with helpers for the compression. */
+    /** Returns a copy of these settings with an executor that helps to compress blocks. */
     public TableSettings helpedBy(Executor others) {
         return new TableSettings(storeId, hashSeed, blockBytes, compressor, isCold, others);
     }

@@ -30,7 +30,7 @@ final class TableSpans {
     private static KeySpan span(Table table, BucketKey from, BucketKey to, int lastBlock) {
         try {
             long hash = KeyHash.of(table.hashSeed(), to.bucket(), to.key());
-            // Later slots lead to later blocks.
+            // The first match suffices, because further matches never point to earlier blocks.
             long place = table.lookup(true).firstPlace(hash);
             boolean mayContain =
                     place != PointLookup.NOWHERE && LocatorLayout.block(place) <= lastBlock;

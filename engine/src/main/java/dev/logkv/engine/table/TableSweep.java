@@ -7,8 +7,9 @@ import dev.logkv.engine.fs.StoreFile;
 import java.io.IOException;
 
 /**
- * The sweep of a table. Its parts are the data blocks, the pages of the locator, and all the rest,
- * which is small and read through the mapping. A corrupt index makes a block mismatch, too.
+ * Verifies a table's checksums incrementally, for the background scrub. It reads the data blocks
+ * and then the locator pages from the file, and finally the small remaining sections through the
+ * mapping. A block mismatch can also be caused by a corrupt index.
  */
 record TableSweep(Table table) implements FileSweep {
 

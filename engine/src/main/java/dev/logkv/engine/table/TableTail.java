@@ -53,7 +53,8 @@ final class TableTail {
         output.startSection();
         for (RangeDeletion deletion : deletions) {
             int bytes = DeletionsSection.bytes(deletion);
-            int at = output.reserve(bytes); // before buffer(): it may replace the buffer
+            // Call reserve() before buffer(), because reserve() may replace the buffer.
+            int at = output.reserve(bytes);
             DeletionsSection.write(output.buffer(), at, deletion);
             output.advance(bytes);
         }
@@ -111,14 +112,14 @@ final class TableTail {
 
     private void place(BucketKey place) throws IOException {
         int bytes = Bounds.bytes(place);
-        int at = output.reserve(bytes); // before buffer(), as above
+        int at = output.reserve(bytes); // first, as it may replace the buffer
         Bounds.write(output.buffer(), at, place);
         output.advance(bytes);
     }
 
     private void footer(TableFooter footer, TableSettings settings, long number)
             throws IOException {
-        int at = output.reserve(TableFooter.BYTES); // before buffer(), as above
+        int at = output.reserve(TableFooter.BYTES); // first, as it may replace the buffer
         MemorySegment bytes = output.buffer().asSlice(at, TableFooter.BYTES);
         bytes.fill((byte) 0);
         footer.write(bytes, settings.storeId(), number);

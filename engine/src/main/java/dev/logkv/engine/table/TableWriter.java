@@ -39,8 +39,8 @@ public final class TableWriter implements AutoCloseable {
     private static final long KEY_WEIGHT_BYTES = 48;
 
     /**
-     * The highest compression ratio that counts in {@link #bytes}. It bounds the time to rewrite a
-     * table, and its size without compression.
+     * The cap on the compression ratio that {@link #bytes} assumes. It ends a highly compressible
+     * table early, which bounds its uncompressed size and the time to rewrite it.
      */
     private static final int RATIO_MAX = 8;
 
@@ -52,7 +52,10 @@ public final class TableWriter implements AutoCloseable {
     private final IndexBuilder index = new IndexBuilder();
     private final BlockBuilder block;
 
-    /** For estimates: the number of blocks does not affect the size of the locator. */
+    /**
+     * A layout used only to estimate the locator's size. It is created for zero blocks, because
+     * that size does not depend on the block count.
+     */
     private final LocatorLayout locatorLayout;
 
     private final LocatorBuilder locator = new LocatorBuilder();
@@ -213,8 +216,8 @@ public final class TableWriter implements AutoCloseable {
     }
 
     /**
-     * Announces that the next operations are probably those of a compressed block. They get a block
-     * of their own, which is copied if they turn out to be exactly the same.
+     * Announces that the next operations probably equal those of a compressed input block. They are
+     * put in a block of their own. If they do match, the input's compressed bytes are reused.
      */
     public void expect(StoredBlock original) {
         block.expect(original);
@@ -227,7 +230,8 @@ public final class TableWriter implements AutoCloseable {
 
     /**
      * Returns the approximate file size if the table were finished now, in bytes. The result is
-     * higher if entries are so short that the memory per key is the limit, or compress very well.
+     * deliberately too high if the entries are very short or compress very well, so that the caller
+     * ends the table early.
      */
     public long bytes() {
         long fileBytes =
@@ -258,7 +262,9 @@ public final class TableWriter implements AutoCloseable {
         block.end();
         block.drain();
         if (settings.isCold()) {
-            output.useSmallCalls(); // for the locator and the index
+            // Write the locator and the index in small chunks. Linux caches each write as a unit,
+            // so one hot page could otherwise keep megabytes in memory.
+            output.useSmallCalls();
         }
         deletions.sort(DeletionsSection.ORDER);
         TableProperties properties =

@@ -4,8 +4,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A thread of the {@link EngineThreads} pool. It runs the turns of one worker while that has work.
- * Then it parks, still bound to the worker, and the pool may reassign it.
+ * A thread of the {@link EngineThreads} pool. It runs one worker's step repeatedly while the worker
+ * has work; each run is a <i>turn</i>. Then it parks, still bound to the worker, and the pool may
+ * reassign it.
  *
  * <p>It takes the worker's name, so that a thread dump shows the task and the store.
  */
@@ -33,7 +34,7 @@ final class EngineThread extends Thread {
     /** When this thread last ran a turn, in {@link System#nanoTime}. */
     long workedNanos;
 
-    /** When it last started work because of a wake-up, as opposed to a timer. */
+    /** When this thread last started work because of a wake-up, as opposed to a timer. */
     long calledNanos = System.nanoTime();
 
     /**
@@ -41,7 +42,7 @@ final class EngineThread extends Thread {
      *
      * @param confinedTo the only worker that it runs, or null for a shared thread
      */
-    @SuppressWarnings("ThreadPriorityCheck") // do not inherit the first opener's priority
+    @SuppressWarnings("ThreadPriorityCheck") // do not inherit the creating thread's priority
     EngineThread(EngineThreads threads, @Nullable ThreadWorker confinedTo) {
         super(null, null, confinedTo == null ? SPARE : confinedTo.name, 0, false);
         this.threads = threads;
@@ -110,7 +111,10 @@ final class EngineThread extends Thread {
         Thread.interrupted(); // a set flag would make every park return at once
     }
 
-    /** Separate from {@link #park}, where a local reference would keep a closed store reachable. */
+    /**
+     * Returns whether the bound worker has been woken. This is a separate method because a local
+     * reference to the worker in {@link #park} would keep a closed store reachable.
+     */
     private boolean isWoken() {
         ThreadWorker mine = worker;
         return mine != null && mine.isWoken();

@@ -29,16 +29,28 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EngineThreads {
 
-    /** The soft limit. With the watcher and the thread that opens a store, the total is eight. */
+    /**
+     * The soft limit on the number of shared threads. With the watcher and the thread that opens a
+     * store, the total is eight.
+     */
     static final int THREADS_MAX = 6;
 
-    /** One for a task, and one for the task that it may wait for. */
+    /**
+     * The number of threads kept while there are workers: one to run a task, and one to run another
+     * task that the first may wait for.
+     */
     static final int THREADS_MIN = 2;
 
-    /** The time between attempts to start a thread. Each failure can cost a full collection. */
+    /**
+     * The delay before a failed thread start is retried. Each failure can trigger a full garbage
+     * collection.
+     */
     private static final long RESTART_NANOS = 500_000_000;
 
-    /** Longer than nearly all turns, and short enough for a caller to wait. */
+    /**
+     * How long a queued worker waits at the thread limit before it gets an extra thread. Nearly
+     * every turn (one run of a worker's step) is shorter, and the delay is tolerable for a caller.
+     */
     private static final long PATIENCE_MILLIS = 10;
 
     private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
@@ -66,7 +78,7 @@ public final class EngineThreads {
     /** Why the last attempt to start a thread failed, or null. Written by the watcher. */
     private volatile @Nullable Error startFailure;
 
-    /** When that attempt was made. Confined to the watcher. */
+    /** When a thread last failed to start. Confined to the watcher. */
     private long startFailureNanos;
 
     // All guarded by this.
@@ -81,7 +93,7 @@ public final class EngineThreads {
 
     private int workers;
 
-    /** The number of shared threads, excluding confined ones. */
+    /** The number of shared threads, excluding threads that are dedicated to one worker. */
     private int threads;
 
     /** The number of threads that are still starting. */
@@ -149,7 +161,11 @@ public final class EngineThreads {
         LockSupport.unpark(called);
     }
 
-    /** Makes no calls: a writer's stack may overflow at any call, which would corrupt the queue. */
+    /**
+     * Appends a worker to the queue, unless it has a thread, is queued or has stopped. This method
+     * must call no other method: it runs on application threads, and a stack overflow in the middle
+     * would corrupt the queue.
+     */
     private void append(ThreadWorker worker, long now) {
         if (worker.thread == null && !worker.isQueued && !worker.stopped) {
             worker.isQueued = true;
@@ -220,12 +236,13 @@ public final class EngineThreads {
         if (--workers == 0) {
             LockSupport.unpark(watch);
             for (EngineThread at = newestIdle; at != null; at = at.older) {
-                LockSupport.unpark(at); // the last threads have no timeout
+                // Wake the idle threads so that they exit; the last ones park without a timeout.
+                LockSupport.unpark(at);
             }
         }
     }
 
-    /** Returns whether one more worker would get a thread and a core that the pool does not use. */
+    /** Returns whether the pool has a spare CPU core and could run one more worker right away. */
     synchronized boolean hasIdleCore() {
         int running = threads - waiting;
         for (EngineThread at = newestIdle; at != null; at = at.older) {
@@ -393,7 +410,9 @@ public final class EngineThreads {
     /** Unbinds an idle worker from its thread. */
     private void part(ThreadWorker worker, long now) {
         worker.thread = null;
-        if (worker.isWoken()) { // read after clearing the thread; wakers do the reverse
+        // Clear the thread before reading the flag. A waker sets the flag before reading the
+        // thread, so at least one side queues the worker.
+        if (worker.isWoken()) {
             append(worker, now);
         } else if (worker.isTimed) {
             worker.timedAt = timed.size();

@@ -21,7 +21,7 @@ public final class Events {
 
     /**
      * How long opening or closing a store waits for the listener and the logger, in milliseconds.
-     * Long enough for any that is not itself waiting for the caller.
+     * The limit prevents a deadlock if either of them is waiting for the caller.
      */
     private static final long AWAIT_MILLIS = 1_000;
 

@@ -9,20 +9,23 @@ import java.lang.ref.SoftReference;
  */
 public final class OutOfMemory {
 
-    /** Ends the search in a cyclic chain of causes. */
+    /** The maximum number of causes examined, in case the chain of causes is cyclic. */
     private static final int CAUSES_MAX = 8;
 
-    /** Enough to load a few classes and link a few call sites. */
+    /** The size of {@link #reserve}: enough to load a few classes and link a few call sites. */
     private static final int RESERVE_BYTES = 256 << 10;
 
-    /** The collector clears this before it gives up. */
+    /**
+     * A heap reserve, which the garbage collector frees before it throws {@link OutOfMemoryError}.
+     */
     private static volatile SoftReference<byte[]> reserve = new SoftReference<>(null);
 
     private OutOfMemory() {}
 
     /**
-     * Throws {@link OutOfMemoryError} if the heap is full. Call it before work that may reach new
-     * code: a lambda that is first linked on the last free bytes can stay unusable for good.
+     * Throws {@link OutOfMemoryError} if the heap is full. Call it before running code for the
+     * first time: if memory runs out while the JVM links a lambda, that lambda can stay unusable
+     * permanently.
      */
     static void checkReserve() {
         if (reserve.get() == null) {
@@ -31,8 +34,9 @@ public final class OutOfMemory {
     }
 
     /**
-     * One thread at a time: the JVM does not queue allocations that wait for a full collection, so
-     * the retries of many tasks would starve the application's thread that is about to free memory.
+     * Allocates the reserve if it was freed. Synchronized so that only one task tries at a time.
+     * The JVM does not serve allocations fairly when the heap is full, so many retrying tasks could
+     * starve the application thread that is about to free memory.
      */
     private static synchronized void allocateReserve() {
         if (reserve.get() == null) {

@@ -9,8 +9,8 @@ public final class Queues {
     private Queues() {}
 
     /**
-     * Returns a queue that a failed insert leaves unchanged. An {@code ArrayDeque} that cannot grow
-     * appears empty afterwards. Not thread-safe.
+     * Returns a queue that a failed insert leaves unchanged. An {@code ArrayDeque} would not do: it
+     * appears empty after it has run out of memory while growing. Not thread-safe.
      */
     @SuppressWarnings("JdkObsolete") // see above
     public static <T> Deque<T> failureAtomic() {

@@ -9,8 +9,9 @@ import java.time.Duration;
  * @param firstDelayMillis the delay after the first failure, in milliseconds, at least 1
  * @param maxDelayMillis the longest delay, in milliseconds, at least {@code firstDelayMillis}
  * @param failuresMax the number of consecutive failures at which a task is abandoned, at least 1.
- *     Those due to a {@linkplain OutOfMemory shortage} do not count
- * @param patienceMillis how long a shortage may hold up a task before waits for it fail
+ *     Failures due to a {@linkplain OutOfMemory shortage of memory or threads} do not count
+ * @param patienceMillis how long such a shortage may block a task before the callers that wait for
+ *     the task get an exception
  */
 public record RetryPolicy(
         long firstDelayMillis, long maxDelayMillis, int failuresMax, long patienceMillis) {

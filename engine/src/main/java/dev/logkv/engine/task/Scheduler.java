@@ -24,7 +24,10 @@ public interface Scheduler {
     /** The result of {@link Step#run} that ends the worker, like {@link Worker#stop}. */
     long DONE = Long.MIN_VALUE;
 
-    /** The interval at which a wait checks that what it waits for can still happen. */
+    /**
+     * The interval at which a waiting caller checks whether the background work that it waits for
+     * is stuck.
+     */
     long WATCH_MILLIS = 250;
 
     /** The body of a worker. One execution of it is called a turn. */
@@ -64,8 +67,8 @@ public interface Scheduler {
         void stop();
 
         /**
-         * Returns why no thread can be started, if this worker has waited at least this long for
-         * one. Otherwise returns null.
+         * Returns the error from the last failed thread start, if this worker has waited at least
+         * {@code millis} for a thread. Otherwise returns null.
          */
         default @Nullable Error starvation(long millis) {
             return null;
@@ -80,8 +83,9 @@ public interface Scheduler {
     Worker start(String name, Step step);
 
     /**
-     * Like {@link #start}, but the first turn may wait for a wake-up. Since that does not allocate,
-     * the step can take over work that has failed for lack of memory.
+     * Like {@link #start}, but the first turn need not run until the worker is woken. Waking does
+     * not allocate, so a worker that is registered in advance can take over work that ran out of
+     * memory.
      */
     default Worker standBy(String name, Step step) {
         return start(name, step);
@@ -155,7 +159,8 @@ public interface Scheduler {
      * Waits for a future, and ignores its outcome. Otherwise like {@link
      * #await(CompletableFuture)}.
      *
-     * @param watchdog runs at first and then every {@link #WATCH_MILLIS}; throws to end the wait
+     * @param watchdog a check that runs before the wait and then every {@link #WATCH_MILLIS};
+     *     throws to end the wait
      */
     default void await(CompletableFuture<?> future, Runnable watchdog) {
         while (!future.isDone()) {

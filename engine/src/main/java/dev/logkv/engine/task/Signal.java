@@ -27,9 +27,9 @@ public final class Signal {
     /**
      * Waits for a future that the task completes, however long the task works on it.
      *
-     * @throws LogKVException.Io if a {@linkplain OutOfMemory shortage} has held up the task for the
-     *     stall timeout. That time counts from the start of the shortage, so callers that wait one
-     *     after another, for a lock, do not each wait that long
+     * @throws LogKVException.Io if a {@linkplain OutOfMemory shortage of memory or threads} has
+     *     held up the task for the stall timeout. That time counts from the start of the shortage,
+     *     so callers that are queued behind a lock do not each wait for the full timeout
      */
     public void await(CompletableFuture<?> result) {
         if (!result.isDone()) {
@@ -37,12 +37,18 @@ public final class Signal {
         }
     }
 
-    /** Throws like {@link #await}, for a caller that waits in another way. */
+    /**
+     * Throws if a shortage of memory or threads has blocked the task for the stall timeout. For
+     * callers that wait without using {@link #await}.
+     */
     public void check() {
         Objects.requireNonNull(task).checkShortage();
     }
 
-    /** Returns the exception for a timed-out wait if a shortage holds up the task, or else null. */
+    /**
+     * Returns an exception that describes the shortage of memory or threads that blocks the task,
+     * or null if there is no shortage. Callers use it to explain a timeout.
+     */
     public LogKVException.@Nullable Io shortage() {
         SupervisedTask started = task;
         Throwable cause = started == null ? null : started.shortage(0);

@@ -45,7 +45,10 @@ public final class SupervisedTask {
         }
     }
 
-    /** Returns the shortage that has held up the task for at least this long, or null. */
+    /**
+     * Returns the error if a lack of memory or threads has blocked the task for at least {@code
+     * millis}, otherwise null.
+     */
     @Nullable Throwable shortage(long millis) {
         Throwable starvation = worker.starvation(millis);
         return starvation != null ? starvation : run.shortage(millis);

@@ -8,8 +8,8 @@ import java.util.List;
 /**
  * Runs the background tasks of a store and retries them when they fail. A task that throws anything
  * runs again after a bounded, growing delay. If it keeps failing, it is abandoned and the store
- * becomes read-only, unless the cause is a {@linkplain OutOfMemory shortage}: then it is retried
- * for as long as that lasts. Every failure is reported in events and metrics.
+ * becomes read-only, unless the cause is a {@linkplain OutOfMemory shortage of memory or threads}:
+ * then it is retried for as long as that lasts. Every failure is reported in events and metrics.
  *
  * <p>Modelled on the supervision trees of Erlang/OTP, with one level and a delay between restarts.
  * Thread-safe.
@@ -66,7 +66,8 @@ public final class Supervisor implements AutoCloseable {
                 throw new IllegalStateException(
                         "the supervisor is closed and cannot start '" + name + "'");
             }
-            tasks.ensureCapacity(tasks.size() + 1); // a started task must get stopped
+            // Grow the list first. If add() ran out of memory, close() would miss a running task.
+            tasks.ensureCapacity(tasks.size() + 1);
             SupervisedTask supervised =
                     new SupervisedTask(name, run, scheduler, policy.patienceMillis());
             tasks.add(supervised);
@@ -94,7 +95,8 @@ public final class Supervisor implements AutoCloseable {
         synchronized (tasks) {
             closed = true;
         }
-        for (int i = tasks.size() - 1; i >= 0; i--) { // no lock: a task may call stats
+        // Wait without the lock, because a running task may need it to call stats().
+        for (int i = tasks.size() - 1; i >= 0; i--) {
             tasks.get(i).stop();
         }
     }

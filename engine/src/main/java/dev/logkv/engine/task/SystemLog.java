@@ -48,7 +48,8 @@ public final class SystemLog {
         } catch (OutOfMemoryError e) {
             throw e;
         } catch (RuntimeException | Error broken) {
-            // A logger whose classes failed to initialize during a shortage stays broken.
+            // Drop the message. If the logger's classes ran out of memory while they were
+            // initialized, every later call fails too.
         }
     }
 
@@ -58,7 +59,8 @@ public final class SystemLog {
     }
 
     private void write(Line line) {
-        System.Logger logger = System.getLogger(LOGGER); // lazy: a quiet store never loads one
+        // Look up the logger only now, so that a store that logs nothing never loads it.
+        System.Logger logger = System.getLogger(LOGGER);
         write(logger, line);
         long dropped = lines.dropped();
         if (dropped > missing) {

@@ -46,7 +46,10 @@ final class TaskRun implements Scheduler.Step {
     private final RetryPolicy policy;
     private final Supervisor.Escalation escalation;
 
-    /** Only turns write these fields, and hold the monitor for those that {@link #stats} reads. */
+    /**
+     * The task's state. Only the task's worker writes this and the following fields. It holds the
+     * monitor when it writes a field that {@link #stats} reads.
+     */
     private State state = State.IDLE;
 
     private long runs;
@@ -54,10 +57,13 @@ final class TaskRun implements Scheduler.Step {
     private @Nullable Throwable lastFailure;
     private int failuresInRow;
 
-    /** How many of those were not due to a shortage. */
+    /** The number of failures since the last success, excluding shortages of memory or threads. */
     private int faultsInRow;
 
-    /** The last run's failure, if it was due to a shortage, and when that began. */
+    /**
+     * The last run's failure if it was a shortage of memory or threads, otherwise null. {@link
+     * #shortageMillis} is when the shortage began.
+     */
     private volatile @Nullable Throwable shortage;
 
     private long shortageMillis;
@@ -104,7 +110,8 @@ final class TaskRun implements Scheduler.Step {
             return null;
         }
         synchronized (this) {
-            boolean isRetrying = state == State.RUNNING && millis > 0; // and may well succeed
+            // Do not fail a waiting caller while a retry is running, because it may succeed.
+            boolean isRetrying = state == State.RUNNING && millis > 0;
             return !isRetrying && scheduler.millis() - shortageMillis >= millis ? shortage : null;
         }
     }
@@ -151,7 +158,8 @@ final class TaskRun implements Scheduler.Step {
         boolean isShortage = OutOfMemory.caused(cause);
         faultsInRow += isShortage ? 0 : 1;
         boolean last = policy.givesUpAfter(faultsInRow);
-        // A long shortage gets no longer delays than a fault, so that the task resumes promptly.
+        // Shortages are retried without limit. Cap their backoff at the longest delay of other
+        // failures, so that the task resumes promptly.
         int step = Math.max(1, Math.min(failuresInRow, policy.failuresMax() - 1));
         long delayMillis = last ? Event.TaskFailed.NO_RETRY : policy.delayMillis(step);
         dueMillis = scheduler.millis() + delayMillis;

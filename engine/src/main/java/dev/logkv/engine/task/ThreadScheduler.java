@@ -108,7 +108,7 @@ public final class ThreadScheduler implements Scheduler {
         try {
             action.run();
         } catch (RuntimeException | OutOfMemoryError e) {
-            // The caller repeats the work, and fails if the cause lasts.
+            // Ignored: the caller of assist() does the work itself, and sees any lasting error.
         }
         return DONE;
     }
@@ -183,7 +183,10 @@ public final class ThreadScheduler implements Scheduler {
         return future.isDone();
     }
 
-    /** Blocks until a future is done, or for a while. Returns and clears the interrupt flag. */
+    /**
+     * Blocks until a future is done or the timeout expires; may return early. Returns and clears
+     * the interrupt flag.
+     */
     private static boolean block(CompletableFuture<?> future, long nanos) {
         try {
             if (ForkJoinTask.inForkJoinPool()) {
@@ -196,7 +199,8 @@ public final class ThreadScheduler implements Scheduler {
         } catch (TimeoutException | ExecutionException | CancellationException e) {
             // The caller checks the future, and its outcome does not matter.
         } catch (OutOfMemoryError e) {
-            // Blocking allocates. If the caller left, the work would take effect after its failure.
+            // Poll instead, which needs no memory. Throwing would tell the caller that its work
+            // failed, although the work can still take effect.
             LockSupport.parkNanos(Math.min(nanos, POLL_NANOS));
         }
         return Thread.interrupted();
@@ -217,7 +221,10 @@ public final class ThreadScheduler implements Scheduler {
         }
     }
 
-    /** Lets the calling thread's pool, if it has one, start a replacement. Returns that pool. */
+    /**
+     * Tells the calling thread's pool that the thread is about to block, so that the pool may start
+     * another. Returns the pool, or null if the caller is not a shared pool thread.
+     */
     private static @Nullable EngineThreads beginWait() {
         EngineThreads shared = EngineThread.sharedByCaller();
         if (shared != null) {
@@ -270,7 +277,8 @@ public final class ThreadScheduler implements Scheduler {
 
         @Override
         public long run() {
-            threads.beginWait(); // it may take long, and must not count against the tasks' threads
+            // Exclude this thread from the pool's limit, because the action may take long.
+            threads.beginWait();
             try {
                 result = action.call();
             } catch (Throwable t) {

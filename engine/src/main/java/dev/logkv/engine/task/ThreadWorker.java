@@ -105,12 +105,14 @@ final class ThreadWorker implements Scheduler.Worker {
     }
 
     /**
-     * Runs turns until no work is pending, or one turn if threads are short. Called on the worker's
-     * thread.
+     * Runs the step repeatedly until no work is pending. If the pool cannot start threads, runs it
+     * only once, so that other workers get the thread. Called on the worker's thread.
      */
     void work() {
         do {
-            woken.getAndSet(false); // the read orders the turn after its wakers
+            // Unlike set(), getAndSet() also reads the flag, which makes the writes of the waking
+            // threads visible to the step.
+            woken.getAndSet(false);
             Thread.interrupted(); // ignore stray interrupts from outside the engine
             long delayMillis = turn();
             if (delayMillis == Scheduler.DONE) {

@@ -26,7 +26,10 @@ public final class EngineTools {
         return StoreFileKind.ofName(name).isPresent();
     }
 
-    /** Returns whether a file name is that of a manifest, which a new store gets last. */
+    /**
+     * Returns whether a file name is that of a manifest, the file that is created last in a new
+     * store.
+     */
     public static boolean isManifest(String name) {
         return ManifestFiles.number(name).isPresent();
     }
@@ -58,7 +61,10 @@ public final class EngineTools {
         return new DiskFileSystem().writerOf(store);
     }
 
-    /** Returns advice if a directory has another engine's files, backups or restored shards. */
+    /**
+     * Returns a message for the user if a directory contains another database's files, backups or
+     * restored shards instead of a store.
+     */
     public static Optional<String> describeOtherDatabase(Path directory, List<String> fileNames)
             throws IOException {
         return OtherDatabase.describe(new DiskFileSystem(), directory, fileNames);

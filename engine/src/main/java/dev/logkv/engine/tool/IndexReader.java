@@ -18,7 +18,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the records of a snapshot by a stored index, without the program's classes. Thread-safe.
+ * Looks up the records of a snapshot through a stored secondary index, without the application's
+ * classes. Thread-safe.
  */
 public final class IndexReader {
 
@@ -89,7 +90,10 @@ public final class IndexReader {
         new StoredCodecs.Type(index.terms(), true).checkRange(from, to);
     }
 
-    /** Returns the records in a range of bounds, in index order and once for each matching key. */
+    /**
+     * Returns a cursor over the records whose index keys are in a range, in index order. A record
+     * appears once for each of its index keys in the range.
+     */
     public Cursor scan(Range bounds) {
         return new IndexCursor(index, records, bounds);
     }

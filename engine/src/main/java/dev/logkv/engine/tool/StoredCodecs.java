@@ -93,7 +93,8 @@ public final class StoredCodecs {
         /**
          * Encodes a tree of lists, maps and scalars. A scalar may be given as its text.
          *
-         * @param checksConstants whether to refuse a name that an enum lacks
+         * @param checksConstants whether to reject an enum constant that the recorded schema does
+         *     not list
          * @throws IllegalStateException if the recorded schema lacks details needed to encode the
          *     tree
          */

@@ -9,15 +9,21 @@ import java.util.SplittableRandom;
 
 /**
  * The background task that runs the {@link Scrub} at a limited rate, one pass after another. A pass
- * starts at a random byte, so processes that are too short for one still cover everything over
- * time.
+ * verifies the checksums of all tables and value segments. It starts at a random position, so that
+ * all data is eventually verified even if no process lives long enough to finish a pass.
  */
 public final class BackgroundScrub implements Task {
 
-    /** The time from one pass to the next grows with the store's uptime, up to this. */
+    /**
+     * The cap on the pause between the starts of two passes. The pause grows with the store's
+     * uptime.
+     */
     private static final long PAUSE_MILLIS_MAX = 3_600_000;
 
-    /** Large enough to make wake-ups rare, and small enough not to delay a close. */
+    /**
+     * The maximum number of bytes to verify in one run. Large enough to make wake-ups rare, and
+     * small enough not to delay a close.
+     */
     private static final long SLICE_BYTES_MAX = 8 << 20;
 
     private final CompactionContext context;

@@ -41,7 +41,10 @@ public record CompactionContext(
         InstantSource expiryClock,
         Measures measures) {
 
-    /** The least time between two attempts to find space, unless a writer is waiting for it. */
+    /**
+     * The minimum interval between attempts to reclaim disk space, unless a writer is waiting for
+     * space.
+     */
     static final long SPACE_RETRY_MILLIS = 250;
 
     /** Minimum allowance for table overhead in addition to the entries. */
@@ -61,8 +64,8 @@ public record CompactionContext(
     }
 
     /**
-     * Publishes the current version to readers if an earlier error prevented that. A task must call
-     * this first.
+     * Publishes the current version to readers if an earlier error prevented that. A flush or
+     * compaction must call this before it starts.
      */
     void show() {
         tables.show(state, reclaimer);

@@ -22,7 +22,7 @@ final class CompactionRequests {
     /** One manual compaction. */
     static final class Request {
 
-        /** Counts from 1. */
+        /** The request's serial number, starting at 1. */
         final long number;
 
         /** The keys to compact, or null for a full compaction. */
@@ -30,7 +30,10 @@ final class CompactionRequests {
 
         private final Answer<Boolean> answer = new Answer<>();
 
-        /** Completes at the next progress or at the end; the caller then replaces it. */
+        /**
+         * Wakes the waiting caller when the compaction makes progress or ends. The caller installs
+         * a new future before each wait.
+         */
         private volatile CompletableFuture<Boolean> news = new CompletableFuture<>();
 
         private volatile boolean isCancelled;
@@ -46,7 +49,10 @@ final class CompactionRequests {
             return isCancelled;
         }
 
-        /** Reports the progress. Neither number may fall. For the task only. */
+        /**
+         * Reports the bytes done and the total bytes; neither may decrease. Only the compaction
+         * task calls this.
+         */
         void report(long progress, long total) {
             if (total != totalBytes || progress != doneBytes) {
                 totalBytes = total;
@@ -96,7 +102,9 @@ final class CompactionRequests {
             task.send();
             while (!listener.equals(ProgressListener.NONE) && !request.isDone()) {
                 request.news = new CompletableFuture<>();
-                long doneBytes = request.doneBytes; // first, since the total is set before it
+                // Read doneBytes before totalBytes. The task writes them in the opposite order, so
+                // the progress never exceeds the total.
+                long doneBytes = request.doneBytes;
                 listener.progress(doneBytes, request.totalBytes);
                 if (!request.isDone()) {
                     task.check();

@@ -42,13 +42,22 @@ public final class CompactionTask implements Task {
 
     private static final long AT_ONCE = 0;
 
-    /** Polling interval while a flush is being prepared, or a writer waits for one. */
+    /**
+     * The delay before the task checks again, when it wants a flush but the write lock is held, the
+     * next segment is not ready, or an earlier flush is still running.
+     */
     private static final long SOON_MILLIS = 5;
 
-    /** A closing store takes steps until it has written as much as this many full ones. */
+    /**
+     * The write budget of {@link #catchUpAtClose}, as a multiple of the size of a full compaction
+     * step.
+     */
     private static final int CLOSE_FULL_STEPS = 2;
 
-    /** The limit for those steps, which may read much and write little. */
+    /**
+     * The maximum number of compaction steps at close. The write budget alone is not enough,
+     * because a step may read much and write little.
+     */
     private static final int CLOSE_STEPS_MAX = 16;
 
     /** Flushes the log on the calling thread, if there is space for that. */
@@ -79,7 +88,7 @@ public final class CompactionTask implements Task {
     private @Nullable ManualRun manual;
     private long nextFlushMillis = Long.MIN_VALUE;
 
-    /** The number of scans at the last step into the bottom level. */
+    /** The store's scan count when a compaction step last wrote to the bottom level. */
     private long compactedScans;
 
     /** The {@link #excessGets} at the last step of any compaction. */
@@ -88,10 +97,15 @@ public final class CompactionTask implements Task {
     /** The number of scans when the task last considered a long sleep. */
     private long checkedScans;
 
-    /** Not null once the store closes. */
+    /**
+     * Flushes the log in place of the stopped flush task while the store closes; null until then.
+     */
     private @Nullable FlushAtClose flushAtClose;
 
-    /** The number of refused writes at the last flush. Each refusal is worth one early flush. */
+    /**
+     * The count of writes refused for lack of space, as of the last flush that this task triggered.
+     * A further refusal allows another flush without the usual delay.
+     */
     private long flushedRefusals;
 
     /**
@@ -130,9 +144,9 @@ public final class CompactionTask implements Task {
     }
 
     /**
-     * Wakes the task if the store is idle, when the task may be in a long sleep; otherwise it runs
-     * soon anyway. A workload that closes a snapshot after every write therefore does not keep it
-     * awake.
+     * Wakes the task if the store is idle, because the task may then be in a long sleep. In a busy
+     * store it runs soon anyway, and waking it for every closed snapshot would keep it running
+     * constantly.
      */
     public void wakeIfIdle() {
         if (idle) {
@@ -200,7 +214,8 @@ public final class CompactionTask implements Task {
         }
         try {
             long next = maintain(step, input(step, garbage, pressure, mayRoll(pressure)));
-            // Nothing wakes this task when a lost range is deleted.
+            // Poll while files are corrupt. Deleting a file's unreadable key ranges makes it
+            // removable, but does not wake this task.
             return containment.hasCorruptFiles() ? Math.min(next, Pressure.TICK_MILLIS) : next;
         } catch (IOException e) {
             long neededBytes = Math.max(step.tools().shape().stepBytes(), control.writtenBytes());
@@ -268,7 +283,10 @@ public final class CompactionTask implements Task {
         return context.measures().scans().latency().count();
     }
 
-    /** Returns the gets minus the writes, plus a constant. Many writes begin with a get. */
+    /**
+     * Returns the number of gets minus the number of writes; only the difference between two
+     * results is meaningful. Writes are subtracted because many of them begin with a get.
+     */
     private long excessGets() {
         return context.measures().gets().latency().count() - context.state().visibleSequence();
     }
@@ -351,8 +369,9 @@ public final class CompactionTask implements Task {
     }
 
     /**
-     * Takes one of the last steps of a manual compaction, which has nothing left for the picker.
-     * Returns whether the version has changed.
+     * Runs one final step of a manual compaction whose merging is done: rewrites a quarantined
+     * table, verifies more files, or completes the request. Returns whether the version has
+     * changed.
      *
      * @param isSettled false if some of its values could not be relocated for lack of space
      */
@@ -375,7 +394,8 @@ public final class CompactionTask implements Task {
     }
 
     /**
-     * Ends a cancelled request, and the compaction into the bottom that would do most of its work.
+     * Ends a cancelled request. For a full compaction, also abandons the unfinished compaction into
+     * the bottom level, which would otherwise carry on with most of the cancelled work.
      */
     private long cancel(ManualRun run, StepContext step) throws IOException {
         manual = null;
@@ -442,7 +462,8 @@ public final class CompactionTask implements Task {
                 || !active.wakeCompactionAfter(rate.sequence())) {
             return Pressure.TICK_MILLIS;
         }
-        if (context.state().view().runCount() > 1) { // scans can make a compaction pay
+        // With several runs, scans alone can make a compaction worthwhile, so watch for them.
+        if (context.state().view().runCount() > 1) {
             long before = checkedScans;
             checkedScans = scans();
             if (checkedScans != before) {
@@ -451,7 +472,8 @@ public final class CompactionTask implements Task {
             context.measures().scans().onNextSample(signal::send);
         }
         long shrink = input.log().untilShrinkMillis(rate.idleMillis());
-        long next = shrink == 0 ? Scheduler.UNTIL_WOKEN : shrink; // 0 if it has just failed
+        // A delay of 0 means that shrinking the log has just failed, so set no timer for it.
+        long next = shrink == 0 ? Scheduler.UNTIL_WOKEN : shrink;
         long expiryMillis = input.garbage().nextExpiryMillis();
         if (expiryMillis == Garbage.NEVER) {
             return next;
@@ -474,10 +496,11 @@ public final class CompactionTask implements Task {
     }
 
     /**
-     * Takes the steps that are due even at full write speed, so that a store keeps up although it
-     * is only ever open briefly. What the task has written counts against their limit, so a store
-     * that was open for long owes nothing. Call it on an engine thread, after the tasks have
-     * stopped.
+     * Runs overdue compaction steps while the store closes, so that a store that is only ever open
+     * briefly does not fall behind. It runs only steps that would be due even under full write
+     * load. All compaction output since the store was opened counts against the budget, so a
+     * long-running store usually does nothing here. Must be called on an engine thread, after the
+     * background tasks have stopped.
      */
     public void catchUpAtClose(FlushAtClose flush) throws IOException {
         manual = null;

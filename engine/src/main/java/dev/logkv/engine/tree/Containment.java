@@ -31,12 +31,15 @@ final class Containment {
     private final CorruptFiles files;
     private final Set<String> announced = new HashSet<>();
 
-    /** The quarantined tables that the current pass has yet to check for dead entries. */
+    /**
+     * The quarantined tables that {@link #trim} has yet to check for dead entries in its current
+     * pass over them.
+     */
     private final Set<Long> untrimmed = new HashSet<>();
 
     /**
-     * The first log segment at the start of that pass; {@code passRequest} is the last manual
-     * compaction request that started a pass.
+     * The number of the oldest unflushed log segment when the current pass began. Once a flush
+     * changes that number, a new pass is due.
      */
     private long passLog;
 
@@ -117,7 +120,11 @@ final class Containment {
         }
     }
 
-    /** Returns the version without the value segments that the picker's steps cannot empty. */
+    /**
+     * Returns the version that the compaction picker should see. It omits the value segments that
+     * normal compaction cannot empty, because they are corrupt or a quarantined table points to
+     * them.
+     */
     Version forPicker(Version version) {
         if (known.isEmpty()) {
             return version;
@@ -140,7 +147,9 @@ final class Containment {
         return !known.isEmpty();
     }
 
-    /** Returns whether there is a corrupt file, or a quarantine to end. */
+    /**
+     * Returns whether there is a corrupt file, or a quarantine level that has yet to be dissolved.
+     */
     boolean isNeeded(Version version) {
         return !known.isEmpty() || Quarantine.bottomLevel(version) != Version.BOTTOM;
     }
@@ -188,8 +197,8 @@ final class Containment {
      * Rewrites an intact quarantined table to reclaim what newer runs have overwritten or deleted;
      * returns null if there is none left to rewrite.
      *
-     * @param request the number of a manual compaction request, which reclaims everything, or 0 for
-     *     worthwhile rewrites only
+     * @param request the number of a manual compaction request, which reclaims everything, or 0 to
+     *     rewrite only tables with enough garbage
      */
     @Nullable Outcome trim(StepContext step, long request) throws IOException {
         Version version = step.version();

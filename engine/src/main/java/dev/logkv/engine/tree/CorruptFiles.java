@@ -81,7 +81,10 @@ public final class CorruptFiles {
         suspects.put(cause.file(), cause);
     }
 
-    /** Examines the suspects of a version, and returns its corrupt files. */
+    /**
+     * Examines the files of a version that were reported as corrupt, and returns all of its files
+     * that are known to be corrupt.
+     */
     synchronized Known examine(Version version, LongFunction<Table> open) {
         if (isClean(version)) {
             return Known.NONE;

@@ -33,13 +33,19 @@ public final class DiskBudget implements SegmentSupply.Space {
      */
     private static final int DELETIONS = 4;
 
-    /** Segments grow faster while the store is this many times as large as one of them. */
+    /**
+     * New segments grow at a faster rate while the store is at least this many times the size of
+     * the previous segment.
+     */
     private static final int LARGE_STORE_SEGMENTS = 4;
 
-    /** One huge batch reserves at most this part of a quota for its relocation. */
+    /**
+     * Caps the space reserved for relocating a segment's live values at 1/8 of the disk quota.
+     * Otherwise the segment of one huge batch could reserve most of the quota.
+     */
     private static final int RELOCATION_PART = 8;
 
-    /** The sizes that derive from a version, cached because they take time for each table. */
+    /** The sizes that derive from a version, cached because computing them visits every table. */
     private record Sizes(
             Version version,
             long tableBytes,
@@ -48,7 +54,10 @@ public final class DiskBudget implements SegmentSupply.Space {
             long rollBytes,
             long relocationBytes) {}
 
-    /** The space that is reserved for compactions, cached likewise. */
+    /**
+     * The space that is reserved for compactions, cached with the version and tree shape that it
+     * was computed for.
+     */
     private record Reserve(Version version, TreeShape shape, long bytes) {}
 
     private final Directory directory;
@@ -60,7 +69,10 @@ public final class DiskBudget implements SegmentSupply.Space {
     private volatile @Nullable Sizes sizes;
     private volatile @Nullable Reserve reserve;
 
-    /** The space for emptying the segments that were written before the quota applied. */
+    /**
+     * The space needed to relocate the live values of a segment that was written before the quota
+     * applied. It is exempt from the {@link #RELOCATION_PART} cap.
+     */
     private volatile long inheritedRelocationBytes;
 
     /**
@@ -154,9 +166,10 @@ public final class DiskBudget implements SegmentSupply.Space {
 
     /**
      * Returns how many more bytes writers can append, or {@link Long#MAX_VALUE} if the disk has no
-     * size. The result is negative by the amount that is missing. One segment is subtracted,
-     * because space is allocated in whole segments. A segment from the reserve for deletions thus
-     * never makes the result positive: it is created only when a full one does not fit.
+     * size. A negative result is the shortfall. One segment is subtracted, because space is
+     * allocated in whole segments. This also keeps the result from turning positive when a small
+     * segment is allocated from the reserve for deletions, which happens only if a full-size
+     * segment does not fit.
      *
      * @param unusedBytes the space that is already allocated to the log and not yet written
      */
@@ -165,7 +178,8 @@ public final class DiskBudget implements SegmentSupply.Space {
             return Long.MAX_VALUE;
         }
         long segment = longestSegmentBytes();
-        long left = leftByWriters(segment); // may end a loan, and so change the free space
+        // Call this before freeBytes(), because it may end the quota's temporary overdraft.
+        long left = leftByWriters(segment);
         return directory.freeBytes() - left - segment + unusedBytes + finished.heldBytes();
     }
 
@@ -176,7 +190,8 @@ public final class DiskBudget implements SegmentSupply.Space {
 
     @Override
     public long fullSegmentBytes(long previousBytes) throws IOException {
-        // A large store that was closed with a short segment skips every other size.
+        // Segment sizes ramp up from the short segment that a close leaves. In a large store,
+        // double the basis so that they ramp up faster.
         long basis =
                 storeBytes() / LARGE_STORE_SEGMENTS >= previousBytes
                         ? 2 * previousBytes
@@ -208,9 +223,11 @@ public final class DiskBudget implements SegmentSupply.Space {
     }
 
     /**
-     * Returns what writers leave in addition under a {@link Quota}. Such a store is always nearly
-     * full, so it must be able to empty any value segment. Borrowed space is not for new data
-     * either; the loan ends once the store can delete and compact without it.
+     * Returns the extra space that writers must leave free under a {@link Quota}, or 0 without one.
+     * A store with a quota is usually nearly full, so it reserves space to relocate the live values
+     * of any value segment. The result also includes any space that the quota lends beyond its
+     * limit, which is not for new data. This method ends that loan once the store can delete and
+     * compact without it.
      */
     private long reservedByQuota() throws IOException {
         if (!(directory instanceof QuotaDirectory(var ignored, Quota quota))) {
@@ -267,7 +284,7 @@ public final class DiskBudget implements SegmentSupply.Space {
 
     /**
      * Returns whether a short segment can be created and the whole log flushed, without using a
-     * reserve or deleting held segments.
+     * reserve or deleting segments that are retained for change feeds or backups.
      */
     boolean hasSpaceToShrink() throws IOException {
         long flushes = 0;
@@ -286,7 +303,9 @@ public final class DiskBudget implements SegmentSupply.Space {
         return logBytes + logBytes / 4;
     }
 
-    /** Returns the space that compactions leave free, so that a new manifest is possible. */
+    /**
+     * Returns the space that compactions leave free, so that a new manifest file can be written.
+     */
     long editBytes() {
         return sizes().editBytes();
     }

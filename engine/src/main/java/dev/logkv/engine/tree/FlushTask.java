@@ -41,14 +41,18 @@ public final class FlushTask implements Task {
     private final Signal signal;
     private final Signal compaction;
 
-    /** The callers that wait for a flush, by the segment number at which the log must start. */
+    /**
+     * The callers that wait for a flush, each with the segment number before which all segments
+     * must be flushed.
+     */
     private final Waiters waiters = new Waiters();
 
     private final AtomicLong flushes = new AtomicLong();
     private final AtomicLong writtenBytes = new AtomicLong();
 
     /**
-     * @param finished knows whether a hold pins the log after the flush
+     * @param finished the manager of flushed segments, which knows whether a change feed or backup
+     *     retains them
      * @param signal wakes this task
      * @param compaction wakes the compaction task when there is a new table
      */
@@ -158,7 +162,8 @@ public final class FlushTask implements Task {
         SegmentHeader next = view.segmentAfterOldest().header();
         // Pages may have been evicted. Load them now, because the flush reads in key order.
         context.directory().load(segment.name(), segment.bytes(), 0, segment.usedBytes());
-        RecordVerifier.verifyAll(segment); // the table's new checksums would hide corruption
+        // Verify the log first, or corrupt data would get valid checksums in the new table.
+        RecordVerifier.verifyAll(segment);
         Flusher.Source source =
                 new Flusher.Source(
                         memtable.cursor(Long.MAX_VALUE),
@@ -188,9 +193,9 @@ public final class FlushTask implements Task {
                         control);
         if (outcome != null) {
             if (finished.isHeldNow()) {
-                writePath.fsyncSealed(
-                        segment); // while it is still part of the log, which stays complete after a
-                // crash
+                // A change feed or backup retains this segment. Sync it before it leaves the log,
+                // so that the retained log has no gap after a crash.
+                writePath.fsyncSealed(segment);
             }
             context.install(outcome);
             flushes.incrementAndGet();

@@ -17,10 +17,16 @@ import java.util.Arrays;
  */
 public final class GarbageMeter {
 
-    /** Only the newest memtables are searched. Many pile up if flushes fail. */
+    /**
+     * The maximum number of memtables, newest first, that {@link #measure} searches. It bounds the
+     * cost when failing flushes let memtables pile up.
+     */
     private static final int MEMTABLES_MAX = 4;
 
-    /** The same for the live bytes, which would include what an ignored memtable deletes. */
+    /**
+     * The maximum number of memtables that {@link #measureLive} searches. It is high because data
+     * deleted in an unsearched memtable would count as live.
+     */
     private static final int LIVE_MEMTABLES_MAX = 64;
 
     private final ReadState state;
@@ -30,7 +36,10 @@ public final class GarbageMeter {
     /** Guarded by this. */
     private final GarbageSurvey survey;
 
-    /** Ignores snapshots, and so cannot share its results. Guarded by itself. */
+    /**
+     * The survey for {@link #measureLive}. It ignores snapshots, so it cannot share cached results
+     * with {@link #survey}. Guarded by its own monitor.
+     */
     private final GarbageSurvey liveSurvey;
 
     private volatile long reclaimableBytes;
@@ -48,7 +57,8 @@ public final class GarbageMeter {
      * Measures the current view. Engine threads only.
      *
      * @param nowMillis see {@link Snapshots#expiryMillis}
-     * @param isUrgent whether even recent results must account for the latest writes
+     * @param isUrgent whether to account for the latest writes even if the cached results are
+     *     recent
      */
     public synchronized Garbage measure(long nowMillis, boolean isUrgent, WorkControl control) {
         View view = state.pin();

@@ -10,12 +10,14 @@ import java.io.IOException;
 import java.util.function.LongSupplier;
 
 /**
- * Answers {@link LogKV#headroomBytes}, and requests reclamation on behalf of its caller.
+ * Computes {@link LogKV#headroomBytes}, the disk space that writers may still use, and wakes the
+ * compaction task if it is low.
  *
- * <p>A caller that checks the headroom withholds the writes that do not fit, so no refused writer
- * ever triggers a flush or a compaction. The query therefore takes that writer's place. The size of
- * the withheld write is unknown, so the effort depends on the headroom: the less is left, the less
- * garbage the store tolerates, and the more writers are throttled while it is reclaimed.
+ * <p>Normally, a write that is refused for lack of space triggers a flush or a compaction. A caller
+ * that checks the headroom first withholds such writes, so the query itself must be the trigger.
+ * The size of the withheld write is unknown, so the effort depends on the headroom: the less is
+ * left, the less garbage the store tolerates, and the more writers are throttled while it is
+ * reclaimed.
  */
 public final class Headroom {
 
@@ -79,8 +81,9 @@ public final class Headroom {
     }
 
     /**
-     * Returns the throttle's debt while compactions run. Without it, a fast writer would use up the
-     * headroom before they reclaim its garbage.
+     * Returns how strongly to throttle writers while compactions run, from 0 to {@link
+     * Throttle#DEBT_MAX}. Without throttling, a fast writer would use up the headroom before its
+     * garbage is reclaimed.
      */
     double debt() throws IOException {
         if (!isWatched) {
@@ -97,9 +100,10 @@ public final class Headroom {
     }
 
     /**
-     * Returns whether reclamation could make room for a write that does not fit now. A large write
-     * needs twice its size, for the log and for the flush, which a store that is smaller than its
-     * headroom cannot gain.
+     * Returns whether the headroom is low enough to reclaim space: less than both the largest batch
+     * and the store's size. A large write needs twice its size, for the log and for the flush. If
+     * the store is smaller than its headroom, even reclaiming all of it would not make room for a
+     * write that exceeds the headroom.
      */
     private boolean isLow(long balance) {
         return balance < LogKV.BATCH_BYTES_MAX && balance < budget.storeBytes();

@@ -77,7 +77,8 @@ public final class LoadInstaller {
         }
         flush.flush();
         try {
-            context.throttle().beginLoadStall(); // counts the stall even if it throws
+            // Inside the try block, because endLoadStall() is needed even if this call throws.
+            context.throttle().beginLoadStall();
             while (!isOvertaken(load)) {
                 flush.flush();
                 if (active.install(load.sequence(), new Installation(load, before))) {
@@ -99,7 +100,10 @@ public final class LoadInstaller {
         private final Loaded load;
         private final Runnable before;
 
-        /** Whether its files are retained for consumers of the log, who have yet to be told. */
+        /**
+         * Whether the load's files are retained for consumers of the log, such as change feeds, but
+         * not yet marked as complete.
+         */
         private boolean isKept;
 
         Installation(Loaded load, Runnable before) {
@@ -132,8 +136,10 @@ public final class LoadInstaller {
         }
 
         /**
-         * If the load has failed, the log continues in its current segment. So the edit, which
-         * moves the start of the log past that segment, must not reappear after a crash.
+         * Resolves an interrupted installation, and returns whether the load took effect. If its
+         * manifest edit is durable, the load is published. Otherwise the edit is revoked, so that
+         * it cannot reappear after a crash: it would move the start of the log past the segment in
+         * which writes continue.
          */
         private boolean completeOrRevoke(LogAnchor next) throws IOException {
             boolean isDurable = context.tables().version().log().equals(next);
@@ -150,7 +156,7 @@ public final class LoadInstaller {
 
     /**
      * Retains the loaded files for consumers of the log, and returns whether that succeeded. If
-     * not, they are notified of a gap.
+     * not, the consumers are told that changes are missing.
      */
     private boolean keepForReaders(long last, Loaded load) {
         List<String> names = new ArrayList<>();

@@ -28,7 +28,10 @@ final class LostRanges {
         this.tables = tables;
     }
 
-    /** Returns the lost ranges of a table that reads at a snapshot or later may reach. */
+    /**
+     * Returns the unreadable key ranges of a corrupt table, except those that were already deleted
+     * at the sequence number {@code snapshot}.
+     */
     List<KeySpan> of(CorruptTable table, Run run, TableMeta meta, long snapshot) {
         RunLookup newer = RunLookup.above(run, version, tables);
         return table.lost(meta.first()).stream()

@@ -26,12 +26,15 @@ final class ManualRun {
     private final CompactionContext context;
     private ManualCompaction backlog;
 
-    // The work that was done and left at the last report.
+    // As of the last progress report: the bytes done, and the table and value bytes remaining.
     private long doneBytes;
     private long tableBytes;
     private long valueBytes;
 
-    /** The values that only the scrub reads. Such tables remain in {@link #tableBytes}. */
+    /**
+     * The bytes of values that are only verified, not rewritten. Tables that are only verified are
+     * counted in {@link #tableBytes}.
+     */
     private long keptValueBytes;
 
     private long scrubbedBytes;
@@ -80,12 +83,18 @@ final class ManualRun {
         return failure;
     }
 
-    /** Starts over, because the quarantine has rearranged the runs. */
+    /**
+     * Recomputes the remaining work, after the isolation of a corrupt table has rearranged the
+     * sorted runs.
+     */
     void restart() throws IOException {
         backlog = backlogOf(context, request);
     }
 
-    /** Notes an installed step that was planned for the given version. */
+    /**
+     * Updates the remaining work after a step was installed. The step was planned for the version
+     * {@code before}.
+     */
     void executed(Plan plan, Version before, Outcome outcome) {
         backlog = backlog.after(plan, before, outcome);
     }

@@ -4,12 +4,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Spaces out the compaction steps that can wait, in proportion to the time that readers have waited
- * for the disk during the last step. Not thread-safe.
+ * Gives reads priority on the disk by pausing between non-urgent compaction steps, in proportion to
+ * the time that readers have waited for the disk during the last step. Not thread-safe.
  */
 final class ReaderPriority {
 
-    /** Readers that wait all the time leave a tenth of it to such steps. */
+    /**
+     * The pause after a step, as a multiple of the time that readers waited for the disk during it.
+     * If readers wait constantly, non-urgent compaction runs a tenth of the time.
+     */
     private static final int PAUSE_FACTOR = 9;
 
     private final LongSupplier millis;
@@ -40,7 +43,7 @@ final class ReaderPriority {
         resumeMillis = now + PAUSE_FACTOR * Math.min(waited, now - beganMillis);
     }
 
-    /** Returns the time until the next step that can wait, or 0. */
+    /** Returns how long a non-urgent step must still be delayed, or 0 if it may run now. */
     long pauseMillis() {
         return Math.max(0, resumeMillis - millis.getAsLong());
     }

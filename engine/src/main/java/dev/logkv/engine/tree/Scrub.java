@@ -18,8 +18,9 @@ import java.util.function.Consumer;
 
 /**
  * Verifies the checksums of a store's tables and value segments, in slices. Corruption in cold or
- * deleted data fails every backup, but no read or compaction would find it. A <i>pass</i> covers
- * the files that the store has from its start until their turn. Not thread-safe.
+ * deleted data fails every backup, but no read or compaction would find it. A <i>pass</i> verifies
+ * the files that exist when it starts, and skips any that are deleted before it reaches them. Not
+ * thread-safe.
  */
 final class Scrub {
 
@@ -56,7 +57,8 @@ final class Scrub {
     /**
      * Begins a pass.
      *
-     * @param start the fraction of all bytes at which it starts and ends, less than 1
+     * @param start the starting position, as a fraction of all bytes, less than 1. The pass wraps
+     *     around to cover the bytes before it
      */
     void begin(double start) {
         Version version = context.state().view().version();
@@ -112,7 +114,10 @@ final class Scrub {
                 : sweep(segment.name(), segment.sweep(), remainder, bytes, segment::checkRecords);
     }
 
-    /** Sweeps part of a file, and puts what is left of it back into the pass. */
+    /**
+     * Verifies part of a file, queues the rest, and returns the number of bytes covered. After a
+     * mismatch or an error, examines the whole file instead.
+     */
     private long sweep(
             String name,
             FileSweep sweep,
@@ -129,13 +134,15 @@ final class Scrub {
                 return reached - remainder.from();
             }
         } catch (LogKVException.Corruption | IOException | InternalError ignored) {
-            // the examination tells corruption from an unreadable page and a passing failure
+            // The full check below distinguishes corruption, unreadable pages and transient errors.
         }
         try {
             try {
                 examination.run();
             } finally {
-                MappedReads.settle(); // an unreadable page is not corruption
+                // Throw any pending I/O error, so that an unreadable page is not reported as
+                // corruption.
+                MappedReads.settle();
             }
         } catch (LogKVException.Corruption cause) {
             context.health().reportCorruption(cause);

@@ -5,20 +5,25 @@ import dev.logkv.engine.compaction.Pressure;
 /**
  * Measures the recent write rate of a store, and its idle time. Not thread-safe.
  *
- * <p>The rate is the average over a window of one second, so a store that has been loaded is
- * compacted for its readers at once. But once writes have resumed after a pause, the window is
- * twice as long as that pause. A store that is written in bursts is thus not rewritten after each.
+ * <p>The rate is the average over a window of one second. It thus drops soon after writes stop,
+ * which lets compaction start to optimize the store for reads. If writes resume after a pause, the
+ * window grows to twice that pause, so that a store that is written in bursts is not compacted that
+ * way after every burst.
  */
 final class WriteRate {
 
     private long lastSequence;
     private long changedMillis;
 
-    // When the log last grew by more than a quiet store writes in a second, and its size then.
+    // The time of the last write burst, and the total bytes logged by then. A burst is counted
+    // whenever the log has grown by more than Pressure.QUIET_BYTES_PER_SECOND bytes.
     private long burstMillis;
     private long burstBytes;
 
-    /** Whether a measurement has seen a pause. The time between two may also be a long step. */
+    /**
+     * Whether a measurement has found that writes had paused. A long gap between measurements does
+     * not prove a pause, because a long compaction step also causes one.
+     */
     private boolean isPaused;
 
     /** When the last pause between two bursts ended. */
@@ -29,7 +34,10 @@ final class WriteRate {
     private long windowMillis;
     private long windowBytes;
 
-    /** The rate in the last complete window. A store may be opened for a single burst. */
+    /**
+     * The rate in the last complete window. It starts at full speed, because a store may be opened
+     * just for one burst of writes.
+     */
     private long lastRate = Pressure.FULL_SPEED;
 
     private long bytesPerSecond = Pressure.FULL_SPEED;
@@ -61,7 +69,8 @@ final class WriteRate {
         long elapsed = millis - windowMillis;
         long written = appendedBytes - windowBytes;
         if (elapsed >= lengthMillis) {
-            // The task sleeps through idle time, which must not dilute the writes that end it.
+            // Cap the elapsed time. No measurements are taken while the store is idle, and
+            // averaging over that time would understate the writes that follow.
             lastRate = written * 1_000 / Math.min(elapsed, 2 * lengthMillis);
             windowMillis = millis;
             windowBytes = appendedBytes;

@@ -16,7 +16,7 @@ import java.util.UUID;
  */
 final class EditFormat {
 
-    // The tags of the kinds of change. On disk: never renumber.
+    // The tags of the kinds of change. They are stored on disk, so never renumber them.
     private static final int ADD_RUN = 1;
     private static final int REMOVE_RUN = 2;
     private static final int MERGE_INTO = 3;
@@ -27,7 +27,8 @@ final class EditFormat {
     private static final int ADD_SEGMENT = 8;
     private static final int BRANCH = 9;
 
-    // Whether compaction has cut off the front of an added table. On disk: never renumber.
+    // Flags for whether compaction has already consumed the first keys of an added table. They are
+    // stored on disk, so never renumber them.
     private static final int WHOLE = 0;
     private static final int CUT = 1;
 

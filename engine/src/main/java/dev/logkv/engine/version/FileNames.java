@@ -177,7 +177,8 @@ public final class FileNames {
         Set<@Nullable UUID> stores =
                 stores(files.stream().filter(NumberedFile::isManifest).toList());
         if (stores.isEmpty()) {
-            stores = stores(files); // no manifest: choose a store for a repair
+            // Without a manifest, choose among all files, so that the store can be repaired.
+            stores = stores(files);
         }
         if (stores.size() > 1) {
             Set<@Nullable UUID> withContent = new LinkedHashSet<>();
