@@ -5,7 +5,8 @@ import java.util.List;
 
 /**
  * Replaces the basic functions that catch errors, load code or control the garbage collector. Lua's
- * own would catch an abort, accept bytecode, or leave settings behind.
+ * own versions would let a script catch the error that aborts it, load unverified bytecode, or
+ * change the collector's settings for later scripts.
  */
 final class BaseLibrary {
     private static final List<String> COLLECTOR_OPTIONS =
@@ -26,7 +27,10 @@ final class BaseLibrary {
         machine.define("collectgarbage", BaseLibrary::collectGarbage);
     }
 
-    /** As in Redis, an error table with a field {@code err} is replaced by that field. */
+    /**
+     * Implements {@code pcall}. As in Redis, if the error is a table with a field {@code err}, the
+     * value of that field is returned instead of the table.
+     */
     private int pcall(Stack lua) {
         lua.require(lua.size() > 0, 1, "value expected");
         lua.push(true);
@@ -41,7 +45,11 @@ final class BaseLibrary {
         return failure(lua);
     }
 
-    /** Calls the handler after unwinding: within a hook, no other hook could abort it. */
+    /**
+     * Implements {@code xpcall}, but calls the error handler only after the stack is unwound.
+     * Errors may be raised inside a debug hook, where Lua disables hooks, so {@link Guard} could
+     * not abort a handler that ran there.
+     */
     private int xpcall(Stack lua) {
         lua.require(lua.size() > 1, 2, "value expected");
         lua.resize(2);
@@ -101,7 +109,7 @@ final class BaseLibrary {
         return 2;
     }
 
-    /** The options that configure the collector do nothing. */
+    /** Implements {@code collectgarbage}. The options that configure the collector do nothing. */
     private static int collectGarbage(Stack lua) {
         int option = lua.isAbsent(1) ? 0 : lua.choiceArgument(1, COLLECTOR_OPTIONS);
         int amount = (int) lua.integerArgument(2, 0);
@@ -114,7 +122,8 @@ final class BaseLibrary {
             case "step" ->
                     lua.push((int) Native.enter(Api.GC, lua.state(), Api.GC_STEP, amount, 0) != 0);
             case "stop", "restart" -> lua.push(0);
-            default -> lua.push(200); // the previous value, which is Lua's default
+            // setpause and setstepmul return the previous setting, which is always Lua's default.
+            default -> lua.push(200);
         }
         return 1;
     }

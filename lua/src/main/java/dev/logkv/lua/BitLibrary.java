@@ -6,7 +6,10 @@ import java.util.function.IntUnaryOperator;
 
 /** The table {@code bit}: the operations of LuaBitOp on signed 32-bit integers. */
 final class BitLibrary {
-    /** Adding this rounds to an integer, and leaves that in the low bits of the mantissa. */
+    /**
+     * Adding this constant to a double rounds it to an integer, which ends up in the low bits of
+     * the sum's mantissa.
+     */
     private static final double ROUNDER = 0x1.8p52;
 
     private BitLibrary() {}
@@ -44,7 +47,7 @@ final class BitLibrary {
         };
     }
 
-    /** A negative number of digits selects upper case. */
+    /** Implements {@code bit.tohex}. A negative number of digits selects upper case. */
     private static int toHex(Stack lua) {
         int value = bits(lua, 1);
         long digits = lua.size() < 2 ? 8 : bits(lua, 2);

@@ -2,7 +2,10 @@ package dev.logkv.lua;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-/** Replaces the functions that resume a coroutine, so that an abort reaches the one that runs. */
+/**
+ * Replaces {@code coroutine.resume} and {@code coroutine.wrap} with versions that tell {@link
+ * Guard} which coroutine is running, so that it can abort that coroutine.
+ */
 final class CoroutineLibrary {
     private final Machine machine;
     private final int wrapper;
@@ -45,7 +48,10 @@ final class CoroutineLibrary {
                 : LuaError.ofTop();
     }
 
-    /** Replaces the arguments with the results; or with an error, and returns false. */
+    /**
+     * Resumes a coroutine, and returns whether it ran without an error. The arguments on the
+     * caller's stack are replaced by the coroutine's results, or by the error.
+     */
     private boolean transfer(Stack lua, Stack coroutine, int argumentCount) {
         String status = status(lua, coroutine);
         if (!status.equals("suspended")) {

@@ -11,13 +11,17 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Compiles and runs either scripts or functions in one sandboxed Lua state. Not thread-safe. */
+/**
+ * Compiles and runs either {@code EVAL} scripts or {@code FCALL} functions in one sandboxed Lua
+ * state. Not thread-safe.
+ */
 final class Engine implements AutoCloseable {
     private static final MemorySegment USE_LOCALE = Native.libc("uselocale");
 
     /**
-     * The JVM applies the environment's C locale, which would change how Lua parses and formats
-     * numbers, and how it compares strings.
+     * The standard "C" locale, which is selected while Lua runs. The JVM sets the process's locale
+     * from the environment, which would change how Lua parses and formats numbers, and how it
+     * compares strings.
      */
     private static final long C_LOCALE =
             Native.call(Native.libc("newlocale"), 0, Arena.global().allocateFrom("C").address(), 0);
@@ -28,7 +32,7 @@ final class Engine implements AutoCloseable {
     private final Guard guard;
     private final Sandbox sandbox;
 
-    /** Null in an engine for scripts. */
+    /** The loader of function libraries, or null if this engine runs scripts. */
     private final @Nullable LibraryLoader loader;
 
     private boolean isClosed;
@@ -111,7 +115,10 @@ final class Engine implements AutoCloseable {
         }
     }
 
-    /** Returns the error on top of the stack, with its code. */
+    /**
+     * Returns the text of the error on top of the stack, starting with an error code such as {@code
+     * ERR}.
+     */
     static String errorOf(Stack lua) {
         Type type = lua.type(-1);
         return switch (type) {

@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * A call on Lua's call stack.
  *
- * @param name what the caller called the function, or a question mark
+ * @param name the name by which the function was called, or "?" if unknown
  * @param isNative whether the function is written in C or Java
  * @param source the name of the chunk that defines the function
  */
 record Frame(String name, boolean isMethod, boolean isNative, String source, int line) {
-    /** At least the size of a {@code lua_Debug}. */
+    /** The size of a buffer that is large enough for the C struct {@code lua_Debug}. */
     static final int BYTES = 256;
 
-    /** The name of the chunks that are part of a library. */
+    /** The chunk name of the Lua helper code in the built-in libraries. */
     static final String LIBRARY_SOURCE = "=library";
 
     // Offsets in a lua_Debug.

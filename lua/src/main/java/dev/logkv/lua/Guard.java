@@ -49,7 +49,10 @@ final class Guard implements AutoCloseable {
     private static final long WATCH_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long WATCH_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-    /** The highest time limit for compiling and for loading a library, which no client can kill. */
+    /**
+     * The cap on the time limit for compiling a script or loading a function library. The cap is
+     * needed because clients cannot kill these operations.
+     */
     private static final long COMPILE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     /** Stands for "no limit". It is small enough that adding to it cannot overflow. */
@@ -268,7 +271,10 @@ final class Guard implements AutoCloseable {
         watchdog.interrupt();
     }
 
-    /** A {@code lua_Alloc}. It refuses to grow the heap beyond the limit, or after an abort. */
+    /**
+     * Implements Lua's allocator callback, {@code lua_Alloc}. It refuses to grow the heap beyond
+     * the limit, or after an abort.
+     */
     long allocate(long context, long block, long oldBytes, long newBytes) {
         try {
             if (newBytes > oldBytes) {
@@ -311,8 +317,9 @@ final class Guard implements AutoCloseable {
     }
 
     /**
-     * Collects garbage repeatedly until the heap stops shrinking, because one collection only
-     * halves Lua's string table and concatenation buffer.
+     * Collects garbage repeatedly until a collection frees no more than {@link #CHECK_BYTES}.
+     * Repeating is necessary because one collection only halves Lua's string table and
+     * concatenation buffer.
      */
     private void collectFully() {
         long before;

@@ -55,7 +55,10 @@ final class JsonEncoder {
         out.put(']');
     }
 
-    /** Returns the largest key of the table on top, or 0 if that is encoded as an object. */
+    /**
+     * Returns the JSON array length of the table on top of the stack, which is its largest key.
+     * Returns 0 if the table must be encoded as a JSON object.
+     */
     private int arrayLength() {
         int length = 0;
         long count = 0;

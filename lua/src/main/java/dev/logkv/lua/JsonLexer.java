@@ -7,8 +7,9 @@ import java.lang.foreign.MemorySegment;
 import java.util.HexFormat;
 
 /**
- * Splits JSON into tokens, and pushes those that are values. It is as lenient as Redis's cjson:
- * strings may contain any byte but zero, which ends the input, and numbers are those of C.
+ * Splits JSON into tokens, and pushes each string, number, boolean and null onto the Lua stack. It
+ * is as lenient as Redis's cjson: strings may contain any byte but zero, which ends the input, and
+ * numbers may have any form that C's {@code strtod} accepts.
  */
 final class JsonLexer {
     /** A kind of token, named as in cjson's messages. */
@@ -188,7 +189,11 @@ final class JsonLexer {
         return found;
     }
 
-    /** Compares the input with a word, after setting these bits in each of its bytes. */
+    /**
+     * Returns whether the input has a word at an offset from the current position.
+     *
+     * @param bits ORed into each input byte before comparing: 0x20 to ignore case, or 0
+     */
     private boolean matches(int offset, String word, int bits) {
         for (int i = 0; i < word.length(); i++) {
             if ((peek(offset + i) | bits) != word.charAt(i)) {

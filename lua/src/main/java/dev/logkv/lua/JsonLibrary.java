@@ -5,13 +5,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The table {@code cjson}. */
+/** Implements the Lua library {@code cjson}, which encodes and decodes JSON. */
 final class JsonLibrary {
     private static final List<String> OFF_ON = List.of("off", "on");
     private static final List<String> OFF_ON_NULL = List.of("off", "on", "null");
     private static final int PRECISION_MAX = 14;
 
-    /** The argument of a configuration function that sets one setting, if it is not nil. */
+    /**
+     * A parameter of a configuration function such as {@code encode_max_depth}. It controls one
+     * setting, which a nil argument leaves unchanged.
+     */
     private interface Parameter {
         /** Applies the argument, and pushes the setting's value. */
         void apply(Stack lua, int argument, JsonSettings settings);
@@ -62,7 +65,10 @@ final class JsonLibrary {
         return 1;
     }
 
-    /** Fills the table on top with functions that use the settings below it. */
+    /**
+     * Adds the cjson functions to the table on top of the stack. They use the {@link JsonSettings}
+     * in the stack slot below the table.
+     */
     private void fill(Stack lua) {
         functions.forEach(
                 (name, number) -> {
@@ -124,7 +130,10 @@ final class JsonLibrary {
         };
     }
 
-    /** The first two choices are also false and true. */
+    /**
+     * Returns a parameter that accepts one of the given strings. The booleans false and true stand
+     * for the first and the second string.
+     */
     private static Parameter choice(Setting setting, List<String> choices) {
         return (lua, argument, settings) -> {
             if (lua.type(argument) == Type.BOOLEAN) {

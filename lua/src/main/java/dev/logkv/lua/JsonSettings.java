@@ -6,8 +6,8 @@ import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 
 /**
- * The settings of a cjson instance. They are stored in a userdata, an upvalue of its functions, so
- * that Lua accounts for them and frees them.
+ * The settings of a cjson instance. They are stored in a Lua userdata that the instance's functions
+ * capture as an upvalue, so Lua counts their memory and garbage collects them.
  */
 record JsonSettings(long address) {
     /** A setting, with its default. Switches are 0 or 1. */

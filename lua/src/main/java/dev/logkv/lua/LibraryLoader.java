@@ -12,11 +12,13 @@ import java.util.Map;
 import java.util.function.BiFunction;
 
 /**
- * Runs the code of a library, and collects the functions that it registers.
+ * Runs the top-level code of a library for {@code FUNCTION LOAD}, and collects the functions that
+ * it registers.
  *
  * <p>That code sees almost no globals, so it registers the same functions on every node and after
- * every restart. The functions see all. Both share one environment: an empty table whose metatable
- * is exchanged for the time of a load.
+ * every restart. The registered functions see all globals when they are called. The top-level code
+ * and the functions share one environment, an empty table whose metatable supplies the globals. A
+ * more restrictive metatable is installed during a load.
  */
 final class LibraryLoader {
     /** The estimated size of a function on Java's heap, without its strings. */
@@ -29,7 +31,7 @@ final class LibraryLoader {
     private final Sandbox sandbox;
     private final long bytesMax;
 
-    // Positions in the registry.
+    // References to tables in the Lua registry.
     private final int environment;
     private final int loadingMetatable;
     private final int runningMetatable;
@@ -116,7 +118,10 @@ final class LibraryLoader {
         Sandbox.rejectMissingFields(machine);
     }
 
-    /** Pops a table, and returns the position of a metatable that reads from it. */
+    /**
+     * Pops a table, creates a read-only metatable with that table as its {@code __index}, and
+     * returns the metatable's registry reference.
+     */
     private int retainAsIndex() {
         lua.pushTable(0, 1);
         lua.insert(-2);
@@ -124,7 +129,10 @@ final class LibraryLoader {
         return sandbox.retainFrozen();
     }
 
-    /** A load has no coroutines, so its caller is the main thread. */
+    /**
+     * Implements {@code redis.register_function}. The arguments are read from the main Lua thread's
+     * stack, because coroutines are unavailable during a load.
+     */
     private int register(Stack caller) {
         if (!isLoading) {
             throw RedisLibrary.error(

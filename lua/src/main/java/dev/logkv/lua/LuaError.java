@@ -6,12 +6,15 @@ import org.jspecify.annotations.Nullable;
 final class LuaError extends RuntimeException {
     @java.io.Serial private static final long serialVersionUID = 1;
 
-    /** Raises a message, to which the caller's position is prefixed. */
+    /**
+     * Creates an error with a message. The script sees it prefixed with the source location of the
+     * call.
+     */
     LuaError(@Nullable String message) {
         super(message, null, false, false);
     }
 
-    /** Raises the value on top of the stack. */
+    /** Returns an error that raises the value on top of the Lua stack. */
     static LuaError ofTop() {
         return new LuaError(null);
     }

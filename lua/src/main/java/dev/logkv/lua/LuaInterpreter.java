@@ -8,8 +8,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The interpreter of a server. Functions have a Lua state of their own, because they can retain
- * memory, which must be measured. Not thread-safe.
+ * The interpreter of a server. {@code FCALL} functions run in a Lua state separate from that of
+ * {@code EVAL} scripts, so that the memory which functions retain between calls can be measured.
+ * Not thread-safe.
  */
 final class LuaInterpreter implements Interpreter {
     private final Limits limits;

@@ -10,7 +10,9 @@ public final class LuaProvider implements InterpreterProvider {
 
     @Override
     public Interpreter create(Interpreter.Limits limits) {
-        NativeLibrary.load(); // before a class initializer can wrap the failure
+        // Load the library now. In a class initializer, a failure would be wrapped in an
+        // ExceptionInInitializerError.
+        NativeLibrary.load();
         return new LuaInterpreter(limits);
     }
 }

@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A Lua state, and the transitions between its code and Java's. Not thread-safe. */
+/**
+ * Owns a native Lua state, and handles the calls from Java into Lua and from Lua into Java. Not
+ * thread-safe.
+ */
 final class Machine implements AutoCloseable {
     /** A library function, written in Java. */
     interface Function {
@@ -23,10 +26,16 @@ final class Machine implements AutoCloseable {
         int call(Stack lua);
     }
 
-    /** How often Lua and Java frames may alternate. Overflowing the stack there is fatal. */
+    /**
+     * The maximum depth of nested calls from Java into Lua. It is limited because a stack overflow
+     * in native code would crash the JVM.
+     */
     static final int NESTING_MAX = 100;
 
-    /** The second upvalue of a function. The first is its number. */
+    /**
+     * The pseudo-index of the upvalue in which a {@link Function} can keep its own state. It is the
+     * second upvalue; the first holds the function's number from {@link #register}.
+     */
     static final int UPVALUE = Api.GLOBALS - 2;
 
     private final Arena arena = Arena.ofShared();
@@ -50,7 +59,8 @@ final class Machine implements AutoCloseable {
         dispatcher = Native.callback(MethodHandles.lookup(), this, "dispatch", 1, arena);
         pushFunction(main, register(this::locateError), 0);
         errorHandler = retain();
-        // Lua creates these strings outside protected mode, where an allocation must not fail.
+        // Intern these strings in advance. Lua would otherwise allocate them outside protected
+        // mode, where an allocation must not fail.
         for (String message : List.of("error in error handling", "C stack overflow")) {
             main.push(message);
             retain();
@@ -61,13 +71,17 @@ final class Machine implements AutoCloseable {
         return main;
     }
 
-    /** Returns the number by which {@link #pushFunction} finds a function. */
+    /** Registers a function, and returns the number to pass to {@link #pushFunction}. */
     int register(Function function) {
         functions.add(function);
         return functions.size() - 1;
     }
 
-    /** Pushes a closure, popping its {@link #UPVALUE} if the count is 1. */
+    /**
+     * Pushes a Lua closure for a registered function.
+     *
+     * @param upvalueCount 1 to pop the top value and make it the closure's {@link #UPVALUE}, or 0
+     */
     void pushFunction(Stack lua, int number, int upvalueCount) {
         guard.charge(128);
         lua.push(number);
@@ -86,7 +100,10 @@ final class Machine implements AutoCloseable {
         return (int) Native.call(Api.L_REF, main.state(), Api.REGISTRY);
     }
 
-    /** Compiles a part of a library, without limits, and returns its position in the registry. */
+    /**
+     * Compiles Lua helper code for a built-in library, without time or memory limits, and returns
+     * its position in the registry.
+     */
     int retainTrusted(String source) {
         long text = arena.allocateFrom(source).address();
         long name = arena.allocateFrom(Frame.LIBRARY_SOURCE).address();
@@ -101,10 +118,14 @@ final class Machine implements AutoCloseable {
         Native.call(Api.L_UNREF, main.state(), Api.REGISTRY, reference);
     }
 
-    /** Compiles text, and pushes the function; or pushes a message, and returns false. */
+    /**
+     * Compiles source code and pushes the resulting function. On failure, pushes the error message
+     * and returns false.
+     */
     boolean load(Stack lua, MemorySegment source, String name) {
         if (source.byteSize() > 0 && source.get(JAVA_BYTE, 0) == '\033') {
-            // Bytecode is not verified. This character alone gives the parser's own message.
+            // Reject bytecode, which Lua does not verify. Compile only its first byte, after a
+            // space, so that Lua's parser reports an ordinary syntax error.
             source = MemorySegment.ofArray(new byte[] {' ', '\033'});
         }
         try (Arena temporary = Arena.ofConfined()) {
@@ -119,7 +140,7 @@ final class Machine implements AutoCloseable {
         return enter(lua, Api.PCALL, argumentCount, resultCount, 0);
     }
 
-    /** Like {@link #tryCall}, but sets {@link #errorFrame}. It needs one free slot. */
+    /** Like {@link #tryCall}, but sets {@link #errorFrame}. It needs one free stack slot. */
     int tryCallLocating(Stack lua, int argumentCount, int resultCount) {
         int handler = lua.size() - argumentCount;
         lua.getElement(Api.REGISTRY, errorHandler);
@@ -130,7 +151,10 @@ final class Machine implements AutoCloseable {
         return status;
     }
 
-    /** Calls a function for a library function, and passes its error on. */
+    /**
+     * Calls a Lua function from a library function that is written in Java. Rethrows any error as a
+     * {@link LuaError}, keeping its original location.
+     */
     void call(Stack lua, int argumentCount, int resultCount) {
         if (tryCallLocating(lua, argumentCount, resultCount) != Api.OK) {
             isRethrowing = true;
@@ -169,7 +193,10 @@ final class Machine implements AutoCloseable {
         arena.close();
     }
 
-    /** Runs a function of the C API that catches Lua's errors. */
+    /**
+     * Calls a C API function that runs in protected mode, such as {@code lua_pcall}, under the
+     * memory limit. Returns its status.
+     */
     private int enter(Stack lua, MemorySegment function, long a, long b, long c) {
         requireNestable();
         int status;
@@ -220,7 +247,10 @@ final class Machine implements AutoCloseable {
         }
     }
 
-    /** The error handler, which runs before the stack is unwound. */
+    /**
+     * Records the innermost frame of script code in {@link #errorFrame}. This is the error handler,
+     * so it runs before the stack is unwound.
+     */
     private int locateError(Stack lua) {
         if (!isRethrowing) {
             int level = 1;

@@ -64,7 +64,8 @@ final class MessagePackDecoder {
     }
 
     private void array(long count, int depth) {
-        // Not presized: that would change the length of an array that contains nil.
+        // Do not presize the table. That would change the length that Lua reports for an array
+        // which contains nil.
         lua.pushTable(0, 0);
         for (int i = 1; i <= count; i++) {
             value(depth + 1);

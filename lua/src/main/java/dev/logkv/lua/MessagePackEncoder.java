@@ -65,7 +65,10 @@ final class MessagePackEncoder {
         out.put(text);
     }
 
-    /** A table is an array if its keys are exactly 1 to n. */
+    /**
+     * Encodes the table on top of the stack: as an array if its keys are exactly 1 to n, and
+     * otherwise as a map.
+     */
     private void table(int depth) {
         if (depth == DEPTH_MAX) {
             out.put(NIL);
@@ -98,7 +101,10 @@ final class MessagePackEncoder {
         }
     }
 
-    /** Writes a length of 16 bits after this marker, or of 32 bits after the next. */
+    /**
+     * Writes {@code marker} and a 16-bit length or, if the length does not fit, {@code marker + 1}
+     * and a 32-bit length.
+     */
     private void longHeader(int marker, long length) {
         if (length <= 0xffff) {
             put(marker, length, 2);

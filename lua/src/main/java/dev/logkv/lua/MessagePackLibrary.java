@@ -2,7 +2,7 @@ package dev.logkv.lua;
 
 import java.lang.foreign.MemorySegment;
 
-/** The table {@code cmsgpack}. */
+/** Implements the Lua library {@code cmsgpack}, which encodes and decodes MessagePack. */
 final class MessagePackLibrary {
     private MessagePackLibrary() {}
 
@@ -38,14 +38,15 @@ final class MessagePackLibrary {
     }
 
     /**
-     * Pushes up to {@code limit} values, preceded by the next offset, or -1 at the end. If limit
-     * and offset are 0, pushes all values and no offset.
+     * Decodes and pushes up to {@code limit} values. They are preceded by the offset of the next
+     * value, which is -1 at the end of the input. If limit and offset are 0, pushes all values and
+     * no offset.
      */
     private static int unpack(Stack lua, long limit, long offset) {
         MemorySegment input = lua.stringArgument(1);
         long length = input.byteSize();
         if (offset < 0 || limit < 0) {
-            // Redis also reports the length as the limit.
+            // The message shows the input length in place of the limit, to match Redis's message.
             throw new LuaError(
                     "Invalid request to unpack with offset of "
                             + offset

@@ -30,7 +30,10 @@ final class Native {
     private static final FunctionDescriptor WORDS =
             FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG);
 
-    /** Skips the thread state transition. Such a call must be short, and must not call Java. */
+    /**
+     * The linker option that speeds up a native call by skipping the JVM's thread state transition.
+     * Such a call must be short, and must not call Java.
+     */
     private static final Linker.Option LEAF = Linker.Option.critical(false);
 
     private static final MethodHandle CALL = LINKER.downcallHandle(WORDS, LEAF);
@@ -100,7 +103,10 @@ final class Native {
         }
     }
 
-    /** Passes the address and length of a segment, which may be on the heap. */
+    /**
+     * Calls a function with {@code a}, followed by the address and length of a segment, which may
+     * be on the heap.
+     */
     static void callWithBytes(MemorySegment function, long a, MemorySegment bytes) {
         try {
             WITH_BYTES.invokeExact(function, a, bytes, bytes.byteSize());

@@ -45,7 +45,10 @@ final class NativeLibrary {
         return System.mapLibraryName("lua51" + processor);
     }
 
-    /** Loads a copy of a resource. The copy is deleted at once; its mapping stays valid. */
+    /**
+     * Copies the library from the class path into a directory, and loads the copy. The copy is
+     * deleted at once; its mapping stays valid.
+     */
     static SymbolLookup load(String name, Path directory) {
         try (InputStream content = NativeLibrary.class.getResourceAsStream("/" + name)) {
             if (content == null) {

@@ -27,7 +27,7 @@ final class Numbers {
                             Linker.Option.firstVariadicArg(3),
                             Linker.Option.critical(true));
 
-    /** The significant digits that identify any double. */
+    /** The number of significant digits with which any double survives formatting and parsing. */
     static final int EXACT_DIGITS = 17;
 
     /** A parsed number and the count of bytes consumed, which is 0 if the text is not a number. */

@@ -13,7 +13,8 @@ final class PatternMatcher {
     private static final int CAPTURES_MAX = 32;
     private static final long NO_MATCH = -1;
 
-    // In place of a capture's end.
+    // Special values for a capture's end in bounds: the capture is not closed yet, or it is a
+    // position capture, "()".
     private static final long UNFINISHED = -1;
     private static final long POSITION = -2;
 
@@ -75,7 +76,7 @@ final class PatternMatcher {
         return false;
     }
 
-    /** Searches for the pattern's bytes, none of which is special. */
+    /** Searches for the pattern as a literal string, treating no character as special. */
     boolean findPlain(long from) {
         long length = literal.byteSize();
         for (start = from; start + length <= subject.byteSize(); start++) {
@@ -87,7 +88,11 @@ final class PatternMatcher {
         return false;
     }
 
-    /** Pushes all captures, or optionally the match if there are none. Returns how many. */
+    /**
+     * Pushes all captures, and returns the number of values pushed.
+     *
+     * @param orMatch whether to push the whole match if the pattern has no captures
+     */
     int pushCaptures(boolean orMatch) {
         int count = captureCount == 0 && orMatch ? 1 : captureCount;
         if (!lua.reserve(count + 1)) {
@@ -99,7 +104,7 @@ final class PatternMatcher {
         return count;
     }
 
-    /** Pushes a capture. Without captures, the first is the match. */
+    /** Pushes a capture. If the pattern has no captures, index 0 stands for the whole match. */
     void pushCapture(int index) {
         if (index >= captureCount) {
             if (index > 0) {
@@ -115,7 +120,10 @@ final class PatternMatcher {
         }
     }
 
-    /** Matches the pattern from item {@code p} at position {@code s}, and returns the end. */
+    /**
+     * Matches the pattern from offset {@code p} against the subject from offset {@code s}. Returns
+     * the subject offset at which the match ends, or {@link #NO_MATCH}.
+     */
     private long match(long s, long p, int depth) {
         if (depth > Stack.DEPTH_MAX) {
             throw new LuaError("pattern too complex");

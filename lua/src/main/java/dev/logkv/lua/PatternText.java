@@ -5,7 +5,10 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import java.lang.foreign.MemorySegment;
 import java.util.HexFormat;
 
-/** The text of a Lua pattern, which ends at a zero byte, and its character classes in ASCII. */
+/**
+ * The text of a Lua pattern, with methods to parse and test its character classes. The pattern ends
+ * at the first zero byte, and classes such as {@code %a} cover only ASCII.
+ */
 record PatternText(MemorySegment text) {
     private static final String SPECIAL = "^$*+?.([%-";
 
@@ -35,7 +38,8 @@ record PatternText(MemorySegment text) {
             return p + 1;
         }
         p += at(p + 1) == '^' ? 2 : 1;
-        do { // the first member may be a bracket
+        // A ']' at the start of a set is a literal, and does not close the set.
+        do {
             if (at(p) == 0) {
                 throw new LuaError("malformed pattern (missing ']')");
             }
@@ -70,7 +74,11 @@ record PatternText(MemorySegment text) {
         return found;
     }
 
-    /** An upper-case name stands for the complement; any other character for itself. */
+    /**
+     * Returns whether a byte is in a class such as {@code %d}, where {@code name} is the character
+     * after the percent sign. An upper-case letter negates the class. A character that names no
+     * class matches only itself.
+     */
     private static boolean isInNamedClass(int c, int name) {
         boolean isComplement = name >= 'A' && name <= 'Z';
         boolean isLetter = (c | 0x20) >= 'a' && (c | 0x20) <= 'z';

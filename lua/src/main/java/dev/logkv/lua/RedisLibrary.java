@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The table {@code redis}. */
+/**
+ * Implements the Lua library {@code redis}, with which scripts run commands, build replies and log.
+ */
 final class RedisLibrary {
     private static final System.Logger LOG = System.getLogger(RedisLibrary.class.getName());
 
@@ -54,7 +56,10 @@ final class RedisLibrary {
         defineCommon(machine);
     }
 
-    /** Defines what the code of a library may also use while it is loaded. */
+    /**
+     * Defines the members of {@code redis} that are also available during {@code FUNCTION LOAD}:
+     * logging and the version constants.
+     */
     static void defineCommon(Machine machine) {
         machine.define("log", RedisLibrary::log);
         Stack lua = machine.main();
@@ -74,7 +79,10 @@ final class RedisLibrary {
         return usesResp3;
     }
 
-    /** Defines constants from 0 upward. */
+    /**
+     * Defines the named constants, with the values 0, 1, 2 and so on, in the table on top of the
+     * stack.
+     */
     private static void number(Stack lua, String... names) {
         for (int i = 0; i < names.length; i++) {
             lua.push(i);
@@ -107,7 +115,10 @@ final class RedisLibrary {
         return result(lua, reply.get(reply.position() + 1) == '1');
     }
 
-    /** Pops the arguments; or pushes an error, and returns null. */
+    /**
+     * Pops the arguments, and returns them as a Redis command. If they are invalid, pushes an error
+     * and returns null.
+     */
     private byte @Nullable [][] takeRequest(Stack lua) {
         byte[][] request = new byte[lua.size()][];
         if (request.length == 0) {
@@ -164,7 +175,10 @@ final class RedisLibrary {
         return 1;
     }
 
-    /** Pushes an error if the arguments are not exactly one string. */
+    /**
+     * Returns whether there is exactly one argument and it is a string. If not, also pushes an
+     * error.
+     */
     private static boolean hasOneString(Stack lua) {
         if (lua.size() == 1 && lua.type(1) == Type.STRING) {
             return true;
@@ -214,7 +228,10 @@ final class RedisLibrary {
         return new String(message.toArray(), UTF_8).replaceAll("\\p{Cc}", " ");
     }
 
-    /** Only checks its argument: all effects of a script are always replicated. */
+    /**
+     * Implements {@code redis.set_repl}, which only validates its argument, because all effects of
+     * a script are always replicated.
+     */
     private static int setReplication(Stack lua) {
         if (lua.size() != 1) {
             throw error(lua, "redis.set_repl() requires two arguments.");
@@ -236,7 +253,10 @@ final class RedisLibrary {
         return LuaError.ofTop();
     }
 
-    /** Pushes an error table. The first of several words is the code; one word gets {@code ERR}. */
+    /**
+     * Pushes an error table. The first word of the text is the error code, except that a text of
+     * only one word is prefixed with the code {@code ERR}.
+     */
     static void pushError(Stack lua, String text) {
         int space = text.indexOf(' ');
         String code = space < 0 ? "ERR" : text.substring(0, space);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses the arguments of one call of {@code redis.register_function}. */
 final class Registration {
-    /** The index at which {@link #parse} leaves the callback. */
+    /** The Lua stack index at which {@link #parse} leaves the callback. */
     static final int CALLBACK = 2;
 
     private final Stack lua;
@@ -22,7 +22,12 @@ final class Registration {
     private @Nullable String name;
     private @Nullable String description;
 
-    /** The consumer learns the size of each string before it is copied, and may throw. */
+    /**
+     * Creates a parser for the arguments on a stack.
+     *
+     * @param charge called with the size of each string before it is copied to the Java heap; may
+     *     throw to enforce a limit
+     */
     Registration(Stack lua, LongConsumer charge) {
         this.lua = lua;
         this.charge = charge;
@@ -48,10 +53,12 @@ final class Registration {
         require(
                 lua.type(1) == Type.TABLE,
                 "calling %s with a single argument is only applicable to Lua table (representing named arguments).");
-        lua.pushNil(); // the place of the callback
+        // Reserve the stack slot for the callback.
+        lua.pushNil();
         lua.pushCopy(1);
         for (lua.pushNil(); lua.next(); lua.pop(1)) {
-            // This turns a number into a string, which next must not get. No such key is valid.
+            // Reading a numeric key as text converts it in place, which would break lua.next().
+            // That is harmless, because such a key is rejected below.
             String key = text(-2, "named argument key given to %s is not a string");
             switch (key.toLowerCase(Locale.ROOT)) {
                 case "function_name" ->

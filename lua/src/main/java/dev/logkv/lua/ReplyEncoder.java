@@ -18,7 +18,8 @@ final class ReplyEncoder {
      * Creates an encoder for one reply.
      *
      * @param isResp3 whether the client uses RESP3
-     * @param hasBooleans whether the script does, so that false is not a null
+     * @param hasBooleans whether the script has selected RESP3, so that Lua's false is encoded as a
+     *     boolean or 0 instead of as null
      */
     ReplyEncoder(Stack lua, Interpreter.Limits limits, boolean isResp3, boolean hasBooleans) {
         this.lua = lua;
@@ -132,7 +133,10 @@ final class ReplyEncoder {
         out.insert(start, (isResp3 ? marker : '*') + Integer.toString(count) + END);
     }
 
-    /** Pushes a field of the table on top, if it has this type. */
+    /**
+     * Returns whether the table on top of the stack has a field of the given type. If so, leaves
+     * the field's value on the stack.
+     */
     private boolean has(String field, Type type) {
         if (lua.getField(field) == type) {
             return true;
@@ -155,7 +159,10 @@ final class ReplyEncoder {
         out.put(isResp3 ? "_\r\n" : "$-1\r\n");
     }
 
-    /** Writes a type of number that is a string in RESP2. */
+    /**
+     * Writes a double or a big number: with its type marker in RESP3, and as a bulk string in
+     * RESP2.
+     */
     private void number(char marker, String text) {
         if (isResp3) {
             line(marker, text);

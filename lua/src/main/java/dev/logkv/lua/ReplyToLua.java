@@ -6,9 +6,12 @@ import dev.logkv.server.spi.ReplyReader;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 
-/** Converts the server's reply to a command, in RESP2 or RESP3, to a Lua value. */
+/** Converts a command's RESP2 or RESP3 reply to a Lua value. */
 final class ReplyToLua {
-    /** The length of a verbatim string's format, which a colon follows. */
+    /**
+     * The length of the format prefix of a RESP3 verbatim string, such as {@code txt}, without the
+     * colon after it.
+     */
     static final int FORMAT_BYTES = 3;
 
     private final Stack lua;
@@ -90,7 +93,7 @@ final class ReplyToLua {
         lua.setField(field);
     }
 
-    /** Makes room for an aggregate, and any element that is not one. */
+    /** Reserves enough Lua stack slots for one nesting level of an array, map or set. */
     private void reserve() {
         if (!lua.reserve(8)) {
             throw new LuaError("reached lua stack limit");

@@ -14,7 +14,10 @@ import java.util.function.Consumer;
  * last for one run, so that a script cannot affect a later one.
  */
 final class Sandbox {
-    /** What is kept of Lua's standard globals. The libraries below add theirs. */
+    /**
+     * The standard Lua globals that scripts may use. All others are removed before this package's
+     * libraries are added.
+     */
     private static final Set<String> STANDARD_GLOBALS =
             Set.of(
                     """
@@ -33,7 +36,12 @@ final class Sandbox {
     private final JsonLibrary json;
     private final RandomLibrary random = new RandomLibrary();
 
-    /** A function gets its input as two arguments, and a script as two globals. */
+    /**
+     * Sets up the globals of a Lua state.
+     *
+     * @param forFunctions whether keys and arguments are passed as two parameters, as for {@code
+     *     FCALL}, instead of in the globals {@code KEYS} and {@code ARGV}
+     */
     Sandbox(Machine machine, Interpreter.Limits limits, boolean forFunctions) {
         this.forFunctions = forFunctions;
         this.machine = machine;
@@ -98,7 +106,10 @@ final class Sandbox {
         Native.call(Api.SETMETATABLE, machine.main().state(), -2);
     }
 
-    /** Pops a table into the registry, read-only with all that it reaches. Returns its position. */
+    /**
+     * Pops a table, makes it and all tables reachable from it read-only, and stores it in the Lua
+     * registry. Returns its registry reference.
+     */
     int retainFrozen() {
         lua.pushCopy(-1);
         freeze(new HashSet<>());
@@ -113,7 +124,7 @@ final class Sandbox {
         }
     }
 
-    /** Pops {@code KEYS} and {@code ARGV}. */
+    /** Pops two values into the globals {@code ARGV} (the top value) and {@code KEYS}. */
     private void setInput() {
         setReadOnly(Api.GLOBALS, false);
         for (MemorySegment name : INPUT_NAMES) {
@@ -143,7 +154,10 @@ final class Sandbox {
         }
     }
 
-    /** Runs a definition with a library's table on top, creating that if necessary. */
+    /**
+     * Adds members to the named global table, which is created if it is missing. {@code definition}
+     * runs with that table on top of the stack.
+     */
     private void extend(String name, Consumer<Machine> definition) {
         if (lua.getField(name) == Type.NIL) {
             lua.pop(1);

@@ -17,10 +17,13 @@ import org.jspecify.annotations.Nullable;
  * room for more. Operations that allocate throw {@link ScriptException} if a limit is exceeded.
  */
 final class Stack {
-    /** The deepest nesting that recursive Java code follows, to bound its stack. */
+    /**
+     * The maximum recursion depth of Java code that processes nested values or patterns. It
+     * prevents a Java stack overflow.
+     */
     static final int DEPTH_MAX = 1000;
 
-    /** An estimate of an object's header, or of a table's entry. */
+    /** The estimated size of a Lua object's header or of a table entry, for memory accounting. */
     private static final int OBJECT_BYTES = 64;
 
     private final long state;
@@ -68,7 +71,10 @@ final class Stack {
         resize(-count - 1);
     }
 
-    /** Makes room for more values. Returns false if the function would have over 8,000. */
+    /**
+     * Makes room for more values. Returns false if the running function would exceed Lua's limit of
+     * 8,000 stack slots.
+     */
     boolean reserve(int count) {
         return (int) Native.call(Api.CHECKSTACK, state, count) != 0;
     }
@@ -96,7 +102,9 @@ final class Stack {
         return (int) Native.call(Api.ISNUMBER, state, index) != 0;
     }
 
-    /** Returns whether a value is a string, or a number, which converts to one. */
+    /**
+     * Returns whether a value is a string or a number. Lua converts numbers to strings implicitly.
+     */
     boolean isText(int index) {
         Type type = type(index);
         return type == Type.STRING || type == Type.NUMBER;
@@ -177,7 +185,9 @@ final class Stack {
         Native.callWithBytes(Api.PUSHLSTRING, state, value);
     }
 
-    /** Pushes an empty table, with room for these many array elements and other entries. */
+    /**
+     * Pushes an empty table, with room for the given numbers of array elements and other entries.
+     */
     void pushTable(int elements, int entries) {
         guard.charge(OBJECT_BYTES + 16L * elements);
         Native.call(Api.CREATETABLE, state, elements, entries);
@@ -196,7 +206,7 @@ final class Stack {
         return type(-1);
     }
 
-    /** Pops a value into the writable table below it. */
+    /** Pops a value, and stores it at a position of the writable table below it on the stack. */
     void setElement(int position) {
         setElement(-2, position);
     }
@@ -207,13 +217,17 @@ final class Stack {
         Native.call(Api.RAWSETI, state, table, position);
     }
 
-    /** Copies an element within a writable table, whose index is positive. */
+    /**
+     * Copies an element within a writable table.
+     *
+     * @param table the table's stack index, which must be positive
+     */
     void copyElement(int table, int from, int to) {
         Native.call(Api.RAWGETI, state, table, from);
         setElement(table, to);
     }
 
-    /** Pops a value into the writable table below it. */
+    /** Pops a value, and stores it as a named field of the writable table below it on the stack. */
     void setField(String name) {
         push(name);
         insert(-2);
@@ -284,7 +298,7 @@ final class Stack {
         return badArgument(argument, expected + " expected, got " + type(argument));
     }
 
-    /** Returns the error of {@code luaL_argerror}. */
+    /** Returns the error for an invalid argument, worded as by {@code luaL_argerror}. */
     LuaError badArgument(int argument, String problem) {
         Frame frame = Objects.requireNonNull(frame(0));
         int number = frame.isMethod() ? argument - 1 : argument;

@@ -67,7 +67,10 @@ final class StringLibrary {
         return 2 + matcher.pushCaptures(false);
     }
 
-    /** Returns an iterator, whose upvalue is the array of subject, pattern and position. */
+    /**
+     * Implements {@code string.gmatch}. Pushes an iterator function, whose upvalue is an array of
+     * the subject, the pattern and the next search position.
+     */
     private int matches(Stack lua) {
         lua.stringArgument(1);
         lua.stringArgument(2);
@@ -155,7 +158,8 @@ final class StringLibrary {
             lua.pushCopy(3);
             machine.call(lua, matcher.pushCaptures(true), 1);
         } else {
-            lua.getElement(Api.REGISTRY, indexer); // a metamethod may raise an error
+            // Index the table in a protected Lua call, because a metamethod may raise an error.
+            lua.getElement(Api.REGISTRY, indexer);
             lua.pushCopy(3);
             matcher.pushCapture(0);
             machine.call(lua, 2, 1);

@@ -3,14 +3,19 @@ package dev.logkv.lua;
 /**
  * Replaces the table functions whose loops in C cannot be aborted.
  *
- * <p>{@code insert} and {@code remove} move up to 2^32 elements, present or not: for example when a
- * timestamp is passed as the position, and becomes negative as a 32-bit integer.
+ * <p>{@code insert} and {@code remove} can loop over up to 2^32 indexes, even in a small table. For
+ * example, a timestamp that is passed to {@code insert} as the position may become a large negative
+ * 32-bit integer.
  *
- * <p>Without an order function, {@code sort} runs no Lua code, and comparing long strings can take
- * hours. A sort of many bytes therefore gets such a function.
+ * <p>Without a comparator, {@code sort} runs no Lua code at which it could be aborted, and
+ * comparing long strings can take hours. A large sort is therefore given a comparator that is
+ * written in Lua.
  */
 final class TableLibrary {
-    /** The most that is sorted in C, counting each element as its length plus a fixed cost. */
+    /**
+     * The largest table that is sorted without a Lua comparator, in bytes. Each element counts as
+     * {@link #ELEMENT_BYTES}, plus its length if it is a string.
+     */
     private static final long NATIVE_BYTES_MAX = 1 << 20;
 
     private static final int ELEMENT_BYTES = 128;

@@ -20,7 +20,7 @@ final class Lz4Decoder {
     private final byte[] target;
     private final int targetBytes;
 
-    // Where the next sequence starts.
+    // The offsets in source and target at which the next LZ4 sequence starts.
     private int nextIn;
     private int nextOut;
 
@@ -36,10 +36,11 @@ final class Lz4Decoder {
     }
 
     /**
-     * Continues until some bytes are decoded, and returns how many are. It must not be called again
-     * once that is all of them.
+     * Continues decoding until at least {@code wantedBytes} of the block are in the target, and
+     * returns the total decoded so far. Must not be called again once the whole block is decoded.
      *
-     * @throws IllegalArgumentException if the input is malformed or has another length
+     * @throws IllegalArgumentException if the input is malformed or does not decode to exactly
+     *     {@code targetBytes}
      * @throws IndexOutOfBoundsException if the input ends within a sequence
      */
     int decode(int wantedBytes) {
@@ -69,7 +70,8 @@ final class Lz4Decoder {
             in += literals;
             out += literals;
 
-            // A length byte follows about as often as not, so a branch on it would be mispredicted.
+            // Read the optional match length byte without branching. It is present about half of
+            // the time, so a branch would often be mispredicted.
             int distance = (source[in] & 0xff) | (source[in + 1] & 0xff) << Byte.SIZE;
             int isLong = ((token & FIELD_MAX) + 1) >>> FIELD_BITS;
             int more = source[in + Short.BYTES] & 0xff & -isLong;

@@ -13,24 +13,28 @@ import java.util.Arrays;
 
 /**
  * Encodes one LZ4 block. It looks for a match of eight bytes before it accepts one of four, with a
- * hash table for each. Records repeat short strings in many contexts, and the longer context finds
- * the longer match. That makes the output smaller, and quicker to decode. Not thread-safe.
+ * hash table for each. Stored records repeat the same short strings in many places, so a candidate
+ * that agrees in eight bytes tends to give a longer match. That makes the output smaller, and
+ * quicker to decode. Not thread-safe.
  */
 final class Lz4Encoder {
     private static final int HASH_BITS_MIN = 8;
     private static final int HASH_BITS_MAX = 13;
     private static final long HASH_MULTIPLIER = 0x9E3779B97F4A7C15L;
 
-    /** The search takes larger steps after this many bytes without a match, as a power of two. */
+    /** The search step grows by one byte for every 2^SKIP_BITS bytes without a match. */
     private static final int SKIP_BITS = 6;
 
-    /** The bytes of a sequence besides its literals and full length bytes, at most. */
+    /**
+     * The maximum size of a sequence, not counting its literals and any length bytes of value 255.
+     */
     private static final int SEQUENCE_OVERHEAD = 5;
 
     private static final int LONG_MATCHES = 0;
 
     /**
-     * Reused, because the hash tables are larger than a block. Only background threads compress.
+     * Each thread's hash tables, which are reused because they are larger than a block. Only
+     * background threads compress, so there are few copies.
      */
     private static final ThreadLocal<char[]> POSITIONS =
             ThreadLocal.withInitial(() -> new char[2 << HASH_BITS_MAX]);
@@ -40,10 +44,13 @@ final class Lz4Encoder {
     private final byte[] target;
     private final int hashShift;
 
-    /** The low 16 bits of the latest position for each hash: first of eight bytes, then of four. */
+    /**
+     * Two hash tables in one array: the first for 8-byte strings, the second for 4-byte strings. A
+     * slot holds the low 16 bits of the latest source position with that hash.
+     */
     private final char[] positions = POSITIONS.get();
 
-    /** The index of the second hash table. */
+    /** The index in {@link #positions} at which the table for 4-byte strings starts. */
     private final int shortMatches;
 
     private int out;
@@ -108,8 +115,8 @@ final class Lz4Encoder {
 
     /**
      * Records a position for some bytes, and returns the previous one with the same hash. The
-     * result is only a candidate: it is within reach, but may be the position itself or have other
-     * bytes.
+     * result is only a candidate: it is within LZ4's maximum match distance, but it may equal
+     * {@code at}, or the bytes there may differ.
      */
     private int exchange(int table, long bytes, int at) {
         int slot = table + (int) ((bytes * HASH_MULTIPLIER) >>> hashShift);

@@ -18,7 +18,7 @@ final class Lz4Format {
     static final int MATCH_MIN = 4;
     static final int DISTANCE_MAX = 0xffff;
 
-    /** The value of a token's field that is continued in length bytes. */
+    /** The largest value of a token's 4-bit field. It means that length bytes follow. */
     static final int FIELD_MAX = 15;
 
     static final int FIELD_BITS = 4;
@@ -29,7 +29,7 @@ final class Lz4Format {
     /** A block ends with at least this many literals. */
     static final int LAST_LITERALS = 5;
 
-    /** No match starts in this many last bytes of the input. */
+    /** No match may start within this many bytes of the end of the input. */
     static final int LAST_WITHOUT_MATCH = 12;
 
     private static final VarHandle WORDS =

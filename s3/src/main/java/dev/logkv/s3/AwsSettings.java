@@ -37,8 +37,8 @@ import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentia
 import software.amazon.awssdk.utils.SystemSetting;
 
 /**
- * The settings that AWS's command line honors and its Java SDK does not, or not in the same way. A
- * variable overrides the profile.
+ * Reads the settings that the AWS CLI supports, but that the Java SDK ignores or treats
+ * differently. Environment variables take precedence over the AWS profile.
  */
 record AwsSettings(Map<String, String> variables, Map<String, String> profile) {
 
@@ -46,14 +46,15 @@ record AwsSettings(Map<String, String> variables, Map<String, String> profile) {
 
     private static final String DEFAULT_PROFILE = "default";
 
-    /** Reads the profile that the variables select. */
+    /** Reads the profile that the environment variables select. */
     static AwsSettings of(Map<String, String> variables) {
         var plain = new AwsSettings(variables, Map.of());
         Optional<Profile> found;
         try {
             found = ProfileFile.defaultProfileFile().profile(plain.profileName());
         } catch (IllegalArgumentException | IllegalStateException | UncheckedIOException e) {
-            // The SDK names neither the file nor the cause.
+            // Check each file to get a better error. The SDK's names neither the file nor the
+            // cause.
             ProfileFileLocation.credentialsFileLocation().ifPresent(AwsSettings::check);
             ProfileFileLocation.configurationFileLocation().ifPresent(AwsSettings::check);
             throw e;
@@ -86,7 +87,8 @@ record AwsSettings(Map<String, String> variables, Map<String, String> profile) {
     }
 
     /**
-     * Throws if the SDK cannot read a profile file. It opens these files itself, in many places.
+     * Throws if the SDK cannot read a profile file. A wrong encoding can only be reported, not
+     * corrected, because the SDK opens these files itself in many places.
      */
     static void check(Path file) {
         String problem;
@@ -125,7 +127,7 @@ record AwsSettings(Map<String, String> variables, Map<String, String> profile) {
                 .orElse(Region.US_EAST_1);
     }
 
-    /** Returns whether the SDK finds an endpoint other than Amazon's, after checking it. */
+    /** Returns whether a custom endpoint is configured, and throws if its URL is invalid. */
     boolean hasEndpoint() {
         try {
             Optional<URI> endpoint =
@@ -143,18 +145,24 @@ record AwsSettings(Map<String, String> variables, Map<String, String> profile) {
                 return endpoint.isPresent();
             }
         } catch (SdkClientException | IllegalArgumentException e) {
-            // Its message may contain a password.
+            // Drop the exception, because its message may contain a password.
         }
         throw new IllegalArgumentException(
                 "AWS_ENDPOINT_URL, AWS_ENDPOINT_URL_S3 and the profile's endpoint_url must be https://HOST[:PORT] or http://HOST[:PORT], without quotes, spaces or underscores. For Amazon, leave them unset, not empty");
     }
 
-    /** Returns the PEM file with the authorities that replace the JDK's. */
+    /**
+     * Returns the PEM file with the CA certificates to trust instead of the JDK's, if one is
+     * configured.
+     */
     Optional<Path> authorities() {
         return setting("AWS_CA_BUNDLE", "ca_bundle").map(Path::of);
     }
 
-    /** Returns whether the bucket is in the path. Other servers seldom have a name per bucket. */
+    /**
+     * Returns whether URLs name the bucket in their path instead of their host. That is the default
+     * for a custom endpoint, which seldom has a DNS name per bucket.
+     */
     boolean hasPathStyle(boolean hasEndpoint) {
         String style = profile.getOrDefault("s3.addressing_style", "auto");
         return switch (style) {
@@ -181,8 +189,9 @@ record AwsSettings(Map<String, String> variables, Map<String, String> profile) {
     }
 
     /**
-     * Returns only the source that is configured. The default chain would hide its failure, and
-     * after one outage of STS it would keep using the next source, such as the machine's role.
+     * Returns the provider for the configured source of credentials, or the SDK's default chain if
+     * none is configured. The chain would hide a failure of the configured source: after one STS
+     * outage, it would keep using the next source, such as the machine's role.
      */
     AwsCredentialsProvider credentials(SdkHttpClient http) {
         Optional<String> id = setting(AWS_ACCESS_KEY_ID);
@@ -207,7 +216,10 @@ record AwsSettings(Map<String, String> variables, Map<String, String> profile) {
                 : DefaultCredentialsProvider.builder().profileName(profileName()).build();
     }
 
-    /** Without a region in the profile, the SDK would ignore the endpoint and ask Amazon's STS. */
+    /**
+     * Returns the profile's credentials provider. A region is added to a profile that has none,
+     * because the SDK would otherwise ignore a custom endpoint and call Amazon's STS.
+     */
     private AwsCredentialsProvider ofProfile() {
         String name = profileName();
         ProfileFile region =
@@ -226,7 +238,8 @@ record AwsSettings(Map<String, String> variables, Map<String, String> profile) {
             try {
                 return provider.resolveCredentials();
             } catch (IllegalArgumentException | IllegalStateException e) {
-                // Other causes may quote the secrets that a credential process has printed.
+                // Report the cause only if it is an IllegalStateException. Other causes may quote
+                // the secrets that a credential process has printed.
                 Throwable reason = e.getCause() instanceof IllegalStateException exit ? exit : e;
                 throw SdkClientException.create(
                         "the AWS profile '"
@@ -249,7 +262,10 @@ record AwsSettings(Map<String, String> variables, Map<String, String> profile) {
                 .orElseGet(() -> AwsBasicCredentials.create(id, secret));
     }
 
-    /** Returns a variable that may have a name in lower case, which then takes precedence. */
+    /**
+     * Returns an environment variable, looking first under its lower-case name and then under the
+     * given name.
+     */
     Optional<String> inAnyCase(String name) {
         return variable(name.toLowerCase(Locale.ROOT)).or(() -> variable(name));
     }
@@ -265,7 +281,10 @@ record AwsSettings(Map<String, String> variables, Map<String, String> profile) {
                 .or(() -> variable(setting.environmentVariable()));
     }
 
-    /** Drops the quotes and the whitespace that an environment file leaves. Empty means unset. */
+    /**
+     * Returns an environment variable without surrounding quotes and whitespace, which an
+     * environment file may leave in the value. An empty value counts as unset.
+     */
     private Optional<String> variable(String name) {
         return Optional.ofNullable(variables.get(name))
                 .map(text -> text.strip().replaceFirst("^([\"'])(.*)\\1$", "$2").strip())

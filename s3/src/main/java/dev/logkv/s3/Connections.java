@@ -33,8 +33,9 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionFactory;
 
 /**
- * Opens connections with timeouts, private authorities and proxies. The SDK's own support uses one
- * proxy for both schemes, and does not know the suffixes of {@code NO_PROXY}. Thread-safe.
+ * Opens connections with timeouts, custom CA certificates and proxies. The SDK's own proxy support
+ * is insufficient: it uses one proxy for both HTTP and HTTPS, and does not match domain suffixes in
+ * {@code NO_PROXY}. Thread-safe.
  */
 final class Connections implements UrlConnectionFactory {
     private static final int CONNECT_MILLIS = 5_000;
@@ -45,7 +46,8 @@ final class Connections implements UrlConnectionFactory {
     private final @Nullable String httpsProxy;
 
     /**
-     * By URL. One that is never used may be invalid, since the variables serve other programs too.
+     * The proxies, by URL. A URL is parsed only on first use, so that an unsupported proxy setting
+     * that is meant for another program causes no error.
      */
     private final Map<String, Gateway> gateways = new ConcurrentHashMap<>();
 
@@ -74,7 +76,7 @@ final class Connections implements UrlConnectionFactory {
                     return uri;
                 }
             } catch (URISyntaxException e) {
-                // Its message may contain the password.
+                // Drop the exception, because its message may contain the password.
             }
             throw new IllegalArgumentException(
                     "HTTPS_PROXY and HTTP_PROXY must be http://[USER:PASSWORD@]HOST[:PORT]");
@@ -94,7 +96,7 @@ final class Connections implements UrlConnectionFactory {
     /**
      * Reads the settings.
      *
-     * @throws IllegalArgumentException if the authorities cannot be read
+     * @throws IllegalArgumentException if the CA certificates cannot be read
      */
     Connections(AwsSettings settings) {
         tls = settings.authorities().map(Connections::trusting).orElse(null);
@@ -130,7 +132,7 @@ final class Connections implements UrlConnectionFactory {
         }
     }
 
-    /** Returns the proxy that the variables name for a URL, or null. */
+    /** Returns the proxy that the environment variables name for a URL, or null. */
     @Nullable Proxy proxy(URI uri) {
         Gateway gateway = gateway(uri);
         return gateway == null ? null : gateway.proxy;
@@ -148,7 +150,10 @@ final class Connections implements UrlConnectionFactory {
         return proxy == null ? null : gateways.computeIfAbsent(proxy, Gateway::new);
     }
 
-    /** Drops the byte order mark of a PEM file, the zeros of UTF-16, and indentation. DER stays. */
+    /**
+     * Converts a PEM file to plain ASCII by removing any byte order mark, the zero bytes of UTF-16,
+     * and indentation. Other content, such as DER, is returned unchanged.
+     */
     private static byte[] withoutEncoding(byte[] content) {
         String text = new String(content, StandardCharsets.ISO_8859_1).replace("\0", "");
         return text.contains("-----BEGIN")

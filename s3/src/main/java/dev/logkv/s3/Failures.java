@@ -56,7 +56,10 @@ final class Failures {
                 : new IOException(message, reply);
     }
 
-    /** A proxy or a gateway answers with text or HTML in place of S3's XML. */
+    /**
+     * Returns the reason in an error response, as a suffix for a message. This is S3's error code
+     * and message, or an excerpt of the body if a proxy or gateway has answered with text or HTML.
+     */
     private static String reason(@Nullable AwsErrorDetails details) {
         if (details == null) {
             return "";

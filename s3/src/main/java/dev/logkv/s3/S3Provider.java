@@ -25,7 +25,7 @@ public final class S3Provider implements BackupStorageProvider {
 
     private static final int ATTEMPTS_MAX = 5;
 
-    /** For the service loader. */
+    /** Creates the provider. Called by the service loader. */
     public S3Provider() {}
 
     @Override
@@ -37,7 +37,7 @@ public final class S3Provider implements BackupStorageProvider {
     public BackupStorage open(String url) {
         Matcher parts = URL.matcher(url);
         if (!parts.matches()) {
-            // The URL is not repeated, because it may contain a secret.
+            // The message omits the URL, because it may contain a secret.
             throw new IllegalArgumentException(
                     "the URL must be s3://BUCKET/PREFIX, without a space at its end; credentials and the endpoint come from the AWS_ variables");
         }
@@ -56,8 +56,8 @@ public final class S3Provider implements BackupStorageProvider {
     }
 
     /**
-     * The client keeps no connections or threads of its own while it is idle, so it need not be
-     * closed.
+     * Creates an S3 client. It keeps no connections or threads of its own while it is idle, so it
+     * need not be closed.
      */
     private static S3Client client(AwsSettings settings) {
         boolean hasEndpoint = settings.hasEndpoint();
@@ -74,11 +74,11 @@ public final class S3Provider implements BackupStorageProvider {
                 .build();
     }
 
-    /** Returns a builder with the retries. */
+    /** Returns a client builder with the retry and checksum settings applied. */
     static S3ClientBuilder builder(SdkHttpClient http) {
         return S3Client.builder()
                 .httpClient(http)
-                // Not every server knows chunked uploads with trailing checksums.
+                // Avoid chunked uploads with trailing checksums, which some servers do not support.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                 .addPlugin(LegacyMd5Plugin.create())

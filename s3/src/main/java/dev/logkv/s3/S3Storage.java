@@ -26,16 +26,19 @@ import software.amazon.awssdk.services.s3.model.S3Error;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
- * A prefix of an S3 bucket as the storage of backups. {@link dev.logkv.Backup#at} creates one; use
- * this class to configure the client yourself. Thread-safe.
+ * Stores backups under a prefix of an S3 bucket. {@link dev.logkv.Backup#at} creates an instance;
+ * use this class to configure the client yourself. Thread-safe.
  *
  * <p>Every object is written with one request, so no multipart upload can be left behind.
  */
 public final class S3Storage implements BackupStorage {
-    /** The limit of {@code DeleteObjects}. */
+    /** The most keys that one {@code DeleteObjects} request may contain. */
     private static final int DELETIONS_MAX = 1_000;
 
-    /** A key has at most 1,024 bytes, which must leave room for the names. */
+    /**
+     * The maximum prefix length. The prefix and an object's name must together fit into an S3 key
+     * of 1,024 bytes.
+     */
     private static final int PREFIX_CHARS_MAX = 256;
 
     private static final int CONFLICT_ATTEMPTS_MAX = 5;
@@ -52,16 +55,20 @@ public final class S3Storage implements BackupStorage {
     private final String bucket;
     private final Uploads uploads;
 
-    /** Whether the server has refused {@code DeleteObjects}, which some lack. */
+    /**
+     * Whether objects are deleted one at a time, because the server has refused a {@code
+     * DeleteObjects} request. Some servers do not support that operation.
+     */
     private volatile boolean deletesSingly;
 
-    /** Empty, or ends with a slash. */
+    /** The prefix of all object keys. It is empty, or ends with a slash. */
     private final String root;
 
     /**
      * Creates a storage in an existing bucket.
      *
-     * @param client retries and times out the requests; the caller closes it
+     * @param client the S3 client, which is responsible for retries and timeouts; the caller closes
+     *     it
      * @param prefix empty, or a path such as {@code backups/orders}
      */
     public S3Storage(S3Client client, String bucket, String prefix) {
@@ -110,7 +117,8 @@ public final class S3Storage implements BackupStorage {
                                     + ". If the storage lacks conditional writes (If-None-Match), give --backup-single-writer (Backup.asOnlyWriter)",
                             e);
                 }
-                // A conflict with a concurrent request does not say whether the object exists.
+                // Retry after a conflict with a concurrent request, because that response does not
+                // say whether the object exists.
                 if (Failures.status(e) != CONFLICT || attempt == CONFLICT_ATTEMPTS_MAX) {
                     throw Failures.of("PutObject", e);
                 }
@@ -141,7 +149,10 @@ public final class S3Storage implements BackupStorage {
         }
     }
 
-    /** Unlike {@link RequestBody#fromBytes}, this makes no copy. */
+    /**
+     * Returns a request body for the bytes. Unlike {@link RequestBody#fromBytes}, it does not copy
+     * them.
+     */
     private static RequestBody body(byte[] content) {
         return RequestBody.fromContentProvider(
                 () -> new ByteArrayInputStream(content),
@@ -169,7 +180,10 @@ public final class S3Storage implements BackupStorage {
         }
     }
 
-    /** A connection that ends early must not pass for a truncated object. */
+    /**
+     * Reads a response body. Throws a retryable exception if the connection ends early, so that a
+     * partial download is not mistaken for a truncated object.
+     */
     private static byte[] read(GetObjectResponse response, AbortableInputStream in) {
         try {
             if (response.contentLength() == null) {
@@ -250,14 +264,18 @@ public final class S3Storage implements BackupStorage {
             try {
                 client.deleteObject(request -> request.bucket(bucket).key(root + name));
             } catch (NoSuchKeyException e) {
-                // Unlike Amazon's, some servers report that a single object was already gone.
+                // The object is already gone. Amazon S3 treats that as success, but some other
+                // servers do not.
             } catch (SdkException | UncheckedIOException e) {
                 throw Failures.of("DeleteObject", e);
             }
         }
     }
 
-    /** The request succeeds even if no object could be deleted. */
+    /**
+     * Deletes objects with one request. Checks the per-object errors, because the request itself
+     * succeeds even if no object could be deleted.
+     */
     private void deleteBatch(List<String> names) throws IOException {
         List<ObjectIdentifier> keys =
                 names.stream()

@@ -15,10 +15,12 @@ import software.amazon.awssdk.utils.Md5Utils;
 /**
  * The settings of the requests that create objects.
  *
- * @param hasCrc whether the checksum is a CRC32 header, which not every server accepts, or else MD5
+ * @param hasCrc true to send a CRC32 checksum header, which some servers reject; false to send an
+ *     MD5 checksum
  * @param encryption the kind of server-side encryption; null for the bucket's default
  * @param kmsKey the key of that encryption; null for the default one
- * @param timeout ends an attempt that hangs, which no socket timeout does; null for the client's
+ * @param timeout the time limit of one upload attempt, which is needed because socket timeouts do
+ *     not end a stuck upload; null to use the client's limit
  */
 record Uploads(
         boolean hasCrc,
@@ -27,7 +29,10 @@ record Uploads(
         @Nullable Duration timeout) {
     static final Uploads DEFAULT = new Uploads(true, null, null, null);
 
-    /** Eight parallel chunks need about 1 Mbit/s. Downloads have no such limit. */
+    /**
+     * The time limit of one upload attempt. It suffices for eight backup chunks that are uploaded
+     * in parallel at about 1 Mbit/s in total. Downloads have no such limit.
+     */
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private static final Set<String> ENCRYPTIONS = Set.of("AES256", "aws:kms", "aws:kms:dsse");
@@ -35,7 +40,8 @@ record Uploads(
     /**
      * Returns the settings of a URL's query.
      *
-     * @throws IllegalArgumentException without the query, which may contain a secret
+     * @throws IllegalArgumentException if the query is invalid. The message omits the query, which
+     *     may contain a secret
      */
     static Uploads of(@Nullable String query, boolean hasCrc) {
         String encryption = null;
@@ -60,7 +66,10 @@ record Uploads(
                 TIMEOUT);
     }
 
-    /** The server refuses content that does not match the checksum. */
+    /**
+     * Returns a put request with these settings and the content's checksum, so that the server
+     * rejects content that was corrupted in transit.
+     */
     PutObjectRequest.Builder put(byte[] content) {
         PutObjectRequest.Builder request =
                 PutObjectRequest.builder().serverSideEncryption(encryption).ssekmsKeyId(kmsKey);

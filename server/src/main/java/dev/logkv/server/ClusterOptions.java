@@ -9,12 +9,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options that decide how a node of a cluster starts. Null means not given.
  *
- * @param shards set to found a cluster
- * @param member set to join one
- * @param lostCluster set to found one from what a node has of that cluster
- * @param peers not empty to found a cluster with them, or to join theirs
- * @param peerShards the number of shards of a cluster that the peers found
- * @param sentinelName set to serve Sentinel clients
+ * @param shards the number of shards, if this node is to create a cluster
+ * @param member the address of an existing member, if this node is to join its cluster
+ * @param lostCluster the id of a cluster that has lost its majority, if a new cluster is to be
+ *     created from this node's copy of the data
+ * @param peers the nodes with which to create a cluster, or whose cluster to join; may be empty
+ * @param peerShards the number of shards, if the peers create a new cluster
+ * @param sentinelName the master name under which to serve Redis Sentinel clients
  */
 record ClusterOptions(
         @Nullable Integer shards,
@@ -61,7 +62,10 @@ record ClusterOptions(
                 values.find(Option.SENTINEL_NAME));
     }
 
-    /** Fails if Sentinel clients, which know only one primary, could not reach all keys. */
+    /**
+     * Rejects a Sentinel name for a cluster with several shards. Sentinel clients know only one
+     * primary, and so could not reach all keys.
+     */
     static void checkSentinel(@Nullable String sentinelName, int shards) {
         if (sentinelName != null && shards > 1) {
             throw new IllegalArgumentException(

@@ -92,12 +92,12 @@ final class Core {
         return shutdown;
     }
 
-    /** Returns null if scripts are disabled. */
+    /** Returns the cache of compiled {@code EVAL} scripts, or null if scripts are disabled. */
     @Nullable Scripts scripts() {
         return scripts;
     }
 
-    /** Returns null if scripts are disabled. */
+    /** Returns the function libraries for {@code FCALL}, or null if scripts are disabled. */
     @Nullable Functions functions() {
         return functions;
     }
@@ -113,7 +113,8 @@ final class Core {
     }
 
     /**
-     * Gives a loading server its store.
+     * Attaches the store to a server that was started without one; see {@link
+     * LogKVServer#startLoading}.
      *
      * @return completes once requests run on the store
      * @throws IllegalStateException if the store's reserved buckets hold other data

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The transport of a {@link Session}: passes one request at a time to the event loop. */
 final class InProcessTransport implements Transport {
-    /** Stands for the reply of a closed session. Failing a future would allocate. */
+    /**
+     * The placeholder reply that signals a closed session. It is used instead of an exception,
+     * because failing a future allocates, and the heap may be full.
+     */
     private static final byte[] NO_REPLY = {};
 
     private final SupervisedLoop loop;
@@ -23,7 +26,7 @@ final class InProcessTransport implements Transport {
     private @Nullable CompletableFuture<byte[]> pending;
     private boolean closed;
 
-    /** What has closed the session, if it was a shortage. */
+    /** The out-of-memory error that closed the session, or null if there was none. */
     private volatile @Nullable OutOfMemoryError shortage;
 
     InProcessTransport(SupervisedLoop loop, Function<Transport, Client> connector) {
@@ -31,7 +34,10 @@ final class InProcessTransport implements Transport {
         this.connector = connector;
     }
 
-    /** Sends an encoded request and returns the encoded reply. Called by the host's thread. */
+    /**
+     * Sends an encoded request and returns the encoded reply. Called on an application thread, not
+     * on the event loop.
+     */
     synchronized byte[] exchange(byte[] request) {
         var reply = new CompletableFuture<byte[]>();
         try {
@@ -95,7 +101,7 @@ final class InProcessTransport implements Transport {
 
     @Override
     public void setReading(boolean reading) {
-        // A session never has a second request to hold back.
+        // There is no input to pause, because a session sends only one request at a time.
     }
 
     @Override

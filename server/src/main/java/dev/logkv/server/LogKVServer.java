@@ -58,8 +58,8 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Redis keys are kept in reserved buckets, which only the server may change, and only one server
- * per store. The host program may use all other buckets directly, except that the server's
+ * <p>Redis keys are kept in reserved buckets, which only the server may change. A store can have
+ * only one server. The host program may use all other buckets directly, except that the server's
  * conditional updates, such as {@code KV.CAS}, are atomic only against writes through the server.
  */
 public final class LogKVServer implements AutoCloseable {
@@ -83,12 +83,18 @@ public final class LogKVServer implements AutoCloseable {
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private volatile @Nullable HttpPort http;
 
-    /** Null for a node of a cluster, and while the server is loading. */
+    /**
+     * The store of a standalone server. Null for a cluster node, and between {@link #startLoading}
+     * and {@link #serve}.
+     */
     private volatile @Nullable LogKV store;
 
     private volatile boolean closing;
 
-    /** Serves either a store or a cluster. With neither, the server is loading. */
+    /**
+     * Starts a server for either a store or a cluster. If both are null, the server is {@linkplain
+     * #startLoading loading}.
+     */
     private LogKVServer(
             @Nullable LogKV store,
             boolean ownsStore,
@@ -132,7 +138,8 @@ public final class LogKVServer implements AutoCloseable {
                             home,
                             options.get(Option.SCRIPTS) ? options::createInterpreter : null);
             loop.onShortage(core::repair);
-            // Pass pending output to the sockets before the listener's handler closes them.
+            // After an OutOfMemoryError, pass pending output to the sockets. This handler is
+            // registered before the listener's, which closes the sockets.
             loop.onShortage(_ -> sockets.passOutput());
             sockets.start();
             compactions = new Compactions(core.stores(), cluster);
@@ -433,7 +440,10 @@ public final class LogKVServer implements AutoCloseable {
         return listener.address();
     }
 
-    /** Returns whether this is a node that knows that it was removed from its cluster. */
+    /**
+     * Returns whether this server is a cluster node and has learned of its removal from the
+     * cluster.
+     */
     public boolean isRemoved() {
         return cluster != null && cluster.topology().member(cluster.topology().self()) == null;
     }

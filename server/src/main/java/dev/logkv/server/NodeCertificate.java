@@ -21,8 +21,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds mistakes in a node's cluster certificate that only other nodes would notice. With them, the
- * node could join as a TLS client, and would then be a member that no other can connect to.
+ * Finds mistakes in a node's cluster certificate that only other nodes would notice. A node with
+ * such a certificate could still join, because it acts as the TLS client then, but no other member
+ * could connect to it afterwards.
  */
 final class NodeCertificate {
     // The types of alternative names, and the extended key usages, of RFC 5280.
@@ -35,7 +36,8 @@ final class NodeCertificate {
     private NodeCertificate() {}
 
     /**
-     * Checks a certificate for a host name or an IP address.
+     * Checks that a certificate covers a host name or IP address, and allows both server and client
+     * authentication.
      *
      * @throws IllegalArgumentException if other nodes would refuse it
      */
@@ -56,8 +58,9 @@ final class NodeCertificate {
     }
 
     /**
-     * Checks a running node's new certificate for the host that its cluster has recorded, and for
-     * its authorities. Open connections would hide a mistake until the next restart.
+     * Checks a renewed certificate: it must cover the host that the cluster has recorded for this
+     * node, and must chain to the cluster's CA certificates if the current one does. Open
+     * connections keep working, so a mistake would otherwise go unnoticed until the next restart.
      */
     static void checkRenewed(Credentials current, Credentials renewed, Topology topology) {
         if (trustsItself(current) && !trustsItself(renewed)) {
@@ -94,7 +97,8 @@ final class NodeCertificate {
             throws CertificateParsingException {
         byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
         List<String> names = names(certificate, address == null ? DNS_NAME : IP_ADDRESS);
-        // Without any DNS name, TLS compares the common name instead; that is left to it.
+        // Accept a certificate without DNS names. The TLS handshake then checks its common name
+        // instead.
         boolean isNamed =
                 address == null
                         ? names.isEmpty() || names.stream().anyMatch(name -> matches(name, host))

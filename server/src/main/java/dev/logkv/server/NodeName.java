@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's address as an operator writes it: {@code HOST[:PORT[@RAFTPORT]]}. Null means omitted.
+ * A node's address as an operator writes it: {@code HOST[:PORT[@RAFTPORT]]}. An omitted port is
+ * null.
  */
 record NodeName(String host, @Nullable Integer port, @Nullable Integer raftPort) {
     private static final Pattern PORTS = Pattern.compile("((?:\\[.+]|[^:]+):\\d+)(?:@(\\d{1,9}))?");
@@ -37,9 +38,11 @@ record NodeName(String host, @Nullable Integer port, @Nullable Integer raftPort)
     }
 
     /**
-     * Returns the address, after checking that other nodes could connect to it.
+     * Returns the full address, with defaults for omitted ports. Throws if its host or Raft port is
+     * invalid.
      *
-     * @param own has the default client port, and the default distance to the Raft port
+     * @param own this node's address, which supplies the default client port and the default offset
+     *     from the client port to the Raft port
      */
     NodeAddress completeLike(NodeAddress own) {
         int clients = Objects.requireNonNullElse(port, own.port());
@@ -55,7 +58,8 @@ record NodeName(String host, @Nullable Integer port, @Nullable Integer raftPort)
                             .formatted(address.forClients(), address.raftPort()));
         }
         try {
-            var _ = new URI("//" + address.forNodes()).parseServerAuthority(); // as gRPC does
+            // Validate the address in the same way as gRPC, which connects the nodes.
+            var _ = new URI("//" + address.forNodes()).parseServerAuthority();
         } catch (URISyntaxException e) {
             throw new IllegalArgumentException(
                     "other nodes cannot connect to '%s'; give an IP address, or a name of letters, digits, hyphens and dots"

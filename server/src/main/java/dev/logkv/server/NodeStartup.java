@@ -31,12 +31,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Derives a node's settings from the options and its directory, and opens the cluster module. */
 final class NodeStartup {
-    /** Redis Cluster's bus has the same distance from the client port. */
+    /**
+     * The default Raft port is the client port plus this offset, as for Redis Cluster's bus port.
+     */
     private static final int RAFT_PORT_OFFSET = 10_000;
 
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(5);
 
-    /** A container's name may resolve only some time after its start. */
+    /**
+     * How long a node with a peer list waits for its own host name to resolve. A container's name
+     * may appear in DNS only some time after the container starts.
+     */
     private static final int RESOLVE_SECONDS_MAX = 300;
 
     private final Path directory;
@@ -96,8 +101,8 @@ final class NodeStartup {
             return Optional.of(new NodeStartup(directory, options, loadProvider()));
         }
         if (options.cluster().describesNode()) {
-            // Serving an empty store in the place of a node with a wiped disk would mislead
-            // clients.
+            // Refuse to start as a standalone server. This may be a node whose disk was wiped, and
+            // serving an empty store at its address would mislead clients.
             throw new IllegalArgumentException(
                     "%s does not belong to a cluster, but cluster options are set; create a cluster or join one"
                             .formatted(directory));
@@ -110,7 +115,10 @@ final class NodeStartup {
         return options;
     }
 
-    /** Opens the node. A new one first checks its ports, because its address is then fixed. */
+    /**
+     * Opens the node. If its address is not recorded yet, first checks that the client and HTTP
+     * ports are free, because opening records the address permanently.
+     */
     Cluster open(Consumer<LogKV> preparer) {
         if (!address.equals(recorded)) {
             Listener.checkFree(options.address());
@@ -166,14 +174,16 @@ final class NodeStartup {
         return given.advertised() == null ? null : given.advertised().host();
     }
 
-    /** Returns whether the options may name other ports than those that the node binds. */
+    /** Returns whether the node's advertised ports may differ from the ports that it binds. */
     private boolean advertisesPorts() {
         return !given.peers().isEmpty()
                 || (given.advertised() != null && given.advertised().port() != null);
     }
 
     /**
-     * Returns the address of a member. Only a recovery changes it, as no other node knows it yet.
+     * Returns the advertised address of a node that is already a member. It must match the recorded
+     * address, unless the node is recovering a lost cluster: the new cluster has no other nodes yet
+     * that rely on the old address.
      */
     private NodeAddress checkedName(NodeAddress fixed, NodeAddress ports) {
         NodeName name = given.advertised();
@@ -190,7 +200,8 @@ final class NodeStartup {
 
     private NodeAddress checkedAddress(NodeAddress fixed, ServerOptions options) {
         if (advertisesPorts()) {
-            // The same options bind the same ports as at the first start.
+            // The recorded ports are the advertised ones, so derive the ports to bind from the
+            // options, as at the first start.
             NodeAddress ports = newAddress(options);
             return new NodeAddress(fixed.host(), ports.port(), ports.raftPort());
         }
@@ -202,7 +213,8 @@ final class NodeStartup {
         }
         checkSame("port", options.find(Option.PORT), fixed.port());
         checkSame("Raft port", given.raftPort(), fixed.raftPort());
-        // Other bind addresses may differ from the host, behind NAT.
+        // Compare only a loopback bind address with the recorded host. Any other bind address may
+        // differ from the host because of NAT.
         InetAddress bind = options.ports().bind();
         if (host() == null && bind != null && bind.isLoopbackAddress()) {
             checkSame(
@@ -294,7 +306,11 @@ final class NodeStartup {
                 : "; it must be a node of a LogKV cluster";
     }
 
-    /** A member's certificate may come from any issuer that this node knows. */
+    /**
+     * Returns the TLS settings for connecting to an existing member's client port, or null if this
+     * node's own client port has no TLS. They trust the public CAs, this node's own certificate
+     * chain, and its client and cluster CAs.
+     */
     private @Nullable ClientTls clientTls() {
         Tls tls = options.find(Option.TLS);
         if (tls == null) {

@@ -41,9 +41,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of a server, with one row each: its default, its range, and its name in {@code CONFIG
- * GET}. A method of {@link ServerOptions.Builder} sets an option, and the server reads it from its
- * {@link Values}. A row without a default may be absent.
+ * A server option. Each constant defines one option, with its default, its valid range and its name
+ * in {@code CONFIG GET}, where it has them. {@link ServerOptions.Builder} sets options, and the
+ * server reads them from {@link Values}. An option without a default is null unless it is set.
  */
 final class Option<T> {
     static final int PORT_MAX = 65_535;
@@ -90,7 +90,8 @@ final class Option<T> {
     static final Option<NotificationClasses> NOTIFICATIONS = of(NotificationClasses.NONE);
     static final Option<Boolean> SHUTDOWN_COMMAND = of(false);
 
-    // Stores. Without a compression, each keeps its own. A node divides the bound among its shards.
+    // Stores. If COMPRESSION is not set, each store keeps its existing compression. A cluster node
+    // divides DISK_BYTES_MAX among its shards.
     static final Option<Durability> DURABILITY = of(Durability.BUFFERED);
     static final Option<Compression> COMPRESSION = new Option<>();
     static final Option<Boolean> VERIFY_READS = of(true);
@@ -105,8 +106,9 @@ final class Option<T> {
     static final Option<Duration> SCRIPT_TIME_MAX = of(Duration.ofSeconds(5));
 
     /**
-     * With more, a table could reach Lua's maximum size. That error crashes the JVM if a library
-     * function causes it.
+     * The memory limit for scripts. It is capped at 2 GiB, because a Lua table could otherwise
+     * reach its maximum size. The resulting Lua error would crash the JVM if it arose in a library
+     * function that is written in Java.
      */
     static final Option<Long> SCRIPT_BYTES_MAX =
             bytes("scriptBytesMax", 1 << 20, 2L << 30).orElse(128L << 20);
@@ -141,7 +143,10 @@ final class Option<T> {
     private Consumer<T> check = _ -> {};
     private @Nullable T fallback;
 
-    /** The options that have been set. Immutable. It has no text, which would show passwords. */
+    /**
+     * The options that have been set. Immutable. It deliberately has no {@code toString}, which
+     * would reveal passwords.
+     */
     static final class Values {
         static final Values NONE = new Values(Map.of());
 
@@ -151,7 +156,11 @@ final class Option<T> {
             this.given = given;
         }
 
-        /** Throws {@link IllegalArgumentException} if the option does not allow the value. */
+        /**
+         * Returns a copy with one option set.
+         *
+         * @throws IllegalArgumentException if the option does not allow the value
+         */
         <T> Values with(Option<T> option, T value) {
             option.check.accept(Objects.requireNonNull(value));
             var changed = new HashMap<>(given);
@@ -159,7 +168,7 @@ final class Option<T> {
             return new Values(changed);
         }
 
-        /** Returns an option that has a default. */
+        /** Returns the value of an option, which must be set or have a default. */
         <T> T get(Option<T> option) {
             return Objects.requireNonNull(find(option));
         }
@@ -169,7 +178,10 @@ final class Option<T> {
             return given.containsKey(option) ? (T) given.get(option) : option.fallback;
         }
 
-        /** Returns the rows' parameters of {@code CONFIG}, in a map that the caller may change. */
+        /**
+         * Returns the names and values that {@code CONFIG GET} shows for these options, in a map
+         * that the caller may change.
+         */
         Map<String, String> parameters() {
             var all = new TreeMap<String, String>();
             for (Option<?> option : ALL) {

@@ -29,9 +29,11 @@ record PortOptions(Option.Values values) {
     }
 
     /**
-     * Orders addresses for binding, and drops those that another includes.
+     * Returns the addresses to bind, with loopback addresses last. Omits duplicates and addresses
+     * that a wildcard address in the list covers.
      *
-     * @throws IllegalArgumentException if there is none, or more would be bound than is given
+     * @throws IllegalArgumentException if the list is empty, or if it asks for only specific IPv4
+     *     addresses but also has {@code ::}, which would bind all of them
      */
     static List<InetAddress> toBind(List<InetAddress> given) {
         if (given.isEmpty()) {
@@ -41,7 +43,8 @@ record PortOptions(Option.Values values) {
                 given.stream().filter(InetAddress::isAnyLocalAddress).toList();
         boolean hasAllIpv4 = wildcards.stream().anyMatch(Inet4Address.class::isInstance);
         for (InetAddress wildcard : wildcards) {
-            if (wildcard instanceof Inet6Address) { // the JDK cannot limit it to IPv6
+            // In the JDK, binding the IPv6 wildcard also binds all IPv4 addresses.
+            if (wildcard instanceof Inet6Address) {
                 if (!hasAllIpv4 && given.stream().anyMatch(Inet4Address.class::isInstance)) {
                     throw new IllegalArgumentException(
                             "the address :: includes all IPv4 addresses, so it cannot be bound beside a single one");
@@ -61,7 +64,7 @@ record PortOptions(Option.Values values) {
     }
 
     /**
-     * Returns the first address, which is a loopback address only if all are; null if not given.
+     * Returns the first bind address, or null if none was set. Loopback addresses are sorted last.
      */
     @Nullable InetAddress bind() {
         List<InetAddress> all = values.find(Option.BIND);
@@ -83,7 +86,10 @@ record PortOptions(Option.Values values) {
         return httpPort == null ? null : new InetSocketAddress(host(), httpPort);
     }
 
-    /** Returns where other machines can connect without a certificate, or null if nowhere. */
+    /**
+     * Returns the address at which other machines can connect without a client certificate. Returns
+     * null if the server binds only loopback addresses or requires mutual TLS.
+     */
     @Nullable String exposedAddress() {
         Tls tls = values.find(Option.TLS);
         return host().isLoopbackAddress() || (tls != null && tls.isMutual())
@@ -91,7 +97,7 @@ record PortOptions(Option.Values values) {
                 : host().getHostAddress();
     }
 
-    /** Returns the values of the parameters of {@code CONFIG} that only these options determine. */
+    /** Returns the read-only {@code CONFIG} parameters for addresses, sockets and TLS, by name. */
     Map<String, String> settings() {
         Map<String, String> settings = values.parameters();
         settings.put("tcp-backlog", Integer.toString(Listener.BACKLOG));

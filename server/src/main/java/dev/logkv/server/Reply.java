@@ -5,7 +5,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A reply to a command of the host program, in the types of RESP2. */
+/**
+ * The reply to a command that the application runs in-process, for example through a {@link
+ * Session}. Its variants are the RESP2 reply types.
+ */
 public sealed interface Reply {
 
     /** A short confirmation, such as {@code OK}. */

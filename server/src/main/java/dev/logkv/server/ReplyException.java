@@ -1,6 +1,6 @@
 package dev.logkv.server;
 
-/** Thrown when a command of the host program gets an error reply. */
+/** Thrown when a command that the application runs in-process gets an error reply. */
 public final class ReplyException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -124,7 +124,10 @@ public final class ServerOptions {
         return new DiskBound(get(Option.DISK_BYTES_MAX), get(Option.EVICTION_POLICY));
     }
 
-    /** Creates one of several interpreters that share the memory limit equally. */
+    /**
+     * Creates a script interpreter whose memory limit is {@link Builder#scriptBytesMax} divided by
+     * {@code shares}.
+     */
     Interpreter createInterpreter(int shares) {
         var share =
                 new Interpreter.Limits(
@@ -196,8 +199,8 @@ public final class ServerOptions {
         }
 
         /**
-         * Sets the port; 0 chooses a free one, which {@link LogKVServer#address} returns. A node of
-         * a cluster needs a fixed port, and a restart takes it from the directory.
+         * Sets the port; 0 chooses a free one, which {@link LogKVServer#address} returns. A cluster
+         * node needs a fixed port, which is recorded in its directory and reused after a restart.
          */
         public Builder port(int port) {
             return set(Option.PORT, port);
@@ -271,8 +274,8 @@ public final class ServerOptions {
 
         /**
          * Sets the number of threads for the clients' sockets and TLS, at most 128. As in Redis, it
-         * includes the thread that runs the commands, so 1 means no I/O threads. That is the
-         * default up to four cores; with more, it is half the cores, and at most 8.
+         * includes the thread that runs the commands, so 1 means no I/O threads. The default is 1
+         * on up to four cores, and otherwise half the number of cores, but at most 8.
          */
         public Builder ioThreads(int threads) {
             return set(Option.IO_THREADS, threads);
@@ -320,7 +323,7 @@ public final class ServerOptions {
          * the file defines that user with the same password. With neither a password nor a
          * definition, the default user is disabled.
          *
-         * @throws IllegalArgumentException with the line, if the file is malformed
+         * @throws IllegalArgumentException if the file is malformed; the message names the line
          * @throws java.io.UncheckedIOException if it cannot be read
          */
         public Builder aclFile(Path file) {
@@ -384,8 +387,8 @@ public final class ServerOptions {
 
         /**
          * Sets whether a follower that reaches no leader serves reads from its own data, which may
-         * be stale. It does by default; otherwise it redirects or refuses them. {@code CONFIG SET
-         * replica-serve-stale-data} overrides this until the server stops.
+         * be stale. The default is true. If false, the follower redirects or refuses such reads.
+         * {@code CONFIG SET replica-serve-stale-data} overrides this until the server stops.
          */
         public Builder replicaServeStaleData(boolean serves) {
             return set(Option.STALE_READS, serves);
@@ -410,7 +413,8 @@ public final class ServerOptions {
 
         /**
          * Sets {@link Options.Builder#verifyReads} for the stores that the server opens; true by
-         * default. Without it, a command such as {@code APPEND} can store a corrupt value again.
+         * default. Without verification, a command such as {@code APPEND} can read a corrupt value
+         * and write it back with a valid checksum.
          */
         public Builder verifyReads(boolean enabled) {
             return set(Option.VERIFY_READS, enabled);
@@ -428,9 +432,9 @@ public final class ServerOptions {
         }
 
         /**
-         * Bounds the size of the server's directory, of which live data may take about half. Beyond
-         * that, the {@link #evictionPolicy} applies. The default is 0, for no bound. The minimum is
-         * 32 MiB, or 256 MiB for each shard of a cluster.
+         * Bounds the size of the server's directory, of which live data may take about half. When
+         * live data exceeds that share, the {@link #evictionPolicy} applies. The default is 0, for
+         * no bound. The minimum is 32 MiB, or 256 MiB for each shard of a cluster.
          */
         public Builder diskBytesMax(long bytes) {
             if (bytes != 0 && bytes < DISK_BYTES_MIN) {
@@ -492,8 +496,9 @@ public final class ServerOptions {
         }
 
         /**
-         * Creates a cluster, with the data in the directory if it has any. This is refused once the
-         * directory belongs to a member. A node needs {@code logkv-cluster} on the class path.
+         * Creates a cluster, with the data in the directory if it has any. The start fails if the
+         * directory already belongs to a cluster. A node needs {@code logkv-cluster} on the class
+         * path.
          *
          * @param shards at most 256, and fixed from then on; 0 for as many as the directory has,
          *     and at least one
@@ -508,8 +513,9 @@ public final class ServerOptions {
          * that has one. If all peers answer and none has a cluster, they create it together. Until
          * then, the start waits.
          *
-         * @param peers each as {@code HOST:PORT} or {@code HOST:PORT@RAFTPORT}. By default, a Raft
-         *     port is as far from its client port as this node's
+         * @param peers each as {@code HOST:PORT} or {@code HOST:PORT@RAFTPORT}. An omitted Raft
+         *     port is derived from the peer's client port, using the offset between this node's two
+         *     ports
          * @param shards the number of shards, if a new cluster is created
          */
         public Builder clusterPeers(List<String> peers, int shards) {
@@ -532,8 +538,9 @@ public final class ServerOptions {
         }
 
         /**
-         * Joins a cluster, unless the directory already belongs to a member. The node connects to
-         * the member with its own password and TLS certificate.
+         * Makes this node join an existing cluster through the member at the given address. Has no
+         * effect if this node's directory already belongs to a cluster. The joining node
+         * authenticates with the password and TLS certificate that are set on this builder.
          *
          * @param host any member's host name or IP address
          * @param port that member's port for Redis clients
@@ -543,8 +550,9 @@ public final class ServerOptions {
         }
 
         /**
-         * Sets the user as which a node {@linkplain #join joins}, instead of the default user with
-         * this node's password. The member must allow it {@code CLUSTER RAFTADDRESS}.
+         * Sets the user name and password with which this node logs in to an existing member in
+         * order to {@linkplain #join join}. By default, it logs in as the default user with this
+         * node's password. The user needs permission for {@code CLUSTER RAFTADDRESS}.
          */
         public Builder joinAs(String user, String password) {
             return set(
@@ -561,8 +569,9 @@ public final class ServerOptions {
          * Sets the host name or IP address at which clients and other nodes reach this node. The
          * default is the {@linkplain #bind bind address}, unless that is the wildcard address.
          *
-         * @param host may be {@code HOST:PORT} or {@code HOST:PORT@RAFTPORT}, if others reach the
-         *     node at other ports than it binds. Every start then needs it
+         * @param host may be {@code HOST:PORT} or {@code HOST:PORT@RAFTPORT}, if the node is
+         *     reached at different ports than it binds. In that case, this option must be set at
+         *     every start
          */
         public Builder advertise(String host) {
             return set(Option.ADVERTISED, NodeName.parse(host));
@@ -570,7 +579,7 @@ public final class ServerOptions {
 
         /**
          * Sets the node's zone, such as a rack. The replicas of a shard are kept in different
-         * zones. The cluster remembers it.
+         * zones. The cluster remembers a node's zone across restarts.
          */
         public Builder zone(String name) {
             return set(Option.ZONE, name);
@@ -578,8 +587,8 @@ public final class ServerOptions {
 
         /**
          * Makes a node of a cluster with one shard serve Redis Sentinel clients instead of Redis
-         * Cluster clients, with the leader as the master of this name. Give it to every node, at
-         * every start.
+         * Cluster clients, which see the shard's leader as the master with this name. Set the name
+         * on every node, at every start.
          */
         public Builder sentinelName(String name) {
             return set(Option.SENTINEL_NAME, name);

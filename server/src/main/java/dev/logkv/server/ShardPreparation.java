@@ -19,7 +19,10 @@ import java.util.concurrent.CompletionException;
 final class ShardPreparation {
     private static final System.Logger LOG = System.getLogger(ShardPreparation.class.getName());
 
-    /** A command can write 32 MiB to ordinary buckets in a cluster, which includes the key. */
+    /**
+     * The value size above which a warning is logged. In a cluster, one command can write at most
+     * 32 MiB to ordinary buckets, including the key, so this is slightly less.
+     */
     private static final long VALUE_BYTES_MAX = 33_000_000;
 
     private static final int EXAMPLES_MAX = 5;
@@ -33,11 +36,12 @@ final class ShardPreparation {
     }
 
     /**
-     * Writes the layout marker if there is none, and warns of values that are too large for a
-     * cluster to write.
+     * Marks the reserved buckets as holding the server's data, unless they are already marked (see
+     * {@link Layout}), and warns of values that are too large for a cluster to write.
      *
-     * @param scanned the ids of the stores that were already searched for such values: an adopted
-     *     store is prepared both before and after its files move
+     * @param scanned the ids of the stores that were already searched for such values. The set
+     *     avoids a second search when a standalone store becomes a shard, because that store is
+     *     prepared both before and after its files move
      * @throws IllegalStateException if a reserved bucket holds other data; nothing was changed
      */
     static void run(LogKV store, Set<UUID> scanned) {

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One rule therefore handles every fault: after a failure, the current file is never written
  * again, because it is unknown which of its bytes are on disk. The next edit starts a new file,
- * which determines which earlier edits took effect. The next edit also starts a new file if a
- * checkpoint or other copy shares the current one through a hard link.
+ * whose complete version settles whether the failed edit took effect. The next edit also starts a
+ * new file if a checkpoint or other copy shares the current one through a hard link.
  *
  * <p>A recovered manifest is treated like one that has failed. Its name may not be durable. Its
  * last bytes may have come from the page cache after another process failed to sync them, and a
@@ -248,9 +248,9 @@ public final class Manifest implements AutoCloseable {
     }
 
     /**
-     * Like {@link #roll}, for a store that has no other valid file. The new manifest records that
-     * the log has not been started, because the process may die before it creates the first
-     * segment.
+     * Like {@link #roll}, for a store whose only valid file is its manifest. The new manifest
+     * records that the log has not been started, because the process may die before it creates the
+     * first segment.
      */
     public synchronized void rollToBegin() throws IOException {
         checkOpen();
@@ -286,7 +286,10 @@ public final class Manifest implements AutoCloseable {
         return ManifestFile.capacity(ManifestRecord.of(version), roomBytes);
     }
 
-    /** Returns the size that suffices for a new file on a full disk, in bytes. */
+    /**
+     * Returns the size in bytes of a new manifest file with only the base space for edits, which
+     * suffices on a full disk.
+     */
     public long rollBytesMin() {
         return ManifestFile.length(ManifestRecord.of(version), roomBytes);
     }

@@ -44,8 +44,8 @@ final class ManifestFile implements AutoCloseable {
      * Creates a file that starts with a version. Its bytes and its name are durable when this
      * returns. If this throws, the file may or may not exist after a crash.
      *
-     * <p>On an almost full disk, the file is shorter than {@linkplain #capacity usual}. Its room
-     * for edits must not take the space of the flushes and compactions that would free the disk.
+     * <p>On an almost full disk, the file is shorter than {@linkplain #capacity usual}. Otherwise
+     * its room for edits would take the space that flushes and compactions need to reclaim garbage.
      *
      * @param roomBytes minimum space for edits on a disk that is not full, in bytes
      */

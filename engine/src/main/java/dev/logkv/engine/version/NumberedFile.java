@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file whose name has the form of a store file's name, with digits of any script.
+ * A file that is named like a store file, such as {@code 000000000007.log}, but whose digits may be
+ * from any Unicode script, such as Arabic.
  *
  * @param name the name in the directory
  * @param storeName the same name with ASCII digits, under which a store looks for it

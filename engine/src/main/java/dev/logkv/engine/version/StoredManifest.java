@@ -32,8 +32,8 @@ public record StoredManifest(
         @Nullable String torn) {
 
     /**
-     * The marker file of a restore. While there is no manifest, it marks all other files as an
-     * unfinished restore.
+     * The name of the marker file that a restore creates. A directory with this file but no
+     * manifest contains an unfinished restore.
      */
     public static final String RESTORING = "restore.tmp";
 

@@ -8,10 +8,10 @@ import java.nio.ByteBuffer;
 
 /**
  * The file with a store's index token: a random number that marks the secondary indexes which have
- * seen every write. The file is named like an unfinished manifest, which every release without
- * indexes deletes when it opens the store for writing. As long as the file exists, no release has
- * written to the store without updating the indexes. Format: docs/format/typed-buckets.md. Engine
- * threads only.
+ * seen every write. The file is named like an unfinished manifest, so a LogKV release without index
+ * support deletes it when opening the store for writing. The file's presence therefore proves that
+ * no such release has written to the store and left the indexes stale. Format:
+ * docs/format/typed-buckets.md. Engine threads only.
  */
 public final class TokenFile {
 

@@ -29,7 +29,7 @@ import java.util.UUID;
  * <ul>
  *   <li>The tables of a run do not overlap.
  *   <li>No table is in two runs.
- *   <li>All runs between a compaction's source run and its target have the same target.
+ *   <li>If run A is being compacted into run B, so is every run between A and B.
  * </ul>
  */
 final class VersionBuilder {

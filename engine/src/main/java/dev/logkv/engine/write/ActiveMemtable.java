@@ -69,8 +69,9 @@ public final class ActiveMemtable {
     }
 
     /**
-     * Closes the active segment and any unclaimed rebuilt memtable. If an error has interrupted a
-     * change, the view may not contain them, so closing the view's contents would miss them.
+     * Closes the active segment, and any rebuilt memtable that no writer has taken yet. They are
+     * closed here because an interrupted change may have left them out of the view, whose contents
+     * are closed separately.
      */
     void close() throws IOException {
         rebuilder.close();
@@ -90,7 +91,8 @@ public final class ActiveMemtable {
     /** Completes any interrupted change, and then throws if the store is closed or read-only. */
     void checkWritable() {
         if (isInDoubt) {
-            health.checkOpen(); // first: a closed store must not attempt recovery
+            // Check this first, because a closed store must not complete the change.
+            health.checkOpen();
             resolveDoubt();
         }
         health.checkWritable();

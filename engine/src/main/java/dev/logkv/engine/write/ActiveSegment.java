@@ -30,10 +30,13 @@ public final class ActiveSegment {
     /** A memtable counts as full once it uses more than 1/8 of the memory budget. */
     private static final long MEMTABLES_IN_BUDGET = 8;
 
-    /** Replaces {@link #MEMTABLES_IN_BUDGET} while a budget shared by several stores runs short. */
+    /**
+     * While a memory budget that several stores share runs short, a memtable already counts as full
+     * at 1/64 of this store's budget.
+     */
     private static final long SHARES_IN_BUDGET = 64;
 
-    /** The longest segment that counts as small, as in a store with little data. */
+    /** The maximum length of a segment that counts as small, in bytes. */
     private static final long SMALL_BYTES_MAX = 1 << 20;
 
     /** The number of log bytes written between two calls of {@link #check}. */
@@ -291,7 +294,7 @@ public final class ActiveSegment {
      * Seals the active segment for background maintenance. Takes the write lock only if it is free,
      * and has the next segment prepared first, so that no writer waits.
      *
-     * @param shrinks whether to continue in a short segment instead, for an idle store
+     * @param shrinks whether the next segment should be short, because the store is idle
      */
     public Attempt trySeal(boolean shrinks) {
         if (lock.isHeldByCurrentThread() || !lock.tryLock()) {

@@ -31,8 +31,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * </ul>
  *
  * <p>In both cases the write was not yet indexed or visible, so the log ends where it did, and the
- * next write tries again. Only another process that reads the files may have seen a group, so no
- * group is rolled back while there is such a reader.
+ * next write tries again. However, another process that reads the log files may already have seen
+ * the group's records, so no group is rolled back while such a process has the store open.
  *
  * <p>A failed fsync always poisons the log, even if the cause is a full disk. The kernel reports a
  * writeback error once and then marks the pages clean, and they may contain buffered writes that
@@ -173,7 +173,7 @@ public final class Appender {
         try {
             log.active().openSynced(directory);
         } catch (IOException e) {
-            // Writes keep using group commit.
+            // Ignored: without this fast path, synced writes keep using group commit.
         }
     }
 

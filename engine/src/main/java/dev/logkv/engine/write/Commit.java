@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Commit implements Mutation {
 
-    /** {@link #checkAhead} leaves up to this many new operations to the check under the lock. */
+    /**
+     * The most new operations for which {@link #checkAhead} skips its check, because checking so
+     * few under the write lock is cheap.
+     */
     private static final long FEW = 64;
 
     private final Several batch;
@@ -132,7 +135,10 @@ public final class Commit implements Mutation {
         return received;
     }
 
-    /** {@inheritDoc} For a staged batch, only its buckets are known, not its keys. */
+    /**
+     * {@inheritDoc} A staged batch is assumed to change every key of its buckets, because its keys
+     * are not decoded.
+     */
     @Override
     public boolean dependsOn(StagedGroup staged) {
         return !reads.isEmpty() && staged.keys().mayChange(reads);

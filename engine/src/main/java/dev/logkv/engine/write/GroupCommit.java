@@ -224,7 +224,10 @@ public final class GroupCommit implements Task {
         togetherLeft = WRITES_TOGETHER;
     }
 
-    /** Schedules a mark, in case no later record becomes the witness of a fast-path write. */
+    /**
+     * Records a write on the single-writer fast path, so that the task appends a mark if no other
+     * record follows that write.
+     */
     private void noteAlone() {
         if (aloneMillis.getAndSet(scheduler.millis()) == NO_LONE_WRITE) {
             signal.send();
@@ -267,7 +270,8 @@ public final class GroupCommit implements Task {
 
         if (isAsleep) {
             isAsleep = false;
-            lastSyncMillis = scheduler.millis(); // the new write gets a full interval
+            // Restart the fsync interval at the write that woke this task.
+            lastSyncMillis = scheduler.millis();
         }
         long alone = aloneMillis.get();
         if (alone != NO_LONE_WRITE) {
@@ -375,7 +379,8 @@ public final class GroupCommit implements Task {
 
     private long untilNextRun() {
         if (health.isReadOnly() && !owesSync()) {
-            // A read-only store does not fsync, so a timer for an overdue fsync would spin.
+            // Set no timer. This read-only store will not fsync again, so an overdue fsync would
+            // stay overdue and the task would spin.
             return Scheduler.UNTIL_WOKEN;
         }
         long due = Math.min(syncDueMillis(), witnessDueMillis);

@@ -5,9 +5,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a transaction that has conflicted run again on top of the pending group of synced writes,
- * and join that group. Otherwise only one of the transactions on a contended key would commit per
- * fsync. The sync task waits briefly for the commit; a late commit is queued as usual.
+ * An offer to a transaction that has conflicted: it may run again at once, read the synced writes
+ * that await the next fsync, and commit with that same fsync. Otherwise only one of the
+ * transactions on a contended key would commit per fsync. The sync task waits briefly for the
+ * commit; a late commit is queued as usual.
  *
  * <p>The transaction reads writes that are not durable yet, so {@code transact} must not return the
  * transaction's result or exception before those writes are visible. Thread-safe.

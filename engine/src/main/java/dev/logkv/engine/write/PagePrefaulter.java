@@ -21,7 +21,7 @@ public final class PagePrefaulter {
     /** The minimum distance to prefault ahead of the writer: enough to last until the next run. */
     private static final long AHEAD_BYTES_MIN = 2 * STEP_BYTES;
 
-    /** The prefault distance, as the time that the writer needs to cover it. */
+    /** Pages are prefaulted as far as the writer will get in this time at its current rate. */
     private static final long AHEAD_MILLIS = 150;
 
     /** The minimum write rate for prefaulting. Below it, the gain is not worth the extra writes. */

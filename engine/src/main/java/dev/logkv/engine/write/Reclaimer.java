@@ -64,8 +64,9 @@ public final class Reclaimer implements Task {
     private final ReentrantLock releasing = new ReentrantLock();
 
     /**
-     * Objects that are in no view and wait for the end of the point reads that began before {@link
-     * #ticket} was taken. Guarded by {@link #releasing}.
+     * Retired objects that no view contains any more, but that a point read may still be using.
+     * They are released when all point reads older than {@link #ticket} have ended. Guarded by
+     * {@link #releasing}.
      */
     private List<Retired> ending = List.of();
 

@@ -22,8 +22,8 @@ final class SegmentMaker {
     /**
      * The recent workload, from which the next segment is sized.
      *
-     * @param bytes the length of the active segment, or of an earlier one if the active one is
-     *     atypical
+     * @param bytes the length of the latest segment of {@linkplain SegmentMaker#isUsual typical}
+     *     size
      * @param bytesPerSecond the write rate
      * @param bytesPerEntry the average number of log bytes per entry
      * @param heapBytesPerEntry the average heap memory per entry, which range deletions and scans

@@ -101,7 +101,7 @@ public final class SegmentSupply implements Task {
     /** The next segment is prepared once this fraction of the active one is used. */
     static final double AHEAD_FROM = 1.0 / 8;
 
-    /** The log bytes per entry that are assumed until measured. It suits fairly small records. */
+    /** The initial estimate of the log bytes per entry, used until the first measurement. */
     private static final double BYTES_PER_ENTRY = 256;
 
     private final SegmentFactory factory;
@@ -144,7 +144,8 @@ public final class SegmentSupply implements Task {
     /**
      * Creates the task.
      *
-     * @param finished receives the length that a file needs in order to be recycled
+     * @param finished the pool of obsolete segment files; this task sets the minimum length at
+     *     which the pool recycles a file
      * @param spaceWait notified when a writer's request fails for lack of space, and when one
      *     succeeds
      * @param signal wakes this task
@@ -261,8 +262,9 @@ public final class SegmentSupply implements Task {
     }
 
     /**
-     * Returns how far the writer is ahead of the preparation of the next segment, from 0 to 1. The
-     * writer's progress is measured from {@link #AHEAD_FROM} to the end of the active segment.
+     * Returns how far the preparation of the next segment lags behind the writer: the writer's
+     * progress minus the preparation's, but at least 0. The writer's progress runs from 0 at {@link
+     * #AHEAD_FROM} to 1 at the end of the active segment.
      *
      * @param filled the used fraction of the active segment, from 0 to 1
      */

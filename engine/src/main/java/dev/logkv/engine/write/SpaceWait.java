@@ -28,7 +28,7 @@ public final class SpaceWait {
      */
     record Shortage(long freeBytes, long neededBytes) {}
 
-    /** The retry delay when the last measurement already shows enough space. */
+    /** How long a rejected writer waits before it retries, if {@link #wantedBytes} is already 0. */
     private static final long AGAIN_MILLIS = 5;
 
     /**

@@ -50,14 +50,18 @@ public final class StarvationGuard {
     private static final long SYNC_MILLIS_MAX = 5_000;
 
     /**
-     * A turn begins with a pause of up to 1/8 of an attempt, so that writes in flight can finish.
+     * At the start of a turn, its owner pauses for up to 1/8 of the duration of one attempt, so
+     * that writes in flight can finish.
      */
     private static final int SETTLE_DIVISOR = 8;
 
     /** The longest pause at the start of a turn: enough to wake a writer and fsync its write. */
     private static final long SETTLE_MILLIS_MAX = 50;
 
-    /** The polling interval while a synced commit prolongs a turn. */
+    /**
+     * How often a waiting writer checks whether a turn is over, once the turn is past its deadline
+     * but is being extended because its owner waits for an fsync.
+     */
     private static final long POLL_MILLIS = 10;
 
     private static final long NOT_SYNCING = Long.MAX_VALUE;
@@ -236,7 +240,8 @@ public final class StarvationGuard {
                 own = new Turn(reads, writes);
                 line.put(own.ticket, own);
             }
-            // Waiting for the nearest turn first lets the end of a turn wake only its successor.
+            // Wait for the earlier turns from newest to oldest. The end of a turn then wakes only
+            // the next waiter, not the whole queue.
             for (Turn earlier : line.headMap(own.ticket, false).descendingMap().values()) {
                 if (earlier.conflictsWith(own)) {
                     earlier.await();

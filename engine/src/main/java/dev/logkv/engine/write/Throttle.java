@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Write throttling and write stalls. Slows writers when flushes, compactions or the preparation of
  * the next segment fall behind, and stalls them at the memory limit. Thread-safe.
  *
- * <p>The writer that completes each {@value #PACE_BYTES} bytes of the log pauses before its write
+ * <p>After every {@value #PACE_BYTES} bytes of log, the current writer pauses before its write
  * returns, with no lock held. For flushes and compactions, the pause is proportional to the square
  * of the largest of three <i>debts</i>. A debt is a ratio that is 0 while background work keeps up,
  * and grows with its backlog: of unflushed memtables, of sorted runs, or of unreclaimed disk space.
@@ -177,7 +177,10 @@ public final class Throttle {
         }
     }
 
-    /** Sets the debt for space that writers take faster than compactions reclaim it. */
+    /**
+     * Sets the space debt, which grows when writers use disk space faster than compactions reclaim
+     * it.
+     */
     public void setSpaceDebt(double spaceDebt) {
         this.spaceDebt = spaceDebt;
     }

@@ -199,7 +199,8 @@ public final class WritePath {
             Thread.onSpinWait();
         }
         if (!lock.tryLock()) {
-            // The first stall initializes classes, which a stack overflow would leave unusable.
+            // Check the stack first. Recording the first stall initializes classes, and a stack
+            // overflow during initialization would leave them unusable.
             StackHeadroom.check();
             try (Stall ignored = measures.stall(Cause.LOCK)) {
                 lock.lock();
@@ -230,8 +231,8 @@ public final class WritePath {
 
     /**
      * Marks the store closed, then waits for the write in progress; no write starts afterwards.
-     * This order ends reads first, because virtual threads that read in a loop could otherwise
-     * starve a writer on another virtual thread.
+     * Marking comes first because it stops the readers: virtual threads that read in a loop could
+     * otherwise keep a writer on another virtual thread from finishing.
      */
     public void close() {
         health.close();
@@ -245,8 +246,9 @@ public final class WritePath {
     }
 
     /**
-     * Appends a {@linkplain Appender#mark mark} if no log record proves the last fsync yet. Also
-     * lets the active segment append buffered records with write calls, beginning with the mark.
+     * Appends a {@linkplain Appender#mark mark} unless a log record already stores the position
+     * that the last fsync reached. Also lets the active segment append buffered records with write
+     * calls, beginning with the mark.
      */
     void leaveWitness() {
         lock.lock();

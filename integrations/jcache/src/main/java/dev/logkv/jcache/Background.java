@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/** Keeps the failure of a background task from being lost, also while the heap is exhausted. */
+/** Wraps background tasks so that their failures are reported, even if the heap is exhausted. */
 final class Background {
     private static final System.Logger LOG = System.getLogger(StoreAddress.LOGGER);
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -12,15 +12,20 @@ final class Background {
     private Background() {}
 
     /**
-     * Returns a task that logs any failure. An executor would drop it, and cancel a periodic task.
+     * Returns a task that runs {@code work} and logs any failure. An executor would silently
+     * discard the exception, and never run a periodic task again.
      */
     static Runnable logged(String problem, Runnable work) {
         return guarded(work, failure -> LOG.log(System.Logger.Level.WARNING, problem, failure));
     }
 
-    /** Returns a task that calls a handler for any failure, and again while that lacks memory. */
+    /**
+     * Returns a task that runs {@code work} and passes any failure to {@code onFailure}. The
+     * handler is retried for as long as it throws {@link OutOfMemoryError}.
+     */
     static Runnable guarded(Runnable work, Consumer<Throwable> onFailure) {
-        LockSupport.parkNanos(0); // resolving a class allocates
+        // Resolve LockSupport now. Resolving allocates, and so could fail once the heap is full.
+        LockSupport.parkNanos(0);
         return () -> {
             try {
                 work.run();

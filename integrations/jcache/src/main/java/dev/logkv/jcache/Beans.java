@@ -22,7 +22,7 @@ final class Beans {
 
     private final Cache<?, ?> cache;
 
-    /** By type. Guarded by this. */
+    /** The names of the registered beans, by bean type. Guarded by this. */
     private final Map<String, ObjectName> registered = new HashMap<>();
 
     Beans(Cache<?, ?> cache) {

@@ -51,7 +51,10 @@ final class BulkChanges<K, V> {
         remove(Slots.targets(entries.keys(), keys));
     }
 
-    /** Removes all entries by their stored ids, even if their keys now encode differently. */
+    /**
+     * Removes all entries. Each is deleted under its stored bucket key, because encoding its cache
+     * key again might give different bytes.
+     */
     void removeAll() {
         each(entries.pages(), page -> remove(readableKeys(page)));
     }
@@ -70,7 +73,9 @@ final class BulkChanges<K, V> {
         return targets;
     }
 
-    /** Removes an entry whose key cannot be passed to the writer and the listeners. */
+    /**
+     * Removes an entry whose key cannot be decoded, without notifying the writer or the listeners.
+     */
     private void removeUnreadable(byte[] id, CacheException cause) {
         long start = entries.statistics().start();
         try (KeyLocks.Held ignored = entries.content().lock(id)) {

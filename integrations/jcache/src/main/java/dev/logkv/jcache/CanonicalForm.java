@@ -31,10 +31,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class CanonicalForm {
 
-    /** A deeper key probably has a cycle. */
+    /** The maximum nesting depth of a key. A deeper key probably has a reference cycle. */
     private static final int DEPTH_MAX = 64;
 
-    /** Bounds the encoding, which can grow exponentially if a key has shared references. */
+    /**
+     * The most objects that are visited for one key. Without a limit, the encoding could grow
+     * exponentially if a key has shared references.
+     */
     private static final int NODES_MAX = 1 << 18;
 
     /** Packages whose collections are known to compare only their elements in {@code equals}. */
@@ -182,7 +185,8 @@ final class CanonicalForm {
         List<Field> fields = new ArrayList<>();
         for (Class<?> level = type; level != null; level = level.getSuperclass()) {
             boolean isSerializable = Serializable.class.isAssignableFrom(level);
-            // The JDK's classes are never read by reflection, whatever flags this JVM has.
+            // Never read JDK classes by reflection, so that the encoding does not depend on JVM
+            // flags such as --add-opens.
             if (hasCustomForm(level) || (isSerializable && Serialization.isOfJdk(level))) {
                 return Optional.empty();
             }

@@ -12,20 +12,27 @@ import javax.cache.CacheException;
  */
 final class Catalog {
 
-    /** The layout of a cache without a catalog entry. All its keys are direct. */
+    /**
+     * The layout of a cache without a catalog entry. In this layout, each encoded cache key is used
+     * directly as the bucket key, without hashing.
+     */
     static final int FIRST_LAYOUT = 1;
 
-    /** On disk: never renumber. */
+    /** The layout that this release writes. On disk: never renumber. */
     static final int LAYOUT = 2;
 
     /**
-     * @param version empty for none
+     * A cache's catalog entry.
+     *
+     * @param version the application's {@code logkv.version}, or empty if none is set
      */
     record Description(int layout, String version) {}
 
     private Catalog() {}
 
     /**
+     * Returns a cache's catalog entry, or the defaults if it has none.
+     *
      * @throws CacheException if a newer build wrote the cache
      */
     static Description read(LogKV store, String cache) {

@@ -8,7 +8,10 @@ import javax.cache.CacheException;
  */
 record Changes<K, V>(External<K, V> external, Statistics statistics) {
 
-    /** Encodes first: the writer must not store what the cache would refuse. */
+    /**
+     * Passes a value to the cache writer, and then stores it. The value is encoded first, so that
+     * the writer never receives a value that the cache cannot encode.
+     */
     void put(Slot<K, V> slot, V value, long start) {
         byte[] encoded = slot.encode(value);
         external.write(slot.key(), value);

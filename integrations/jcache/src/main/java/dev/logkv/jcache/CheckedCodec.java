@@ -35,7 +35,9 @@ record CheckedCodec<T>(String cache, String kind, Class<T> type, Codec<T> codec)
     }
 
     /**
-     * @param action completes "cannot ..." in the message of a failure
+     * Checks the type of a key or value, and encodes it.
+     *
+     * @param action describes the operation; follows "cannot" in an error message
      */
     byte[] encode(T object, Supplier<String> action) {
         check(object);
@@ -47,7 +49,9 @@ record CheckedCodec<T>(String cache, String kind, Class<T> type, Codec<T> codec)
     }
 
     /**
-     * @param action completes "cannot ..." in the message of a failure
+     * Decodes a key or value, and checks its type.
+     *
+     * @param action describes the operation; follows "cannot" in an error message
      * @throws Unreadable if the bytes cannot be decoded, or are of another type
      */
     T decode(byte[] bytes, Supplier<String> action) {

@@ -35,10 +35,13 @@ final class Content {
     /** The expiry time of an entry that never expires. */
     static final long NEVER = Long.MAX_VALUE;
 
-    /** The expiry time of an entry that has expired or been evicted since it was looked up. */
+    /**
+     * The placeholder expiry time of an entry that has expired or been evicted since it was looked
+     * up.
+     */
     static final long GONE = 0;
 
-    /** Marks an expiry time that the lookup skipped, for speed. */
+    /** The placeholder expiry time of an entry for which, to save time, only the value was read. */
     private static final long NOT_READ = Long.MAX_VALUE - 1;
 
     /**
@@ -48,14 +51,15 @@ final class Content {
     private static final long KEPT_MILLIS = 1L << 45;
 
     /**
-     * The suffix of the expiry index's bucket. JCache advises against colons in cache names. On
-     * disk.
+     * The suffix that is appended to a cache's name to name the bucket of its expiry index.
+     * Collisions are unlikely, because JCache advises against colons in cache names. On disk: never
+     * change.
      */
     private static final String LIST = ":expiry";
 
     private static final byte[] EMPTY = {};
 
-    /** A page ends when it reaches either of these limits. */
+    /** The most entries in one page of a scan. A page also ends at {@link #PAGE_BYTES}. */
     private static final int PAGE_ENTRIES = 256;
 
     private static final int PAGE_BYTES = 1 << 20;
@@ -113,8 +117,8 @@ final class Content {
     }
 
     /**
-     * Deletes a cache. The index goes after the entries, since kept entries are never removed
-     * without it.
+     * Deletes a cache. The expiry index is dropped after the entries, so that a crash in between
+     * cannot leave kept entries without the index that leads to their removal.
      */
     static void drop(LogKV store, String cache) {
         store.dropBucket(cache);
@@ -139,7 +143,7 @@ final class Content {
         return hasUnmigratedKeys;
     }
 
-    /** Sets the size bound, before any cache uses the entries. */
+    /** Sets the size bound. Must be called before any cache uses the entries. */
     void bound(long maxBytes) {
         if (maxBytes != Long.MAX_VALUE) {
             bound = call(() -> new SizeBound(bucket, maxBytes, this::unlist));
@@ -293,8 +297,8 @@ final class Content {
     }
 
     /**
-     * Moves a layout 1 entry to its hashed key. If that key already has an entry, the old one is
-     * just deleted.
+     * Moves an entry from its key in the {@linkplain Catalog#FIRST_LAYOUT first layout} to its
+     * hashed key. If the hashed key already has an entry, the source entry is only deleted.
      */
     void move(byte[] from, StoredKey to) {
         Runnable write =
@@ -315,7 +319,10 @@ final class Content {
         change(to.id(), () -> change(from, write));
     }
 
-    /** Deletes keys in one batch. Only for the migration, because it bypasses the size bound. */
+    /**
+     * Deletes keys in one batch. Only {@link KeyMigration} may use this method, because the batch
+     * bypasses the size bound.
+     */
     void deleteAtomically(List<byte[]> keys) {
         run(() -> store.write(batch -> keys.forEach(key -> batch.delete(bucket, key))));
     }
@@ -342,8 +349,8 @@ final class Content {
     }
 
     /**
-     * Removes an obsolete index entry early. In a bounded cache, the index would otherwise outgrow
-     * the data.
+     * Removes the index entry of a deleted or rewritten entry now, instead of at its expiry time.
+     * In a bounded cache, the index would otherwise outgrow the data.
      */
     private void unlist(byte[] key, Instant expiry) {
         if (isKept(expiry)) {

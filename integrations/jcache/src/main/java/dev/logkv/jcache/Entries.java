@@ -84,7 +84,9 @@ record Entries<K, V>(
                 }
             }
         } finally {
-            content.deleteExpired(id, clock.millis()); // or it would outlive its index entry
+            // Delete the expired entry even after a failure, because the expirer cannot find it
+            // once its index entry is gone.
+            content.deleteExpired(id, clock.millis());
             content.strike(line);
         }
     }

@@ -16,8 +16,10 @@ final class Event<K, V> extends CacheEntryEvent<K, V> {
     private final transient @Nullable Supplier<@Nullable V> old;
 
     /**
-     * @param value null if the entry was removed or has expired
-     * @param old null if the entry is new
+     * Creates an event.
+     *
+     * @param value decodes the new value; null if the entry was removed or has expired
+     * @param old decodes the previous value; null if the entry is new
      */
     Event(
             Cache<K, V> cache,

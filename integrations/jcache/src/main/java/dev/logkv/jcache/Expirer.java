@@ -10,7 +10,8 @@ import javax.cache.event.EventType;
 
 /**
  * The background task that removes expired entries and notifies expiry listeners. It follows the
- * expiry index of {@link Content}, so it also finds entries from earlier runs.
+ * expiry index of {@link Content}, so it also finds entries that were written before the
+ * application restarted.
  */
 final class Expirer {
 

@@ -42,6 +42,8 @@ final class Expiry {
     }
 
     /**
+     * Returns the expiry time that is {@code duration} after now.
+     *
      * @param unchangedMillis supplies the result if {@code duration} is null
      */
     private static long after(

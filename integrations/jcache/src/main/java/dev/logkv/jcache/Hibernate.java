@@ -36,8 +36,8 @@ final class Hibernate {
     }
 
     /**
-     * Whether a cache records when each table last changed. If it lost an entry, Hibernate would
-     * serve stale query results.
+     * Returns whether this is the cache in which Hibernate records when each database table last
+     * changed. If that cache lost an entry, Hibernate would serve stale query results.
      */
     static boolean isTimestampsRegion(String cache) {
         return cache.endsWith("default-update-timestamps-region")
@@ -47,7 +47,7 @@ final class Hibernate {
 
     /**
      * Whether a field of a key holds a precomputed hash code. It is not part of the key's identity,
-     * and it differs between runs if the id contains an enum.
+     * and it differs between runs if the entity's id contains an enum.
      */
     static boolean isCachedHashCode(Field field) {
         return owns(field.getDeclaringClass()) && field.getName().equals("hashCode");

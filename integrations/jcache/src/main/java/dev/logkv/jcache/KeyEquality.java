@@ -7,8 +7,9 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /**
- * Checks the {@link CanonicalForm} of serialized keys against their {@code equals}, and logs a
- * class for which the two disagree. Thread-safe.
+ * Detects key classes whose {@code equals} disagrees with their {@link CanonicalForm}, and logs a
+ * warning. A key's <i>id</i> is the digest of that form, under which its entry is stored, so two
+ * keys should have the same id exactly if they are equal. Thread-safe.
  */
 final class KeyEquality {
 
@@ -21,7 +22,10 @@ final class KeyEquality {
     private final Function<StoredKey, Object> decoder;
     private final OneWarning warning = new OneWarning();
 
-    /** Ids by hash code, least recently used first. Guarded by this. */
+    /**
+     * The ids of recently used keys by the keys' hash codes, least recently used first. Guarded by
+     * this.
+     */
     private final LinkedHashMap<Integer, byte[]> recent = new LinkedHashMap<>();
 
     /** Guarded by this. */
@@ -33,8 +37,9 @@ final class KeyEquality {
     }
 
     /**
-     * Returns {@code encoded}, or the same key with the id of an equal, recently used key that has
-     * an entry.
+     * Returns the stored key to use for {@code key}, normally {@code encoded}. If an equal key was
+     * used recently and has an entry under a different id, the result has that id, so that both
+     * keys share the entry.
      */
     StoredKey unify(Object key, int hash, StoredKey encoded) {
         byte[] other;
@@ -58,7 +63,10 @@ final class KeyEquality {
         return new StoredKey(other, encoded.bytes());
     }
 
-    /** Returns the previous id with this hash code, or the given one. */
+    /**
+     * Records the id for a hash code. Returns the id recorded before, or {@code id} if there was
+     * none.
+     */
     private synchronized byte[] remember(int hash, byte[] id) {
         byte[] previous = recent.putLast(hash, id);
         if (recent.size() > RECENT_KEYS) {
@@ -99,8 +107,8 @@ final class KeyEquality {
     }
 
     /**
-     * Logs the problem, except for Hibernate's keys, which compare cached hash codes from earlier
-     * runs.
+     * Logs a problem with a key's class. Hibernate's keys are exempt: their {@code equals} compares
+     * cached hash codes, which may differ for keys stored before a restart.
      */
     private void warn(Object key, String problem) {
         if (!Hibernate.owns(key.getClass())) {

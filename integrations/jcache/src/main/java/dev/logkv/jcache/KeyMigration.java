@@ -7,8 +7,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Migrates a cache from layout 1, in which every key is direct, by moving entries to their current
- * ids. Each step is atomic, so the migration can be repeated after a crash.
+ * Migrates a cache from layout 1, in which each encoded cache key is itself the bucket key. Every
+ * entry is moved to its {@linkplain StoredKey#id id}, the bucket key in the current layout, which
+ * may be a digest. Each step is atomic, so the migration can be repeated after a crash.
  */
 final class KeyMigration<K> {
 
@@ -27,7 +28,8 @@ final class KeyMigration<K> {
 
     /** Runs the migration, and returns whether every entry was migrated. */
     boolean run() {
-        // Time 0 includes expired entries whose listeners have not been notified yet.
+        // Scan as of time 0, to include the expired entries whose listeners have not been notified
+        // yet.
         for (List<Entry> page : content.pages(() -> 0)) {
             for (Entry entry : page) {
                 if (!StoredKey.isHashed(entry.key())) {

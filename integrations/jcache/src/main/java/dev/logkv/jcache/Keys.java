@@ -48,8 +48,8 @@ final class Keys<K> {
     }
 
     /**
-     * Encodes a key. Also migrates its entry, if the migration left one under the key's serialized
-     * bytes.
+     * Encodes a key. If {@link KeyMigration} had to leave the key's entry under its old bucket key,
+     * the serialized bytes, this method also moves the entry to its hashed key.
      */
     StoredKey encode(K key) {
         StoredKey encoded = identify(key);
@@ -67,14 +67,16 @@ final class Keys<K> {
         if (serialization == null || key instanceof Enum || DIRECT.contains(key.getClass())) {
             return StoredKey.of(bytes(key));
         }
-        int hash = key.hashCode(); // before serializing: it may set a field that caches the hash
+        // Call hashCode before serializing, because it may set a field that caches the hash.
+        int hash = key.hashCode();
         byte[] bytes = bytes(key);
         return equality.unify(
                 key, hash, StoredKey.hashed(CanonicalForm.of(key, serialization), bytes));
     }
 
     /**
-     * Converts a layout 1 key to the current layout.
+     * Converts a bucket key of the {@linkplain Catalog#FIRST_LAYOUT first layout} to the current
+     * layout.
      *
      * @throws RuntimeException if the key is unreadable, or its class has changed
      */

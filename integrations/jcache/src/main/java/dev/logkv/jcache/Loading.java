@@ -92,7 +92,7 @@ final class Loading<K, V> {
     /**
      * Loads several keys on a new virtual thread.
      *
-     * @param keys owned by that thread, which may modify the set
+     * @param keys the keys to load; the new thread takes over this set and may modify it
      */
     void start(Set<K> keys, boolean isReplacing, @Nullable CompletionListener listener) {
         var isLoaded = new AtomicBoolean();

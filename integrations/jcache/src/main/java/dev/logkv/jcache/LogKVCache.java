@@ -57,7 +57,10 @@ final class LogKVCache<K, V> implements Cache<K, V> {
     private final LogKVConfiguration<K, V> configuration;
 
     /**
-     * @param configuration owned by this cache
+     * Creates a cache, which is usable after {@link #begin}.
+     *
+     * @param configuration the configuration, which this cache keeps and modifies without copying
+     *     it
      */
     LogKVCache(
             LogKVCacheManager manager,
@@ -381,7 +384,7 @@ final class LogKVCache<K, V> implements Cache<K, V> {
         return manager;
     }
 
-    /** Returns a copy. */
+    /** Returns a copy of the configuration, so changes to the result do not affect this cache. */
     @Override
     public <C extends Configuration<K, V>> C getConfiguration(Class<C> type) {
         return CacheEntry.unwrap(type, configuration());

@@ -67,8 +67,8 @@ public final class LogKVCachingProvider implements CachingProvider {
     public static final String UNREADABLE = "logkv.unreadable";
 
     /**
-     * Setting: any text. A cache is emptied when it is created with a different version than last
-     * time.
+     * Setting: the version of the cached data, as any text. A cache is emptied when it is created
+     * with a different version than last time.
      */
     public static final String VERSION = "logkv.version";
 
@@ -85,7 +85,10 @@ public final class LogKVCachingProvider implements CachingProvider {
     /** The identity of a manager. */
     private record Scope(URI uri, ClassLoader classLoader) {
 
-        /** Strips a trailing slash, which {@code Path.toUri} adds only if the directory exists. */
+        /**
+         * Returns the identity for a URI and class loader. Ignores a trailing slash, which {@code
+         * Path.toUri} adds only if the directory exists.
+         */
         static Scope of(URI uri, ClassLoader classLoader) {
             String text =
                     StoreAddress.name(uri).toString().replaceFirst("^([^#]*[^#:/])/(#|$)", "$1$2");
@@ -117,6 +120,8 @@ public final class LogKVCachingProvider implements CachingProvider {
     }
 
     /**
+     * {@inheritDoc}
+     *
      * @throws CacheException if the URI or a property cannot be used, or the store cannot be opened
      */
     @Override

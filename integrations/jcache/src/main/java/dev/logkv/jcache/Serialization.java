@@ -136,6 +136,8 @@ record Serialization(
         private final Map<Class<?>, ObjectStreamClass> classes;
 
         /**
+         * Creates a stream that applies both the cache's and the JVM's deserialization filter.
+         *
          * @param classes receives the classes in the stream
          * @param rejected receives the reason for a filter's rejection, which the exception omits
          */

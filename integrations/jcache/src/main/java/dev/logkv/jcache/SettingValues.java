@@ -8,10 +8,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Parsers for the values of settings. Each throws {@link IllegalArgumentException}. */
+/**
+ * Parsers for the values of settings. Each throws {@link IllegalArgumentException} for invalid
+ * text.
+ */
 final class SettingValues {
 
-    /** Below this, a bound is more likely a number of entries or a forgotten unit. */
+    /**
+     * The smallest allowed size bound, in bytes. A smaller value was probably meant as a number of
+     * entries, or lacks its unit.
+     */
     private static final long BOUND_MIN = 1 << 20;
 
     private static final Pattern SIZE = Pattern.compile("\\+?(\\d+) *(?:([kmgt])(?:i?b)?|b)?");
@@ -87,7 +93,9 @@ final class SettingValues {
         return text;
     }
 
-    /** Parses a choice between two words. */
+    /**
+     * Returns true if the text is {@code first}, and false if it is {@code second}, ignoring case.
+     */
     static boolean isFirst(String text, String first, String second) {
         if (!text.equalsIgnoreCase(first) && !text.equalsIgnoreCase(second)) {
             throw new IllegalArgumentException("must be " + first + " or " + second);

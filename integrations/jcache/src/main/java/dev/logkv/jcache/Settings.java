@@ -45,7 +45,8 @@ final class Settings {
             List.of(SERIAL_FILTER, MAX_BYTES, EXPIRY, UNREADABLE, VERSION, START_EMPTY, STATISTICS);
 
     /**
-     * In a bounded store, segment and table sizes are at most the largest bound divided by this.
+     * If every cache has a size bound, segment and table files are limited to 1/8 of the largest
+     * bound.
      */
     private static final int FILES_PER_BOUND = 8;
 
@@ -53,7 +54,8 @@ final class Settings {
     private final Options storeOptions;
 
     /**
-     * The version of caches that start empty. It is random, so it never matches another manager's.
+     * The version that is given to caches with {@code logkv.start.empty}. It is random, so it
+     * differs from the stored version, which causes the cache to be emptied.
      */
     private final String uniqueVersion = UUID.randomUUID().toString();
 
@@ -62,7 +64,7 @@ final class Settings {
      *
      * @param maxBytes {@link Long#MAX_VALUE} for no bound
      * @param expiry the default time to live, or null
-     * @param version empty for none
+     * @param version the version of the cached data, or empty if none is set
      */
     record OfCache(
             @Nullable ObjectInputFilter filter,
@@ -73,6 +75,8 @@ final class Settings {
             boolean hasStatistics) {}
 
     /**
+     * Merges and validates the settings.
+     *
      * @throws CacheException if a value is invalid, or the URI has an unknown setting
      */
     Settings(Map<String, String> ofUri, Properties properties) {
@@ -89,7 +93,7 @@ final class Settings {
 
     /**
      * Adds the manager's properties. An unknown name is not an error, because it may be meant for
-     * another library, and released versions only warned of typos.
+     * another library, and existing applications may rely on a typo causing only a warning.
      */
     private void add(Properties properties) {
         Set<String> names = new TreeSet<>(properties.stringPropertyNames());
@@ -127,7 +131,10 @@ final class Settings {
         return String.join(", ", OF_STORE) + ", " + String.join(", ", OF_CACHE);
     }
 
-    /** Returns the cache that a setting names, if it is an override. */
+    /**
+     * Returns NAME for a per-cache setting such as {@code logkv.cache.NAME.expiry}, and otherwise
+     * empty.
+     */
     private static Optional<String> cacheOf(String name) {
         if (!name.startsWith(CACHE_PREFIX)) {
             return Optional.empty();

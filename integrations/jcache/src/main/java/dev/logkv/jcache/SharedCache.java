@@ -29,8 +29,8 @@ final class SharedCache {
      * changed, migrates them if the layout has, and evicts down to the size bound.
      *
      * @param migration runs the migration and returns whether it is complete
-     * @throws CacheException if an open cache has a different version, since it would continue to
-     *     write
+     * @throws CacheException if another manager has this cache open with a different version, and
+     *     so would keep writing entries of that version
      */
     synchronized void enter(Settings.OfCache settings, BooleanSupplier migration) {
         String cache = content.bucket().name();

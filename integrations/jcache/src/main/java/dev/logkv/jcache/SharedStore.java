@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedStore {
 
-    /** By real path. Guarded by the class. */
+    /** The open stores, by the real path of their directory. Guarded by the class. */
     private static final Map<Path, SharedStore> OPEN = new HashMap<>();
 
     private final LogKV store;
@@ -74,7 +74,8 @@ final class SharedStore {
             if (directory != null) {
                 OPEN.remove(directory);
             }
-            // Under the lock, so that the next acquire finds the directory closed.
+            // Close under the lock, so that acquire cannot reopen the directory before it is
+            // released.
             store.close();
         }
     }

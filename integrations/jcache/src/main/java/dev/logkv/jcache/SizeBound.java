@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SizeBound {
 
-    /** A table's overhead per entry, rounded up. */
+    /** The bytes that an entry takes in a table file besides its key and value, rounded up. */
     private static final long ENTRY_OVERHEAD_BYTES = 32;
 
     private static final int STEP_ENTRIES = 256;
@@ -37,7 +37,10 @@ final class SizeBound {
 
     private Usage usage = new Usage();
 
-    /** Cumulative totals, whose ratio estimates the size of an entry. */
+    /**
+     * The total size of all entries added so far. Divided by {@link #addedEntries}, it estimates
+     * the size of an entry.
+     */
     private long addedBytes;
 
     private long addedEntries;
@@ -98,7 +101,8 @@ final class SizeBound {
         }
         add(after);
         if (after.bytes() > targetBytes()) {
-            evict(after); // instead of evicting all other entries
+            // This entry alone would fill the cache, so evict it instead of all the others.
+            evict(after);
             return 1;
         }
         uses.recordWrite(id);
@@ -116,14 +120,18 @@ final class SizeBound {
         if (bytes() > maxBytes - maxBytes / 16) {
             long firstPass = passes;
             do {
-                // Readers that keep every entry in use must not stall the writers.
+                // Ignore the use counts after several passes. Otherwise readers that keep using
+                // every entry could stall this writer forever.
                 evicted += step(/* ignoresUse= */ passes - firstPass > UseCounts.COUNT_MAX + 2);
             } while (bytes() > maxBytes);
         }
         return evicted;
     }
 
-    /** The low-water mark. A step evicts down to it, so that one cursor serves many writes. */
+    /**
+     * Returns the size down to which a step evicts. It is below the size at which eviction starts,
+     * so that one step makes room for many writes.
+     */
     private long targetBytes() {
         return maxBytes - maxBytes / 16 - maxBytes / 64;
     }

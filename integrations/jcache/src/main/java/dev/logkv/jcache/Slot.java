@@ -23,12 +23,12 @@ final class Slot<K, V> implements AutoCloseable {
     private @Nullable Stored stored;
 
     /**
-     * Whether the id has an entry that counts as absent, because it is unreadable or belongs to
-     * another key.
+     * Whether an entry is stored under this key's bucket key but counts as absent, because it is
+     * unreadable or belongs to another cache key.
      */
     private boolean isOccupied;
 
-    /** The time to live set by an access that precedes an update. */
+    /** The time to live that {@link #accessBeforeChange} got from the expiry policy, or null. */
     private @Nullable Duration accessed;
 
     /** The first failure of a synchronous listener, thrown on close. */
@@ -148,7 +148,9 @@ final class Slot<K, V> implements AutoCloseable {
         if (old != null) {
             delete(reason, old);
         } else if (isOccupied) {
-            discard(); // another release of the application may be able to read it
+            // Delete the unusable entry too. Another release of the application might be able to
+            // read it, and would then see a removed value.
+            discard();
         }
         return old != null;
     }
@@ -174,8 +176,8 @@ final class Slot<K, V> implements AutoCloseable {
     }
 
     /**
-     * Like {@link #access}, but for a read that a put or removal follows, so that the entry is
-     * written only once.
+     * Like {@link #access}, for a read that is followed by a put or removal. The new time to live
+     * is only remembered for the put, so that the entry is not written twice.
      */
     void accessBeforeChange() {
         accessed = entries.expiry().ofAccessed();

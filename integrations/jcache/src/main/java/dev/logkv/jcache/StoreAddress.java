@@ -35,17 +35,22 @@ record StoreAddress(@Nullable Path directory, Map<String, String> settings) {
     static final String LOGGER = "dev.logkv.jcache";
 
     /**
-     * The setting for the store's directory. Only a settings file uses it; other URIs are the
-     * directory.
+     * The setting for the store's directory. It is used only in a settings file, because otherwise
+     * the URI itself names the directory.
      */
     private static final String DIRECTORY = "logkv.directory";
 
     private static final Pattern MEMORY_URI = Pattern.compile(MEMORY + "(/.*)?");
 
-    /** Local archives only: {@code jar:nested:} is a Spring Boot executable jar. */
+    /**
+     * Matches the URI of a settings file in a local jar. {@code jar:nested:} is a Spring Boot
+     * executable jar.
+     */
     private static final Pattern JAR_URI = Pattern.compile("jar:(file|nested):.*\\.properties");
 
     /**
+     * Parses a URI, and reads the settings file if the URI names one.
+     *
      * @throws CacheException if the URI cannot be used
      */
     static StoreAddress of(URI uri) {
@@ -108,7 +113,7 @@ record StoreAddress(@Nullable Path directory, Map<String, String> settings) {
         Properties properties = new Properties();
         try (file) {
             byte[] bytes = file.readAllBytes();
-            // No UTF-8 text begins like the byte order mark of UTF-16.
+            // Detect UTF-16 by its byte order mark, whose bytes 0xfe and 0xff never occur in UTF-8.
             boolean isUtf16 = bytes.length > 0 && (bytes[0] & 0xfe) == 0xfe;
             String text = new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : UTF_8);
             properties.load(new StringReader(text.replaceFirst("^\\uFEFF", "")));
@@ -153,7 +158,9 @@ record StoreAddress(@Nullable Path directory, Map<String, String> settings) {
         return settings;
     }
 
-    /** A plus sign is a space only in HTML forms. */
+    /**
+     * Decodes percent escapes. Keeps plus signs, which {@link URLDecoder} would turn into spaces.
+     */
     private static String decode(String escaped) {
         return URLDecoder.decode(escaped.replace("+", "%2B"), UTF_8);
     }

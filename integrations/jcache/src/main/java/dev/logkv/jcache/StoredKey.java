@@ -17,7 +17,10 @@ import javax.cache.CacheException;
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record StoredKey(byte[] id, byte[] bytes) {
 
-    /** Leaves room for the time that the expiry index prepends to the id. */
+    /**
+     * The maximum length of a direct key. It leaves room for the expiry time that the expiry index
+     * prepends to the id.
+     */
     private static final int DIRECT_BYTES_MAX = LogKV.KEY_BYTES_MAX - Long.BYTES;
 
     /** The prefix of a hashed key's id. On disk: never change. */
@@ -25,7 +28,10 @@ record StoredKey(byte[] id, byte[] bytes) {
 
     private static final int DIGEST_BYTES = 24;
 
-    /** Returns a direct key if the bytes can be one, or else a hashed key. */
+    /**
+     * Returns a direct key unless the bytes are too long or look like a hashed key's id, in which
+     * case they are hashed.
+     */
     static StoredKey of(byte[] bytes) {
         return bytes.length > DIRECT_BYTES_MAX || isHashed(bytes)
                 ? hashed(bytes, bytes)
@@ -33,7 +39,9 @@ record StoredKey(byte[] id, byte[] bytes) {
     }
 
     /**
-     * @param identity the same for all equal keys
+     * Returns a hashed key.
+     *
+     * @param identity the bytes to hash, which must be the same for all equal keys
      */
     static StoredKey hashed(byte[] identity, byte[] bytes) {
         try {

@@ -5,22 +5,27 @@ import java.util.TreeMap;
 
 /**
  * Tracks the total size of a cache's unexpired entries. The store expires entries silently, so the
- * sizes are kept in a histogram by expiry time. An entry counts until the end of its interval. Not
- * thread-safe.
+ * sizes are kept in a histogram by expiry time. An entry is counted until the end of the histogram
+ * interval in which it expires. Not thread-safe.
  */
 final class Usage {
 
-    /** With more intervals than this, each becomes twice as long. */
+    /** The most intervals in the histogram. Beyond that, adjacent intervals are merged in pairs. */
     private static final int INTERVALS_MAX = 4096;
 
-    /** Bytes by expiry time in milliseconds, shifted right by {@link #shift}. */
+    /**
+     * The total entry size per interval. The key is the expiry time in milliseconds, shifted right
+     * by {@link #shift}.
+     */
     private TreeMap<Long, Long> intervals = new TreeMap<>();
 
     private int shift;
     private long bytes;
 
     /**
-     * @param expiryMillis {@link Content#NEVER} if the entry does not expire
+     * Adds an entry's size to the total.
+     *
+     * @param expiryMillis the expiry time, or {@link Content#NEVER} if the entry does not expire
      */
     void add(long entryBytes, long expiryMillis) {
         bytes += entryBytes;
@@ -33,7 +38,9 @@ final class Usage {
         }
     }
 
-    /** Does nothing for an entry whose interval has ended. */
+    /**
+     * Subtracts an entry's size from the total, unless its interval was already dropped as expired.
+     */
     void subtract(long entryBytes, long expiryMillis) {
         long interval = expiryMillis >> shift;
         long sum = intervals.getOrDefault(interval, 0L);

@@ -60,13 +60,19 @@ final class UseCounts {
         record(hash, Math.min(COUNT_MAX, next.get(hash) + 1));
     }
 
-    /** Updates both tables, since the hand may or may not have passed the key. */
+    /**
+     * Raises a key's count for both the current and the next pass, because the clock hand may
+     * already have passed the key.
+     */
     private void record(long hash, int count) {
         present.raise(hash, count);
         next.raise(hash, count);
     }
 
-    /** Returns whether a key survives the current pass, and carries the rest of its count over. */
+    /**
+     * Returns whether a key survives the current pass, and carries its count minus one over to the
+     * next pass.
+     */
     boolean visit(byte[] id) {
         long hash = hash(id);
         int count = present.get(hash);

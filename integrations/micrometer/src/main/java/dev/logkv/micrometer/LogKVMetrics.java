@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>{@link Latencies} and {@link Stats} define the metrics. They are polled when the registry is
- * read, at most once a second; latencies are also sampled every 30 seconds in the common pool.
+ * read, at most once a second; latencies are also sampled every 30 seconds on a virtual thread.
  * After the store is closed, counters keep their values and gauges are {@code NaN}, until a newly
  * bound store with the same meter ids replaces them. {@link #close} removes the meters of this
  * instance.
@@ -106,8 +106,9 @@ public final class LogKVMetrics implements MeterBinder, AutoCloseable {
 
     /**
      * Registers the meters with one registry. A registry references a meter's state weakly and its
-     * functions strongly. Every function therefore captures this object, since a filter may deny
-     * all other meters.
+     * functions strongly. Each meter's function therefore captures this object, to keep the state
+     * from being garbage collected. No meter can rely on another for that, because a meter filter
+     * may reject any of them.
      */
     private final class Binding {
 
@@ -212,7 +213,10 @@ public final class LogKVMetrics implements MeterBinder, AutoCloseable {
             return meters;
         }
 
-        /** Stores that share their cache report the same values. */
+        /**
+         * Registers the block cache and disk read meters. Stores that share a block cache report
+         * the same values.
+         */
         private void cache() {
             counter(
                     "logkv.cache.hits",

@@ -50,7 +50,7 @@ final class RecentLatencies {
     private final LogKV store;
     private final Clock clock;
 
-    /** Oldest first. Guarded by this. */
+    /** The retained samples, oldest first. Guarded by this. */
     private final Deque<Sample> samples = new ArrayDeque<>();
 
     private RecentLatencies(LogKV store, Clock clock) {
@@ -58,7 +58,10 @@ final class RecentLatencies {
         this.clock = clock;
     }
 
-    /** Samples until the store is closed or the result is garbage collected. */
+    /**
+     * Creates an instance that takes periodic samples until the store is closed or the instance is
+     * garbage collected.
+     */
     static RecentLatencies start(
             LogKV store, Clock clock, Latency diskReads, Consumer<Runnable> timer) {
         var recent = new RecentLatencies(store, clock);
@@ -86,21 +89,25 @@ final class RecentLatencies {
     /**
      * The cumulative latencies at both ends of the window.
      *
-     * @param start at most two minutes old
+     * @param start the oldest retained sample, at most two minutes old
      */
     record Window(Sample start, Sample end) {}
 
     /**
      * Returns the window that ends now.
      *
-     * @param diskReads from the store's statistics, which the caller has just read
+     * @param diskReads the cumulative disk read latencies from the store's statistics, which the
+     *     caller has just read
      * @throws IllegalStateException if the store is closed
      */
     Window sample(Latency diskReads) {
         return sample(diskReads, SPACING_NANOS);
     }
 
-    /** A store that cannot report its statistics is taken to have made no further reads. */
+    /**
+     * Returns the cumulative disk read latencies, or those of the last sample if the store cannot
+     * report its statistics.
+     */
     private synchronized Latency diskReads() {
         try {
             return store.stats().cache().diskReads();

@@ -26,7 +26,10 @@ import java.util.function.Function;
  */
 final class Registration {
 
-    /** The latest registration for each set of tags. Its meters keep it reachable. */
+    /**
+     * The latest registration for each set of tags. The references are weak, so a registration
+     * lives only as long as its meters or its binder.
+     */
     private static final Map<MeterRegistry, Map<Tags, WeakReference<Registration>>> LATEST =
             new WeakHashMap<>();
 
@@ -44,7 +47,8 @@ final class Registration {
     /**
      * Replaces the meters that were registered with the same tags.
      *
-     * @param register registers the new meters, which must keep its argument reachable
+     * @param register registers the new meters and returns them; they must strongly reference the
+     *     registration that the function receives
      */
     static Registration replacing(
             MeterRegistry registry,

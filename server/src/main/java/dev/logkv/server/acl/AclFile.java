@@ -39,7 +39,8 @@ public final class AclFile {
     /**
      * Returns the users of a file.
      *
-     * @throws IllegalArgumentException with the file and the line, if it is malformed
+     * @throws IllegalArgumentException if the file is malformed; the message names the file and the
+     *     line
      * @throws UncheckedIOException if it cannot be read
      */
     public static List<User> read(Path file, CommandNames names) {
@@ -101,7 +102,8 @@ public final class AclFile {
     private static void replace(Path file, byte[] bytes) throws IOException {
         Path directory = Objects.requireNonNull(file.getParent());
         boolean isPosix = file.getFileSystem().supportedFileAttributeViews().contains("posix");
-        // A temporary file is readable only by its owner.
+        // createTempFile makes the file readable only by its owner, which protects the password
+        // hashes.
         Path temporary = Files.createTempFile(directory, "users", ".tmp");
         try {
             Files.write(temporary, bytes, StandardOpenOption.WRITE, StandardOpenOption.SYNC);

@@ -32,12 +32,18 @@ final class BucketCursor implements AutoCloseable {
      */
     private final int orderedBytes;
 
-    /** Whether reading a group has moved {@link #cursor} to {@link #ahead} already. */
+    /**
+     * Whether {@link #cursor} is already at the first key after a group, which is saved in {@link
+     * #ahead}.
+     */
     private boolean isAhead;
 
     private byte @Nullable [] ahead;
 
-    /** The remaining rows of the current group. They share the prefix of {@link #key}. */
+    /**
+     * The stored values of the current group's remaining entries. Their keys have the same prefix
+     * as {@link #key}.
+     */
     private Iterator<byte[]> group = Collections.emptyIterator();
 
     private byte @Nullable [] key;
@@ -46,10 +52,13 @@ final class BucketCursor implements AutoCloseable {
     private byte @Nullable [] row;
 
     /**
+     * Opens a cursor over a range.
+     *
      * @param bucket opens a cursor over a range of the bucket
-     * @param isOneKey whether the bounds differ only in the suffix of {@link TimedKeys}, and keys
-     *     of another length may be left out
-     * @param scanned counts each step in the bucket
+     * @param isOneKey whether the range selects the windows, sessions or versions of a single key.
+     *     Its bounds then differ only in their {@link TimedKeys} suffix, and the cursor may skip
+     *     keys whose length differs from that of the bounds
+     * @param scanned a counter that is incremented for each step of the underlying cursor
      */
     BucketCursor(
             Function<Range, RevocableCursor> bucket,
@@ -100,7 +109,9 @@ final class BucketCursor implements AutoCloseable {
             if (LongKeys.isLong(found)) {
                 group = readGroup(found);
             } else if (found.length < LongKeys.PREFIX_BYTES || range.contains(found)) {
-                return found; // skips a bare prefix that precedes a long lower bound
+                // A long lower bound is widened to its prefix, so a key that equals the prefix is
+                // found although it is outside the range. The check above skips that key.
+                return found;
             }
         }
         byte[] member = group.next();

@@ -35,7 +35,7 @@ record CommitRecord(
      */
     static final long OFFSET_UNKNOWN = -4;
 
-    /** On disk: never renumber. */
+    /** The format version that this release writes. On disk: never renumber. */
     private static final int VERSION = 2;
 
     static CommitRecord empty(Layout layout) {

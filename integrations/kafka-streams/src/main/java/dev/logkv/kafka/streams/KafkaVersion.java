@@ -16,7 +16,10 @@ import org.apache.kafka.streams.errors.StreamsException;
  */
 final class KafkaVersion {
 
-    /** Tests for a feature of 4.4, because repackaged jars may have no version or their own. */
+    /**
+     * Whether Kafka Streams is 4.4 or newer. This is detected from a field that 4.4 added, because
+     * a repackaged jar may report no version or an unrelated one.
+     */
     private static final boolean IS_SUPPORTED =
             Arrays.stream(StreamsConfig.class.getFields())
                     .anyMatch(field -> field.getName().equals("TRANSACTIONAL_STATE_STORES_CONFIG"));
@@ -24,6 +27,8 @@ final class KafkaVersion {
     private KafkaVersion() {}
 
     /**
+     * Checks that the Kafka Streams version is supported.
+     *
      * @throws StreamsException if the Kafka Streams on the class path is older than 4.4
      */
     static void check() {

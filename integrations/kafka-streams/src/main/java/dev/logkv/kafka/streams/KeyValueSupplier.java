@@ -23,7 +23,9 @@ class KeyValueSupplier implements KeyValueBytesStoreSupplier {
                 : new KeyValueSupplier(name, values);
     }
 
-    /** Kafka Streams also checks a supplier for marker interfaces. */
+    /**
+     * A supplier with the marker interface that tells Kafka Streams that values include headers.
+     */
     private static final class WithHeaders extends KeyValueSupplier
             implements HeadersBytesStoreSupplier {
         WithHeaders(String name) {

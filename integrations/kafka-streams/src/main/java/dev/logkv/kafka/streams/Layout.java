@@ -6,8 +6,8 @@ import org.apache.kafka.streams.state.TimestampedBytesStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encoding of a state store's keys and values in its bucket. If an application's change affects
- * it, {@link Relayout} rewrites the entries.
+ * The encoding of a state store's keys and values in its bucket. If a new version of the
+ * application needs another layout, {@link Relayout} rewrites the entries.
  *
  * @param values the value format
  * @param keys the key encoding; null for a plain key-value store

@@ -91,7 +91,8 @@ public final class LogKVDslStoreSuppliers implements DslStoreSuppliers {
     }
 
     /**
-     * Whether the operator emits final results, for which it fetches newly closed windows by time.
+     * Returns whether the store will be read by time range. An operator that emits only final
+     * results does that to find the windows that have just closed.
      */
     private static boolean isReadByTime(EmitStrategy strategy) {
         return strategy.type() == EmitStrategy.StrategyType.ON_WINDOW_CLOSE;

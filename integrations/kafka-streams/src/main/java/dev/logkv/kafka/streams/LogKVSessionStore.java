@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** A Kafka Streams session store. See {@link TimedKeys} for the key encoding. */
 class LogKVSessionStore extends TimedStore implements SessionStore<Bytes, byte[]> {
 
-    /** An unbounded time. */
+    /** The upper time bound that stands for no limit. */
     private static final long MAX = Long.MAX_VALUE;
 
     private LogKVSessionStore(SessionSupplier settings) {
@@ -57,7 +57,8 @@ class LogKVSessionStore extends TimedStore implements SessionStore<Bytes, byte[]
 
     @Override
     public void remove(Windowed<Bytes> sessionKey) {
-        // As in Kafka's stores, this advances stream time, but not the position.
+        // As in Kafka's stores, a removal advances stream time, but not the input position that
+        // interactive queries see.
         time.observe(sessionKey.window().end());
         write(changelogKey(sessionKey), null);
     }

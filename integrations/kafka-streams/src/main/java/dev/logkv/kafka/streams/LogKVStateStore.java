@@ -78,7 +78,7 @@ abstract class LogKVStateStore implements StateStore {
         return opened;
     }
 
-    /** Called with each bucket before it is used. */
+    /** A hook for subclasses, called whenever the bucket has been opened and before it is used. */
     void opened(TaskBucket opened) {}
 
     /** Applies changelog records. */
@@ -116,7 +116,8 @@ abstract class LogKVStateStore implements StateStore {
         return bucket().committed().offsets().get(partition);
     }
 
-    // Deprecated because a future Kafka version will require this of every store.
+    // Kafka deprecates this method because a future version will require every store to manage its
+    // offsets.
     @SuppressWarnings("deprecation")
     @Override
     public final boolean managesOffsets() {

@@ -88,7 +88,8 @@ final class LogKVVersionedStore extends LogKVStateStore
     public @Nullable VersionedRecord<byte[]> delete(Bytes key, long timestamp) {
         requireNonNull(key, "key");
         if (isTooOld(timestamp)) {
-            time.countDropped(); // leaves the position unchanged, as Kafka's store does
+            // As in Kafka's store, a dropped delete does not advance the input position.
+            time.countDropped();
             return null;
         }
         VersionedRecord<byte[]> old = get(key, timestamp);
@@ -121,7 +122,9 @@ final class LogKVVersionedStore extends LogKVStateStore
     private record Change(long end, Consumer<Rows> rows) {}
 
     /**
-     * @param value null for a deletion
+     * Computes the writes that insert a version which is valid from {@code start}.
+     *
+     * @param value the version's value, or null for a deletion
      */
     private Change change(Bytes key, byte @Nullable [] value, long start) {
         Version latest = latest(key);
@@ -144,8 +147,9 @@ final class LogKVVersionedStore extends LogKVStateStore
                                         split.start(), split.isDeletion() ? null : split.value()));
                     }
                     if (value != null || end != LATEST) {
-                        // A deletion with the same timestamp can stay: a version starts there
-                        // either way.
+                        // An existing deletion entry with the same timestamp need not be removed.
+                        // It only marks a version boundary, and the new version starts at that time
+                        // too.
                         rows.put(keys.ofVersion(key, end), VersionKeys.row(start, value));
                         return;
                     }

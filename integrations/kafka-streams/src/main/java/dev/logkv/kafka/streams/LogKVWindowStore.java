@@ -28,7 +28,10 @@ class LogKVWindowStore extends TimedStore implements WindowStore<Bytes, byte[]> 
 
     private final WindowSupplier settings;
 
-    /** The supplier's order, unless the cache above the store requires key order. */
+    /**
+     * The order in which windows are returned. It is the supplier's order, unless Kafka wraps this
+     * store in a cache that requires key order.
+     */
     private volatile WindowOrder order;
 
     /** The sequence number that distinguishes duplicates with the same key and window. */
@@ -127,7 +130,8 @@ class LogKVWindowStore extends TimedStore implements WindowStore<Bytes, byte[]> 
     }
 
     private long earliest() {
-        // A window can expire at the instant it closes, when the operator still has to fetch it.
+        // If the store is read by time, keep windows readable for 1 ms longer. A window can expire
+        // at the instant it closes, and the operator must still fetch its final result.
         return settings.isReadByTime() ? Math.max(0, time.earliest() - 1) : time.earliest();
     }
 

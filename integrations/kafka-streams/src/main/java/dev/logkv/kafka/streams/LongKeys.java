@@ -22,13 +22,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Shorter keys are stored as they are. The bucket therefore has all keys in order, except among
  * long keys with the same prefix; {@link BucketCursor} sorts those. Long keys that differ only in
- * their last bytes are in order, so the windows, sessions or versions of one key can be sought.
+ * their last bytes are in order, so a cursor can seek among the windows, sessions or versions of
+ * one key.
  */
 final class LongKeys {
 
     private static final int DIGEST_BYTES = 32;
 
-    /** Covers the suffix of all {@link TimedKeys}. On disk: never change. */
+    /**
+     * The number of trailing bytes of a long key that are stored unhashed: enough for any {@link
+     * TimedKeys} suffix. On disk: never change.
+     */
     private static final int SUFFIX_BYTES = 16;
 
     /** The longest key that is stored as it is. On disk: never change. */

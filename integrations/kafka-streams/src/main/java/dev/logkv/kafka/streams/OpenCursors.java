@@ -11,9 +11,11 @@ import java.util.function.Supplier;
  * forgets to close. Thread-safe.
  *
  * <p>A cursor pins the files of all state stores, and the garbage collector never finds a leaked
- * one, because Kafka's metrics refer to it. So a periodic {@link #sweep} looks for idle cursors. It
- * copies a short remainder to the heap, which the application cannot notice. A cursor with a long
- * remainder is revoked, but only once the writes since its last use have made it costly.
+ * one, because Kafka's metrics refer to it. So a periodic {@link #sweep} looks for idle cursors. If
+ * an idle cursor has few unread entries (its <i>remainder</i>), the sweep copies them to the heap
+ * and unpins the files, which the application cannot notice. Otherwise the cursor is
+ * <i>revoked</i>, so that further reads throw, but only after so much has been written since its
+ * last use that it may pin a lot of garbage.
  */
 final class OpenCursors {
 
@@ -25,10 +27,12 @@ final class OpenCursors {
     /** After this many sweeps without a use, a cursor may be revoked. */
     static final int SWEEPS_TO_REVOKE = 6;
 
-    /** The heap for the remainder of one cursor, in bytes; one entry may exceed it. */
+    /**
+     * The heap limit for one cursor's copied entries, in bytes. The last entry may overshoot it.
+     */
     static final long COPY_BYTES_MAX = 256 << 10;
 
-    /** The heap for the remainders of all cursors, in bytes. */
+    /** The heap limit for the copied entries of all cursors, in bytes. */
     private static final long ALL_COPIES_BYTES_MAX = 16 << 20;
 
     private static final System.Logger LOG = System.getLogger("dev.logkv.kafka.streams");
@@ -43,13 +47,15 @@ final class OpenCursors {
         private boolean isRevocationReported;
 
         /**
-         * @param name describes the state store and its task
+         * Creates an owner.
+         *
+         * @param name the state store and its task, for messages
          */
         Owner(String name) {
             this.name = name;
         }
 
-        /** Has the next sweep release the cursors that are still open. */
+        /** Marks the state store as closed, so that the next sweep releases its open cursors. */
         void close() {
             isClosed = true;
         }
@@ -59,11 +65,15 @@ final class OpenCursors {
      * The state of the shared store.
      *
      * @param writtenBytes the bytes written since it was opened
-     * @param toleratedBytes how many of them an idle cursor may outlast
+     * @param toleratedBytes how many bytes may be written after a cursor's last use before the
+     *     cursor is revoked
      */
     record Load(long writtenBytes, long toleratedBytes) {
 
-        /** Less garbage than this, in bytes, is not worth an exception. */
+        /**
+         * The minimum of {@code toleratedBytes}. Reclaiming less space does not justify making an
+         * application's iterator fail.
+         */
         private static final long TOLERATED_BYTES_MIN = 64 << 20;
 
         static Load of(Stats stats) {
@@ -78,7 +88,7 @@ final class OpenCursors {
         }
     }
 
-    /** What the sweeps know of one cursor. */
+    /** Tracks how long one cursor has been idle. */
     private static final class Watch {
         final Owner owner;
         int idleSweeps;
@@ -93,7 +103,7 @@ final class OpenCursors {
 
     private final Map<RevocableCursor, Watch> open = new ConcurrentHashMap<>();
 
-    /** Watches a cursor until the result is closed. */
+    /** Wraps a cursor, and includes it in the sweeps until the wrapper is closed. */
     RevocableCursor watch(Cursor cursor, Owner owner) {
         RevocableCursor watched = new RevocableCursor(cursor, open::remove);
         open.put(watched, new Watch(owner));

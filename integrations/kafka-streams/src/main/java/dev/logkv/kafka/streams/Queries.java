@@ -31,7 +31,8 @@ final class Queries {
             TaskBucket bucket,
             @Nullable Supplier<@Nullable Object> answer) {
         long start = System.nanoTime();
-        // Read before the entries, so that the result is at least as recent as the position.
+        // Read the position before the entries, so that the result is at least as recent as the
+        // position.
         Position position = bucket.position(config.getIsolationLevel());
         QueryResult<R> result = answer(query, bound, store, bucket, position, answer);
         if (config.isCollectExecutionInfo()) {

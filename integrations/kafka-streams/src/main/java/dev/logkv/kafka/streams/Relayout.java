@@ -39,7 +39,8 @@ final class Relayout {
         shared.commit(copy, old.withLayout(layout));
         shared.store().sync();
         task.assign(store, copy.name());
-        task.sync(); // before the old bucket can be dropped
+        // Make the switch to the copy durable before the old bucket can be dropped.
+        task.sync();
         shared.leave(bucket.name());
         return copy;
     }

@@ -6,10 +6,10 @@ import java.time.Duration;
  * The retention of a window, session or versioned store. Entries expire and are deleted at the same
  * times as in Kafka's persistent stores, so that applications get the same results.
  *
- * @param millis how long after its time an entry can be read, in milliseconds
+ * @param millis how long after its timestamp an entry can be read, in milliseconds
  * @param sliceMillis the slice length of {@link TimedKeys}, which is the unit of deletion. It must
- *     equal Kafka's segment interval, because expired entries that are not yet deleted become
- *     visible again after a restart
+ *     equal Kafka's segment interval, because applications can observe when entries are deleted: a
+ *     restart resets stream time, which makes expired but undeleted entries visible again
  */
 record Retention(long millis, long sliceMillis) {
 

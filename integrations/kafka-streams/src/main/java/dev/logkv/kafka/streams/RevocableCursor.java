@@ -8,8 +8,9 @@ import org.apache.kafka.streams.errors.InvalidStateStoreException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cursor from which {@link OpenCursors} can take the store's files away. It then continues with a
- * copy of its remaining entries, or throws; it never ends early. Thread-safe.
+ * A cursor that {@link OpenCursors} can force to release the store files that it pins. Afterwards,
+ * the cursor either continues from a heap copy of its remaining entries, or throws. It never
+ * silently omits entries. Thread-safe.
  */
 final class RevocableCursor implements AutoCloseable {
 
@@ -22,7 +23,7 @@ final class RevocableCursor implements AutoCloseable {
     private final Cursor cursor;
     private final Consumer<RevocableCursor> onClose;
 
-    /** The entries between the current one and the position of {@link #cursor}. */
+    /** The entries that {@link #copyAhead} has read and {@link #next} has not yet returned. */
     private final Queue<Entry> copied = new ArrayDeque<>(0);
 
     private long copiedBytes;
@@ -81,19 +82,21 @@ final class RevocableCursor implements AutoCloseable {
         return isPinning;
     }
 
-    /** Returns the heap that the copied entries take at most, in bytes. */
+    /** Returns an upper bound for the heap usage of the copied entries, in bytes. */
     synchronized long copiedBytes() {
         return copiedBytes;
     }
 
     /**
-     * Reads ahead until this many bytes are copied, and releases the files if that reaches the end.
+     * Copies upcoming entries to the heap until the copies total {@code bytesMax} bytes. If no
+     * entries remain, closes the underlying cursor, which releases its files.
      */
     synchronized void copyAhead(long bytesMax) {
         if (!isPinning || copiedBytes >= bytesMax) {
             return;
         }
-        // It stays if the copy fails, since an entry may be missing then.
+        // Set the error message first, and clear it on success. A failed copy may have lost an
+        // entry, so later reads must throw.
         refusal = "The iterator was left open, and its remaining entries could not be copied";
         try {
             if (current == null && isAtEntry) {

@@ -19,8 +19,8 @@ final class Scan implements AutoCloseable {
     private Map.@Nullable Entry<byte[], byte[]> stagedEntry;
 
     /**
-     * The source of the current entry. Neither flag is set before the first entry or after the
-     * last.
+     * Whether the current entry comes from the bucket. Both this flag and {@link #isAtStaged} are
+     * false before the first entry and after the last.
      */
     private boolean isAtStored;
 

@@ -18,6 +18,8 @@ class SessionSupplier extends TimedSupplier implements SessionBytesStoreSupplier
     }
 
     /**
+     * Creates a supplier.
+     *
      * @param isReadByTime whether the store is mostly read by short time ranges, and so needs a
      *     time index
      */
@@ -29,7 +31,9 @@ class SessionSupplier extends TimedSupplier implements SessionBytesStoreSupplier
                 : new SessionSupplier(name, kept, isReadByTime, values);
     }
 
-    /** Kafka Streams also checks a supplier for marker interfaces. */
+    /**
+     * A supplier with the marker interface that tells Kafka Streams that values include headers.
+     */
     private static final class WithHeaders extends SessionSupplier
             implements HeadersBytesStoreSupplier {
         WithHeaders(String name, Retention retention, boolean isReadByTime) {

@@ -29,8 +29,8 @@ final class Settings {
     private static final List<String> KNOWN = List.of(COMPRESSION_CONFIG, MEMORY_BYTES_CONFIG);
 
     /**
-     * Unknown names that were already logged, since every store of every task reads the
-     * configuration.
+     * The unknown setting names that were already logged. Without this set, every store of every
+     * task would repeat the warning.
      */
     private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
 
@@ -83,7 +83,10 @@ final class Settings {
         }
     }
 
-    /** Accepts any type of number: parsers of JSON and YAML may deliver a double. */
+    /**
+     * Parses a number of bytes. Accepts forms such as {@code 1.0E9}, because JSON and YAML parsers
+     * may deliver a double.
+     */
     private static long bytes(String text) {
         try {
             return new BigDecimal(text).longValueExact();

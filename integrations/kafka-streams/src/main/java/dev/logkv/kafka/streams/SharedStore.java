@@ -37,12 +37,16 @@ final class SharedStore {
 
     private static final long CLEANING_SECONDS = 60;
 
-    /** Up to this log size in bytes, recovery is faster than a flush. */
+    /**
+     * The largest log that is left unflushed at close, in bytes. Replaying such a short log at the
+     * next open is faster than flushing it.
+     */
     private static final long IDLE_LOG_BYTES = 1 << 20;
 
     /**
-     * The longest use that counts as a startup probe; see {@link #staysOpen}. A probe takes
-     * milliseconds, but longer in a cold JVM.
+     * If the store is released within this time after it was acquired, the use counts as one of
+     * Kafka's startup probes; see {@link #staysOpen}. A probe takes milliseconds, but longer in a
+     * cold JVM.
      */
     private static final long POLL_NANOS_MAX = 5_000_000_000L;
 
@@ -250,14 +254,17 @@ final class SharedStore {
         return cursors;
     }
 
-    /** Releases the cursors of leaked iterators. An exception would end the schedule. */
+    /**
+     * Releases the cursors of leaked iterators. Failures are caught, because the executor would
+     * otherwise cancel all later sweeps.
+     */
     void sweep() {
         try {
             cursors.sweep(() -> OpenCursors.Load.of(store.stats()));
         } catch (LogKVException | IllegalStateException e) {
             LOG.log(System.Logger.Level.DEBUG, "Cannot release idle iterators; retrying", e);
         } catch (OutOfMemoryError e) {
-            // The next sweep continues.
+            // Ignored: the next sweep tries again.
         }
     }
 
@@ -302,7 +309,8 @@ final class SharedStore {
     /** Drops the buckets of tasks whose directory is gone. */
     void clean() {
         try {
-            // List the buckets first: a bucket is referenced or in use before it is created.
+            // List the buckets before their references. A bucket is referenced or marked in use
+            // before it is created, so a new bucket is never mistaken for garbage.
             Set<String> garbage = new HashSet<>(store.bucketNames());
             garbage.removeAll(TaskDirectory.bucketsOf(instance));
             garbage.removeAll(inUse);
@@ -316,7 +324,7 @@ final class SharedStore {
                     "Cannot drop unused buckets; retrying in a minute",
                     e);
         } catch (OutOfMemoryError e) {
-            // Thrown from here, it would cancel all later cleanings.
+            // Ignored, because the executor would otherwise cancel all later runs of this task.
         }
     }
 

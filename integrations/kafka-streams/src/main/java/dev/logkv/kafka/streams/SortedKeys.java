@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorts keys in bounded memory. If they do not all fit, the source is read again for each part that
- * does. Not thread-safe.
+ * Sorts keys in bounded memory. If the keys do not all fit, they are returned in parts: each pass
+ * over the source collects as many of the next keys as fit. Not thread-safe.
  */
 final class SortedKeys implements Iterator<byte[]> {
 
@@ -35,6 +35,8 @@ final class SortedKeys implements Iterator<byte[]> {
     private boolean isComplete;
 
     /**
+     * Creates an iterator with the default memory limit.
+     *
      * @param source passes all keys to its argument, in any order
      */
     SortedKeys(Consumer<Consumer<byte[]>> source, boolean isForward) {

@@ -60,8 +60,8 @@ final class StagedWrites {
         ConcurrentNavigableMap<byte[], byte[]> part = writes;
         part = from == null ? part : part.tailMap(from, true);
         part = to == null ? part : part.headMap(to, false);
-        // Copied, or a caller that writes while iterating would see its own writes and might never
-        // finish.
+        // Return a copy. Otherwise a caller that writes while iterating would see its own writes
+        // and might never finish.
         return List.copyOf((range.isReversed() ? part.descendingMap() : part).entrySet())
                 .iterator();
     }

@@ -51,7 +51,9 @@ final class TaskBucket {
     /** The input offsets of the writes since the last commit. */
     private volatile Position position = Position.emptyPosition();
 
-    /** The position from the headers of restored records. Those are committed already. */
+    /**
+     * The input offsets from the headers of restored changelog records, which count as committed.
+     */
     private final Position restored = Position.emptyPosition();
 
     /** Empty and unused unless the stores are transactional. */
@@ -119,7 +121,8 @@ final class TaskBucket {
         }
         Bucket bucket = shared.use(name);
         boolean isDirty = shared.committed(bucket, layout).isDirty();
-        // Global stores are closed without a commit, and reconsume any records that they lack.
+        // Never empty a global store. Global stores are closed without a commit, so being dirty is
+        // normal for them, and they reconsume any records that they lack.
         boolean isGlobal = context.taskId().partition() < 0;
         if (isDirty && !isGlobal && Settings.isExactlyOnce(context.appConfigs())) {
             shared.clear(bucket, CommitRecord.empty(layout));
@@ -146,7 +149,10 @@ final class TaskBucket {
     }
 
     /**
-     * @param isOneKey see {@link BucketCursor#BucketCursor}
+     * Opens a point-in-time scan, which must be closed.
+     *
+     * @param isOneKey whether the range selects the windows, sessions or versions of a single key;
+     *     see {@link BucketCursor#BucketCursor}
      */
     Scan scan(Range range, boolean isOneKey, IsolationLevel level) {
         Iterator<Map.Entry<byte[], byte[]>> writes =
@@ -202,8 +208,9 @@ final class TaskBucket {
     }
 
     /**
-     * Writes changelog records directly to the bucket, since they are already committed. If the
-     * bucket gets ahead of its offset, they are restored again with the same result.
+     * Writes changelog records directly to the bucket, since they are already committed. If a crash
+     * leaves the bucket ahead of its committed offset, the records are restored again, with the
+     * same result.
      *
      * @param records the source of the entries; their headers may contain a position
      * @param expiredRanges the ranges that expired because of these records
@@ -326,7 +333,8 @@ final class TaskBucket {
 
     /** Returns a lower bound of the input position that is visible at an isolation level. */
     Position position(IsolationLevel level) {
-        // Read in this order, so that a concurrent commit cannot make both reads miss an offset.
+        // Read the uncommitted position first. A concurrent commit moves its offsets into the
+        // commit record, so the opposite order could miss them in both places.
         Position recent = position;
         Position all = committed.position().copy().merge(restored);
         return level == IsolationLevel.READ_COMMITTED && isTransactional ? all : all.merge(recent);

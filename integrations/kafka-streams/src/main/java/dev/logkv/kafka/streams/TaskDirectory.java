@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 record TaskDirectory(Path path) {
 
     /**
-     * The subdirectory for these files, which keeps them from colliding with other stores' names.
+     * The subdirectory for the files with the bucket names. It keeps them from colliding with the
+     * files of other kinds of state stores.
      */
     private static final String FILES = "logkv-stores";
 
@@ -45,8 +46,9 @@ record TaskDirectory(Path path) {
     }
 
     /**
-     * Returns the state directory of the whole instance. A directory that Kafka Streams did not
-     * create, as in a unit test of one store, is its own instance.
+     * Returns the state directory of the whole instance. That is normally this directory's parent.
+     * If this directory is not named like a task directory, as in a unit test of one store, it is
+     * returned itself.
      */
     Path instance() {
         Path parent = path.getParent();
@@ -84,7 +86,8 @@ record TaskDirectory(Path path) {
     /** Atomically points a state store at a bucket. */
     void assign(String store, String bucket) {
         Path file = file(store);
-        Path draft = file.resolveSibling(store + "~new"); // not a valid store name
+        // The tilde is invalid in store names, so this cannot be another store's file.
+        Path draft = file.resolveSibling(store + "~new");
         try {
             Files.createDirectories(file.getParent());
             Files.write(
@@ -150,7 +153,10 @@ record TaskDirectory(Path path) {
         }
     }
 
-    /** A state store may be named like a system's file, so those are read too, as any bytes. */
+    /**
+     * Adds the bucket name in a file to the set. Operating system files such as {@code .DS_Store}
+     * are read too, because a state store could have such a name, so invalid UTF-8 is tolerated.
+     */
     private static void addBucket(Path file, Set<String> buckets) throws IOException {
         try {
             if (!Files.isDirectory(file)) {

@@ -12,8 +12,9 @@ import java.nio.ByteBuffer;
  * of a session := 0x80 | end, 8 bytes | start, 8 bytes | key
  * </pre>
  *
- * <p>This is the order of Kafka's time-ordered RocksDB stores, and of the cache above them. The
- * index follows all {@link TimedKeys} in the bucket, because no slice is negative.
+ * <p>This is the order of Kafka's time-ordered RocksDB stores, and of the cache above them. Index
+ * keys sort after all {@link TimedKeys} in the bucket, which start with a non-negative number and
+ * so with a byte below 0x80.
  */
 record TimeIndex(TimedKeys keys) {
 
@@ -57,7 +58,8 @@ record TimeIndex(TimedKeys keys) {
 
     /** Returns the index entries from one time to another, both inclusive and at least 0. */
     static Range between(long earliest, long latest) {
-        // Keys compare as unsigned bytes, so the overflow at Long.MAX_VALUE is still greater.
+        // If latest + 1 overflows, it is still a valid upper bound, because keys compare as
+        // unsigned bytes.
         return Range.of(startOf(earliest), startOf(latest + 1));
     }
 

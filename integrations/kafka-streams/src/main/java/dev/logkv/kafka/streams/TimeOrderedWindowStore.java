@@ -42,7 +42,8 @@ class TimeOrderedWindowStore extends WrappedStateStore<StateStore, Bytes, byte[]
 
     /**
      * Wraps a store. Returns the store itself if the marker cannot be made because rocksdbjni is
-     * not on the class path; the store then adapts to the cache that it gets.
+     * not on the class path; the store then switches to key order if Kafka wraps it in a
+     * key-ordered cache.
      */
     static WindowStore<Bytes, byte[]> around(LogKVWindowStore store, WindowSupplier settings) {
         StateStore marker;

@@ -17,11 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The stream time of a window, session or versioned store, and the slices that hold its entries.
- * Slices correspond to the segments of Kafka's RocksDB stores. One thread writes; any number read.
+ * Stream time is the highest record timestamp seen. Slices are fixed-length time partitions, like
+ * the segments of Kafka's RocksDB stores. One thread writes; any number read.
  *
  * <p>As in those stores and in the operators, stream time is not persistent: it starts at -1
- * whenever the store is opened. A record from the far future therefore expires the present only
- * until the next restart.
+ * whenever the store is opened. A record with a timestamp far in the future therefore makes current
+ * records count as expired only until the next restart.
  */
 final class TimeSlices {
 
@@ -48,7 +49,8 @@ final class TimeSlices {
     /** Finds the slices of a bucket, with one seek for each. */
     void open(TaskBucket bucket) {
         StateStoreContext context = bucket.context();
-        // The sensor that the operators use too. No public API exposes it.
+        // Use the same dropped-records sensor as Kafka's operators. Only an internal API exposes
+        // it.
         droppedRecords =
                 TaskMetrics.droppedRecordsSensor(
                         Thread.currentThread().getName(),

@@ -100,8 +100,8 @@ record TimedKeys(long sliceMillis, int suffixBytes) {
     Range range(long slice, @Nullable Bytes from, @Nullable Bytes to, long earliest, long latest) {
         long start = slice * sliceMillis;
         long last = latest - start < sliceMillis ? latest : start + sliceMillis - 1;
-        // Clamp the times to the slice; wider ones would include longer keys that start with a
-        // bound.
+        // Clamp the time bounds to the slice. Wider bounds would also match the entries of longer
+        // keys that have the requested key as a prefix.
         long first = Math.max(earliest, start);
         return Range.of(
                 inSlice(slice, low(from, to, first)),
@@ -117,9 +117,10 @@ record TimedKeys(long sliceMillis, int suffixBytes) {
     }
 
     /**
-     * Returns an exclusive upper bound for the changelog keys in a range. A key that is a prefix of
-     * {@code to} sorts after it if the first byte of its time is greater than the next byte of
-     * {@code to}.
+     * Returns an exclusive upper bound for the changelog keys in a range. The bound must also cover
+     * user keys that are prefixes of {@code to}. Because the time is appended to the key, their
+     * entries sort after {@code to} if the time's first byte is greater than the byte of {@code to}
+     * at that position.
      */
     private byte[] high(@Nullable Bytes from, Bytes to, long latest) {
         byte[] key = to.get();

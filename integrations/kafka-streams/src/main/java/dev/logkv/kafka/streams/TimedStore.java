@@ -25,11 +25,14 @@ abstract class TimedStore extends LogKVStateStore implements WithRetentionPeriod
     final TimedKeys keys;
     final TimeSlices time;
 
-    /** Null unless the store is read by time. */
+    /** The time index, or null if the store's operator does not read by time range. */
     private final @Nullable TimeIndex index;
 
     /**
-     * @param suffixBytes see {@link TimedKeys}
+     * Creates a store.
+     *
+     * @param suffixBytes the number of bytes after the user's key in a changelog key; see {@link
+     *     TimedKeys}
      */
     TimedStore(TimedSupplier settings, int suffixBytes) {
         this(settings, new TimedKeys(settings.segmentIntervalMs(), suffixBytes));

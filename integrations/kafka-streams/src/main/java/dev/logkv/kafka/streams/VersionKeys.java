@@ -26,12 +26,15 @@ record VersionKeys(TimedKeys keys) {
     /** The end of a version that is still valid, as {@code put} returns it. */
     static final long LATEST = VersionedKeyValueStore.PUT_RETURN_CODE_VALID_TO_UNDEFINED;
 
-    /** On disk: never renumber. */
+    /** The last key byte of a version, as opposed to a deletion. On disk: never renumber. */
     private static final byte VERSION = 0;
 
     private static final byte DELETION = 1;
 
-    /** Distinguishes history that ends at Long.MAX_VALUE from the latest version. */
+    /**
+     * A flag in the last key byte that marks a superseded version or a deletion which ends at
+     * Long.MAX_VALUE. Without the flag, such a version would have the latest version's key.
+     */
     private static final byte AT_END_OF_TIME = 2;
 
     static VersionKeys of(Retention retention) {
@@ -96,7 +99,9 @@ record VersionKeys(TimedKeys keys) {
     }
 
     /**
-     * @param value null for a deleted version
+     * Encodes the stored value of a version.
+     *
+     * @param value the user's value, or null for a deleted version
      */
     static byte[] row(long start, byte @Nullable [] value) {
         return value == null

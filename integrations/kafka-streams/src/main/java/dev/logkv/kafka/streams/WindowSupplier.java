@@ -27,6 +27,8 @@ class WindowSupplier extends TimedSupplier implements WindowBytesStoreSupplier {
     }
 
     /**
+     * Creates a supplier.
+     *
      * @throws IllegalArgumentException if the retention is shorter than a window
      */
     static WindowSupplier of(
@@ -48,7 +50,9 @@ class WindowSupplier extends TimedSupplier implements WindowBytesStoreSupplier {
                 : new WindowSupplier(name, kept, windowMillis, retainDuplicates, order, values);
     }
 
-    /** Kafka Streams also checks a supplier for marker interfaces. */
+    /**
+     * A supplier with the marker interface that tells Kafka Streams that values include headers.
+     */
     private static final class WithHeaders extends WindowSupplier
             implements HeadersBytesStoreSupplier {
         WithHeaders(
