@@ -10,12 +10,12 @@ import java.util.stream.Stream;
 /** The names that an ACL rule may use. Immutable and thread-safe. */
 public final class CommandNames {
 
-    /** For rules that name only categories. */
+    /** An instance without this server's own commands, for rules that name only categories. */
     static final CommandNames NONE = new CommandNames(List.of());
 
     /**
-     * The commands of Redis 7.0 that need no row, so that a file written for Redis loads. A name
-     * may stay here when it gets one.
+     * Redis 7.0 commands that rules may name even if this server does not implement them, so that
+     * ACL files written for Redis load. Listing an implemented command is harmless.
      */
     private static final String OF_REDIS =
             """
@@ -54,7 +54,7 @@ public final class CommandNames {
     private static final Pattern OF_MODULES =
             Pattern.compile("(bf|cf|cms|_?ft|json|search|tdigest|timeseries|topk|ts)\\.[\\w.|-]+");
 
-    /** The categories of those servers and modules in which this server has no command. */
+    /** ACL categories of newer Redis and Valkey versions and modules that are empty here. */
     private static final Set<String> EMPTY_CATEGORIES =
             Set.of(
                     "@array",
@@ -70,7 +70,7 @@ public final class CommandNames {
     private final Set<String> all;
     private final Set<String> containers;
 
-    /** Takes the names of the server's own commands and subcommands. */
+    /** Combines this server's declared commands and subcommands with those of Redis and Valkey. */
     public CommandNames(Collection<String> declared) {
         all =
                 Stream.concat(
@@ -89,9 +89,7 @@ public final class CommandNames {
         return NONE.contains(name);
     }
 
-    /**
-     * Returns whether a name, with its {@code @}, is that of a category that covers nothing here.
-     */
+    /** Returns whether a name, such as {@code @json}, is a known category without commands. */
     static boolean isEmptyCategory(String name) {
         return EMPTY_CATEGORIES.contains(name);
     }
@@ -103,7 +101,10 @@ public final class CommandNames {
                 || OF_MODULES.matcher(name).matches();
     }
 
-    /** Returns whether a name is that of a command without subcommands, a bar and an argument. */
+    /**
+     * Returns whether a name has the form {@code command|argument}, such as {@code select|0}, where
+     * the command has no subcommands.
+     */
     boolean isWithArgument(String name) {
         String[] parts = name.split("\\|", -1);
         return parts.length == 2

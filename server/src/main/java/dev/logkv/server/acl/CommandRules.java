@@ -29,14 +29,15 @@ final class CommandRules {
 
     private final List<Rule> rules = new ArrayList<>();
 
-    /** Caches by name whether a command is allowed with any arguments. */
+    /** Caches by command name whether the command is allowed regardless of its arguments. */
     private final Map<String, Boolean> verdicts = new ConcurrentHashMap<>();
 
     /** Whether commands that match no rule are allowed. */
     private boolean allowsOthers;
 
     /**
-     * Appends a rule that starts with a plus or a minus. No request may have been checked yet.
+     * Appends a rule that starts with a plus or a minus. Must be called before the first request is
+     * checked, because verdicts are cached.
      *
      * @throws IllegalArgumentException if the rule names no known command or category
      */

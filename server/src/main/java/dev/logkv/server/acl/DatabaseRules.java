@@ -8,15 +8,16 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The databases that a selector grants, in the syntax of Valkey 9.1. At first, these are all. */
+/** The databases that a {@link Selector} grants (by default, all), in Valkey 9.1's syntax. */
 final class DatabaseRules {
     private static final String PREFIX = "db=";
 
-    /** Null for all. */
+    /** The granted database numbers, or null if all databases are granted. */
     private @Nullable Set<Integer> granted;
 
     /**
-     * Replaces the databases by those of a rule in lower case. Returns false if it is no such rule.
+     * Sets the granted databases from a lowercase rule. Returns false if the rule is not a valid
+     * database rule.
      */
     boolean apply(String rule) {
         switch (rule) {
@@ -34,7 +35,7 @@ final class DatabaseRules {
         return granted == null;
     }
 
-    /** Returns why a request in a selected database is denied, or null. */
+    /** Returns a denial if the request uses a database that is not granted; otherwise null. */
     @Nullable Denial check(Command command, byte[][] request, int selected) {
         Set<Integer> allowed = granted;
         if (allowed == null) {
@@ -52,7 +53,10 @@ final class DatabaseRules {
                 .orElse(null);
     }
 
-    /** Returns the rule. It is empty for all databases, so that Redis can read it too. */
+    /**
+     * Returns the grant as an ACL rule. The result is empty if all databases are granted, so that
+     * Redis, which has no database rules, can read the saved file.
+     */
     String describe() {
         if (granted == null) {
             return "";

@@ -5,13 +5,16 @@ import java.util.Locale;
 /**
  * Why a user may not do something.
  *
- * @param object the command's name, the database's number, or the start of the key's, bucket's or
- *     channel's
- * @param index the position of that name among those of the request
+ * @param object what was denied: a command name, a database number, or the possibly truncated name
+ *     of a key, bucket or channel
+ * @param index the position of the denied key, bucket or channel in the request
  */
 public record Denial(Reason reason, String object, int index) {
 
-    /** Of several selectors' reasons, the later one is reported. */
+    /**
+     * The kind of denial. If all of a user's selectors deny a request, the reason that is declared
+     * last here is reported.
+     */
     public enum Reason {
         COMMAND,
         DATABASE,
@@ -42,7 +45,7 @@ public record Denial(Reason reason, String object, int index) {
                         : "access one of the " + reason.label() + "s used as arguments");
     }
 
-    /** Returns the error for a command that was allowed when it was queued. */
+    /** Returns the error for a command that was allowed when queued, but is denied at EXEC. */
     public String replyInTransaction() {
         return "NOPERM ACLs rules changed between the moment the transaction was accumulated and the EXEC call. This command is no longer allowed for the following reason: no permission to "
                 + switch (reason) {

@@ -37,7 +37,7 @@ final class Patterns {
         onAll = Permission.ANY;
     }
 
-    /** Returns whether the pattern {@code *} grants at least reading or writing. */
+    /** Returns whether the pattern {@code *} is present and grants the needed permission. */
     boolean grantsOnAll(Permission needed) {
         return onAll != Permission.ANY && onAll.includes(needed);
     }
@@ -46,7 +46,10 @@ final class Patterns {
         return onAll == Permission.READ_WRITE;
     }
 
-    /** As in Redis, a single pattern must grant all that is needed. */
+    /**
+     * Returns whether a matching pattern grants the needed permission. As in Redis, the permissions
+     * of different patterns are not combined.
+     */
     boolean grants(byte[] name, Permission needed) {
         for (Grant grant : byPattern.values()) {
             if (grant.permission().includes(needed) && Glob.matches(grant.glob(), name)) {
@@ -56,14 +59,17 @@ final class Patterns {
         return false;
     }
 
-    /** Returns whether a subscription's pattern is granted, which needs the very same pattern. */
+    /**
+     * Returns whether a pattern subscription is allowed, which requires a grant of {@code *} or of
+     * the identical pattern.
+     */
     boolean grantsPattern(byte[] pattern) {
         return grantsAll()
                 || byPattern.values().stream()
                         .anyMatch(grant -> Arrays.equals(grant.glob(), pattern));
     }
 
-    /** Returns the rules, in which a prefix and a sign enclose the permission. */
+    /** Formats each pattern as prefix, permission, sign and glob, as in {@code bucket%R~a*}. */
     String describe(String prefix, char sign) {
         return byPattern.values().stream()
                 .map(grant -> prefix + letters(grant.permission()) + sign + grant.pattern())

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands, and the databases, keys, buckets and channels on which they may work. It is immutable
- * once its user is complete.
+ * One permission set of a {@link User}: the allowed commands, and the databases, keys, buckets and
+ * channels that they may use. Immutable once the user has been built.
  */
 public final class Selector {
     private static final Pattern KEY_RULE =
@@ -32,7 +32,7 @@ public final class Selector {
 
     Selector() {}
 
-    /** Returns the rules by the fields of {@code ACL GETUSER}. */
+    /** Returns the rules, keyed by the field names of the {@code ACL GETUSER} reply. */
     public Map<String, String> fields() {
         var fields = new LinkedHashMap<String, String>();
         fields.put("commands", commands.describe());
@@ -44,15 +44,15 @@ public final class Selector {
         return fields;
     }
 
-    /** Returns the rules on buckets, a field that Redis lacks. */
+    /** Returns the bucket rules, which {@link #fields} omits because Redis has no such field. */
     public String bucketRules() {
         return buckets.describe("bucket", '~');
     }
 
     /**
-     * Applies a rule. Returns false if it is none of a selector's.
+     * Applies a rule. Returns false if it is not a command, database, key, bucket or channel rule.
      *
-     * @throws IllegalArgumentException if it names no command or category
+     * @throws IllegalArgumentException if it names an unknown command or category
      */
     boolean apply(String rule, CommandNames names) {
         switch (rule.toLowerCase(Locale.ROOT)) {

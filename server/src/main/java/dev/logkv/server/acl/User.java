@@ -47,8 +47,8 @@ public final class User {
      * Returns the user that the arguments of {@code ACL SETUSER} define.
      *
      * @param earlier the user to which the rules are added, or null
-     * @throws IllegalArgumentException if the name or a rule is invalid. The message has no
-     *     password
+     * @throws IllegalArgumentException if the name or a rule is invalid. The message never contains
+     *     a password
      */
     public static User of(
             String name, @Nullable User earlier, List<byte[]> rules, CommandNames names) {

@@ -38,8 +38,8 @@ public final class UserSource {
      * @param given the users of a server without a file
      * @param names the command names that rules may use
      * @param password the default user's password, or null
-     * @param exposedAddress where other machines can connect without a certificate, if anywhere.
-     *     Every user then needs a password
+     * @param exposedAddress an address at which other machines can connect without a certificate,
+     *     or null. If set, every enabled user needs a password
      */
     public UserSource(
             @Nullable Path file,
@@ -111,8 +111,8 @@ public final class UserSource {
     }
 
     /**
-     * Writes the file. It omits an implicit default user, so that a password can still be added or
-     * changed.
+     * Writes the ACL file. An implicit default user is omitted, so that the server's password
+     * option can still be set or changed later.
      *
      * @throws IllegalArgumentException if {@link #read} would refuse the file
      * @throws UncheckedIOException if it cannot be written

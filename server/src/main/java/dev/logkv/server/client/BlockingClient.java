@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A blocking RESP2 connection for commands whose arguments and replies are text. Not thread-safe.
  *
- * <p>An {@link UncheckedIOException} means that the connection failed, so that a new one may
- * succeed. An {@link IllegalStateException} means that the server refuses, or is no Redis server.
+ * <p>An {@link UncheckedIOException} means that the connection failed, and reconnecting may help.
+ * An {@link IllegalStateException} means that the server refused the client or its command, or is
+ * not a Redis server.
  */
 public final class BlockingClient implements AutoCloseable {
     private static final int CONNECT_MILLIS = 3_000;
@@ -74,13 +75,13 @@ public final class BlockingClient implements AutoCloseable {
         return call(encode(command));
     }
 
-    /** Runs a command like {@link #call(String...)}, whose arguments are any bytes. */
+    /** Like {@link #call(String...)}, but with binary arguments. */
     public @Nullable String call(List<byte[]> command) {
         send(command);
         return text(next());
     }
 
-    /** Runs a command like {@link #call(String...)}, whose reply is an array of such values. */
+    /** Runs a command with an array reply, and returns the elements as text (null for nil). */
     public List<@Nullable String> callForArray(String... command) {
         send(encode(command));
         ReplyReader.Type type = next();
@@ -102,7 +103,7 @@ public final class BlockingClient implements AutoCloseable {
         try {
             transport.close();
         } catch (IOException _) {
-            // Every command has had its reply or its failure.
+            // Safe to ignore, because no command is in progress.
         }
     }
 

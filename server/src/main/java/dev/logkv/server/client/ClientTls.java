@@ -22,7 +22,7 @@ public final class ClientTls {
     private final SSLContext context;
 
     /**
-     * Prepares connections.
+     * Creates the TLS context for client connections.
      *
      * @param identity presented if the server asks for a certificate
      * @param authorities the trusted issuers of the server's certificate
@@ -55,8 +55,9 @@ public final class ClientTls {
     /**
      * Reads PEM files.
      *
-     * @param certificates null, like {@code key}, for a client without a certificate
-     * @param authorities null for those that the JDK trusts
+     * @param certificates the client's certificate chain. If this or {@code key} is null, the
+     *     client presents no certificate
+     * @param authorities the trusted CA certificates, or null to use the JDK's trust store
      * @throws IllegalArgumentException if a file's content is unusable
      */
     public static ClientTls read(

@@ -5,7 +5,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
- * The client port of a server.
+ * The host and port at which a server accepts clients.
  *
  * @param host an IP address, without brackets, or a host name
  */

@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record Login(@Nullable String user, String password) {
 
-    /** Returns null if neither is given. A user with {@code nopass} needs no password. */
+    /**
+     * Returns a login, or null if both arguments are null. A missing password becomes the empty
+     * string, which suffices for a {@code nopass} user.
+     */
     public static @Nullable Login of(@Nullable String user, @Nullable String password) {
         return user == null && password == null
                 ? null

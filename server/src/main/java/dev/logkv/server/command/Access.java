@@ -1,7 +1,7 @@
 package dev.logkv.server.command;
 
 /**
- * The arguments of a command that a user's patterns must grant.
+ * Describes which arguments of a command are checked against the user's ACL patterns.
  *
  * @param resource what the arguments name, and thus which patterns apply
  * @param positions which arguments they are

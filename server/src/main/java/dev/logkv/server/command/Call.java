@@ -73,7 +73,10 @@ public final class Call {
         return keyspace.database(caller.database());
     }
 
-    /** Returns the time of the round, in epoch milliseconds. */
+    /**
+     * Returns the current time in epoch milliseconds. It is the same for all commands of a round (a
+     * batch of commands that commit together).
+     */
     public long now() {
         return keyspace.now();
     }
@@ -130,7 +133,8 @@ public final class Call {
     }
 
     /**
-     * Parses an integer, and fails with one reply if it is malformed or outside inclusive bounds.
+     * Parses an integer, and fails with the given error if it is malformed or outside inclusive
+     * bounds.
      */
     public long integer(int index, long min, long max, String error) {
         long value = Numbers.parseInteger(argument(index), error);
@@ -189,8 +193,8 @@ public final class Call {
     }
 
     /**
-     * Counts heap memory that the handler is about to retain until it returns, and fails past the
-     * limit. Arguments, writes and the reply are counted already.
+     * Charges memory that the handler is about to allocate to the command's budget, and fails if
+     * the budget is exceeded. Arguments, writes and the reply are charged automatically.
      */
     public void reserve(long bytes) {
         keyspace.overlay().budget().reserve(bytes);
@@ -204,7 +208,7 @@ public final class Call {
         return keyspace.overlay().isHalfFull() || reply.isHalfFull();
     }
 
-    /** Returns the first of some keys that exists, or null. Fails if it has another type. */
+    /** Returns the first existing key of a list, or null. Fails if that key has another type. */
     public @Nullable Item firstExisting(List<byte[]> names, Type type) {
         for (byte[] name : names) {
             Item item = database().item(name, type);
@@ -216,9 +220,10 @@ public final class Call {
     }
 
     /**
-     * The blocking form of {@link #firstExisting}. If this returns null, the handler writes the
-     * reply for a caller that cannot wait, as in a transaction. Any other caller does not get that
-     * reply: the handler runs again once a key is ready, or the wait ends with a null array.
+     * Like {@link #firstExisting}, but asks to block the client if no key exists. After a null
+     * result, the handler must still write a reply, which is sent only if the client cannot block,
+     * as in a transaction. Otherwise the handler runs again once a key is ready, or the wait times
+     * out with a null array.
      */
     public @Nullable Item awaitFirst(List<byte[]> names, Type type, long timeoutMillis) {
         Item item = firstExisting(readyKey == null ? names : List.of(readyKey.name()), type);
@@ -230,12 +235,12 @@ public final class Call {
     }
 
     /**
-     * Asks to wait until one of some keys meets its condition, which none does now. The handler
-     * then writes the reply for a caller that cannot wait, as for {@link #awaitFirst}.
+     * Asks to block the client until one of the given keys meets its condition. As with {@link
+     * #awaitFirst}, the handler must still write a reply, in case the client cannot block.
      *
-     * @param conditions returns the condition for an index into the names. Of equal names, the
-     *     first counts
-     * @param request what runs when the wait ends
+     * @param conditions maps an index in {@code names} to that key's condition, which must not be
+     *     met yet. A repeated key keeps its first condition
+     * @param request the request to run when a key is ready
      */
     public void await(
             List<byte[]> names,
@@ -265,7 +270,10 @@ public final class Call {
         return wait;
     }
 
-    /** Runs an action after the outermost command, unless the command is undone. */
+    /**
+     * Runs an action after this command and any enclosing transaction or script have finished. The
+     * action is dropped if the command is undone.
+     */
     public void defer(Runnable action) {
         keyspace.events().add(new KeyEvent.Deferred(action));
     }

@@ -1,6 +1,6 @@
 package dev.logkv.server.command;
 
-/** What a command on data knows about the client that sent it. */
+/** The view that a data command's handler has of the client that sent the command. */
 public interface Caller {
 
     /** The estimated heap overhead of a subscription, or of a key that is watched. */
@@ -15,15 +15,16 @@ public interface Caller {
     /** Returns whether a request may read keys that it does not name. */
     boolean mayReadAllKeys(Command command, byte[][] request);
 
-    /** Returns whether its user has any permission on a bucket. */
+    /** Returns whether the client's user has any permission on a bucket. */
     boolean maySeeBucket(byte[] name);
 
-    /** Returns whether its script called the command. */
+    /** Returns whether the command was called from a script. */
     boolean isInScript();
 
     /**
-     * Returns whether replies may have the fields that Redis 7.2 added, on which older libraries
-     * fail. A library proves that with {@code CLIENT SETINFO}, which is as new.
+     * Returns whether replies may include the fields added in Redis 7.2, which break older client
+     * libraries. A library counts as recent if it has sent {@code CLIENT SETINFO}, also added in
+     * 7.2.
      */
     default boolean knowsRedis72() {
         return false;
@@ -34,6 +35,6 @@ public interface Caller {
         return false;
     }
 
-    /** Takes the record from which that pop can be undone. */
+    /** Receives the record needed to undo a blocking pop; see {@link #wantsReceipt}. */
     default void keepReceipt(byte[] receipt) {}
 }

@@ -30,7 +30,7 @@ public enum Category {
     SCRIPTING,
     BUCKET;
 
-    /** Returns the category with a name in any case, or null. */
+    /** Returns the category with the given name, ignoring case, or null. */
     public static @Nullable Category named(String name) {
         return Stream.of(values())
                 .filter(category -> category.label().equalsIgnoreCase(name))
@@ -43,7 +43,7 @@ public enum Category {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns the categories that follow from a group. */
+    /** Returns the default ACL categories of a group's commands. */
     static Set<Category> of(Group group) {
         return switch (group) {
             case CONNECTION -> Set.of(CONNECTION);

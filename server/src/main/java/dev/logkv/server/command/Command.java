@@ -142,9 +142,10 @@ public final class Command {
     }
 
     /**
-     * Returns whether the command works on the shard of its keys, never blocks, and leaves its
-     * connection as it is. The next request can then be admitted before this one has run. Functions
-     * do not qualify: all shards share their variables, which cannot be undone.
+     * Returns whether the command works on the shard of its keys, never blocks, and changes no
+     * connection state. The client's next request can then be checked and routed before this one
+     * has run. Function calls do not qualify: all shards share a library's Lua variables, and
+     * changes to those variables cannot be undone.
      */
     public boolean isShardLocal() {
         return scope == Scope.KEY

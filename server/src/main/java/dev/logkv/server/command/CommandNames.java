@@ -4,7 +4,7 @@ import dev.logkv.server.resp.Text;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash table that finds a command by the bytes of its name, in any case, without allocating. It
+ * A hash table that finds a command by the bytes of its name, ignoring case, without allocating. It
  * is filled at startup and read-only afterwards.
  */
 final class CommandNames {
@@ -29,7 +29,7 @@ final class CommandNames {
         return name.length > nameBytesMax ? null : commands[slotOf(name)];
     }
 
-    /** Returns the slot that has a name, or else the free one for it. */
+    /** Returns the slot that holds a name or, if absent, the free slot where it belongs. */
     private int slotOf(byte[] name) {
         int hash = 0;
         for (byte character : name) {

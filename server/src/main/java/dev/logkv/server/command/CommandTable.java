@@ -23,7 +23,7 @@ public final class CommandTable {
     private final Map<String, Command> topLevel = new HashMap<>();
     private final CommandNames names = new CommandNames();
 
-    /** Returns the means to declare commands of a group, all of which get some flags. */
+    /** Returns a builder for the commands of a group, which all get the given flags. */
     public Rows group(Group group, Flag... sharedFlags) {
         return new Rows(this, group, Category.of(group), List.of(sharedFlags));
     }

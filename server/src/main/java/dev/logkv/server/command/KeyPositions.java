@@ -9,8 +9,8 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says which arguments of a request are keys: a fixed range, a counted list, and those that follow
- * a keyword.
+ * Says which arguments of a request are keys: a fixed range, a list preceded by its length ({@code
+ * numkeys}), and keys that follow a keyword.
  *
  * @param first the first key of the range, or 0 if there is no range
  * @param last the last key of the range; negative values count from the end
@@ -40,22 +40,26 @@ public record KeyPositions(
         return new KeyPositions(first, last, step, 0, 1, null);
     }
 
-    /** Returns the positions of the keys that an argument counts. */
+    /** Returns the positions of a key list that follows its length, which is at {@code index}. */
     public static KeyPositions counted(int index) {
         return NONE.andCounted(index);
     }
 
-    /** Returns the positions of the keys that an argument counts, each followed by a value. */
+    /** Like {@link #counted}, but each key is followed by a value. */
     public static KeyPositions countedPairs(int index) {
         return new KeyPositions(0, 0, 0, index, 2, null);
     }
 
-    /** Returns these positions plus the keys that an argument counts. */
+    /** Returns these positions plus a key list that follows its length at {@code index}. */
     public KeyPositions andCounted(int index) {
         return new KeyPositions(first, last, step, index, 1, search);
     }
 
-    /** Returns these positions plus the key of an option, whose index is 0 if it is absent. */
+    /**
+     * Returns these positions plus an optional key.
+     *
+     * @param finder returns the key's argument index, or 0 if the request has no such key
+     */
     public KeyPositions andOption(ToIntFunction<byte[][]> finder) {
         return andSearched(
                 request -> {
@@ -64,7 +68,10 @@ public record KeyPositions(
                 });
     }
 
-    /** Returns these positions plus the keys that a function finds. It may fail the command. */
+    /**
+     * Returns these positions plus the keys that a function finds. The function may throw {@link
+     * CommandException}.
+     */
     public KeyPositions andSearched(Function<byte[][], List<byte[]>> finder) {
         return new KeyPositions(first, last, step, countIndex, countedStep, finder);
     }

@@ -4,10 +4,10 @@ import dev.logkv.server.keyspace.Keyspace;
 import java.util.function.BiFunction;
 
 /**
- * The members of its only key that a request names, which can thus be read before it runs. A wrong
- * position costs only a needless read.
+ * Describes which arguments of a single-key command name collection members, such as hash fields,
+ * so that the members can be prefetched. A wrong position costs only a needless read.
  *
  * @param positions the arguments that are members
- * @param elementKey returns the key of a member's element, which the handler then reads and writes
+ * @param elementKey maps a member to the key under which its collection stores it
  */
 public record Members(KeyPositions positions, BiFunction<Keyspace, byte[], byte[]> elementKey) {}

@@ -5,23 +5,25 @@ import dev.logkv.server.resp.Numbers;
 import dev.logkv.server.resp.Text;
 import java.util.stream.IntStream;
 
-/**
- * Finds the databases that a request uses besides the selected one, which a user must be granted.
- */
+/** Finds the databases, other than the selected one, that a request uses, for ACL checks. */
 @FunctionalInterface
 public interface NamedDatabases {
     NamedDatabases NONE = _ -> IntStream.empty();
     NamedDatabases ALL = _ -> IntStream.range(0, Keyspace.DATABASES);
 
-    /** Omits arguments that name no database; the handler refuses those. */
+    /** Returns the database numbers. Invalid numbers are skipped; the handler rejects them. */
     IntStream of(byte[][] request);
 
-    /** They are the arguments at fixed positions, which the arity guarantees. */
+    /** Returns a finder for database numbers at fixed positions, which every request must have. */
     static NamedDatabases at(int... positions) {
         return request -> parse(request, IntStream.of(positions));
     }
 
-    /** They follow a keyword among the options, which start at a position. */
+    /**
+     * Returns a finder for database numbers that follow a keyword, as in {@code DB 3}.
+     *
+     * @param firstOption the first argument index at which the keyword may appear
+     */
     static NamedDatabases after(String keyword, int firstOption) {
         return request ->
                 parse(

@@ -6,8 +6,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The object whose methods are the handlers of some rows. It is absent from a table that is only
- * inspected, as for the names in an ACL file, which is checked before a server exists.
+ * An optional reference to the object whose methods handle some commands. The object is absent if
+ * the command table is built only for its metadata, for example to check an ACL file before the
+ * server exists.
  */
 public final class Receiver<T> {
     private final @Nullable T object;
@@ -24,7 +25,7 @@ public final class Receiver<T> {
         return new Receiver<>(null);
     }
 
-    /** Creates another receiver from this one, unless it is absent. */
+    /** Applies a factory to the object, like {@code Optional.map}. */
     public <U> Receiver<U> map(Function<T, U> factory) {
         return object == null ? absent() : of(factory.apply(object));
     }

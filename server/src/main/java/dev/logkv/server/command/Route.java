@@ -1,20 +1,24 @@
 package dev.logkv.server.command;
 
-/** Where a node of a cluster runs a command. */
+/**
+ * Where a cluster node runs a command. Each shard has a <i>lane</i>, a serial executor. The node's
+ * <i>home lane</i> runs the commands that need no shard.
+ */
 public enum Route {
     /**
-     * In the lane of the shard that has its keys. A request without keys runs in the home lane, or
-     * stays behind its client's unsent replies if it uses no stored data.
+     * In the lane of the shard that owns the keys. A request without keys runs in the home lane.
+     * However, if it uses no stored data, it stays in the lane that holds its client's unsent
+     * replies.
      */
     BY_KEYS,
     /** On each shard that the node covers, one after the other. The replies are merged. */
     EVERY_SHARD,
     /**
-     * On the shard that the cursor in its first argument names. Its calls cover the same shards as
-     * {@link #EVERY_SHARD}, and a node that leads none serves it from its replicas.
+     * On the shard that the cursor in its first argument names. A full scan visits the same shards
+     * as {@link #EVERY_SHARD}. A node that leads no shard scans its replicas.
      */
     BY_CURSOR,
-    /** On the shard of the slot that follows its subcommand. */
+    /** On the shard that owns the hash slot given as the subcommand's first argument. */
     BY_SLOT,
     /** Like {@link #BY_KEYS}, but a request without keys stays in its client's lane. */
     CURRENT_LANE,

@@ -6,9 +6,10 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Starts the {@linkplain Row rows} of one group. Each method takes the command's {@linkplain
- * Command#name name}, {@linkplain Command#arity arity} and {@linkplain Command#syntax syntax}. The
- * first subcommand also declares its {@link #container}.
+ * Starts the command declarations, or {@linkplain Row rows}, of one group. Each method takes the
+ * command's {@linkplain Command#name name}, {@linkplain Command#arity arity} and {@linkplain
+ * Command#syntax syntax}. Declaring the first subcommand also declares its parent command; see
+ * {@link #container}.
  */
 public final class Rows {
     private final CommandTable table;
@@ -23,7 +24,7 @@ public final class Rows {
         this.sharedFlags = sharedFlags;
     }
 
-    /** Returns rows whose ACL categories take the place of the group's. */
+    /** Returns a builder whose commands get these ACL categories instead of the group's. */
     public Rows about(Category... categories) {
         return new Rows(table, group, Set.of(categories), sharedFlags);
     }

@@ -64,7 +64,8 @@ public record ScanOptions(long count, byte @Nullable [] pattern, @Nullable Strin
     /**
      * Writes a page: the next cursor and an array.
      *
-     * @param page passes each element of the array to its argument, and returns the next cursor
+     * @param page a function that passes the page's elements to the given consumer, and returns the
+     *     next cursor
      */
     public static void replyPage(ReplyBuffer reply, ToLongFunction<Consumer<byte[]>> page) {
         long[] next = {0};

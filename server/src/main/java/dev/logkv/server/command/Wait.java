@@ -9,8 +9,8 @@ import java.util.Map;
  * What a blocked command waits for. It runs again as soon as one of its keys meets its condition.
  * Until then it keeps its place among the waiting clients, and its deadline.
  *
- * @param request what runs then: the command's own request, or a copy in which the arguments that
- *     refer to the start of the wait are resolved
+ * @param request the request to run when a key is ready: the original, or a copy in which relative
+ *     arguments, such as the {@code $} of {@code XREAD}, are resolved
  * @param timeoutMillis 0 to wait forever
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -20,8 +20,8 @@ public record Wait(Map<Key, Condition> conditions, byte[][] request, long timeou
     public static final int KEY_BYTES = 448;
 
     /**
-     * A state of a key in which a command has a reply, which may be an error. Conditions that are
-     * equal are met by the same states.
+     * A predicate on a key that holds once the blocked command can reply, possibly with an error.
+     * Equal conditions must give the same result for every key.
      */
     public interface Condition {
 
@@ -33,7 +33,7 @@ public record Wait(Map<Key, Condition> conditions, byte[][] request, long timeou
         }
     }
 
-    /** The key has a type. */
+    /** Met if the key exists with the given type. */
     record OfType(Type type) implements Condition {
         @Override
         public boolean isMetBy(Item item) {

@@ -3,8 +3,8 @@
  *
  * <p>Everything that is known about a command is in its {@link dev.logkv.server.command.Row}, next
  * to its handler. Dispatch, ACLs, routing, scripts, {@code COMMAND} and the manual read the row,
- * and none of them tests a name: a list of names elsewhere is one that a new command can be missing
- * from, and nothing fails when it is. A command that needs special treatment gets a {@link
+ * and none of them tests a command's name, because a new command could silently be left out of a
+ * separate list of names. A command that needs special treatment gets a {@link
  * dev.logkv.server.command.Flag} or a {@link dev.logkv.server.command.Route}. One declaration of
  * its keys serves both ACLs and a cluster's routing, so the two cannot disagree.
  *

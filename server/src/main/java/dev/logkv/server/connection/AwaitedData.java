@@ -7,8 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The disk reads and the rank tree that a request must wait for before it runs. The batched key
- * lookups ({@code lane.Lookups}) fill it in, and clear it at the end of the round.
+ * The disk reads and the rank tree (a large sorted set's position index) that a request must wait
+ * for before it runs. The batched key lookups ({@code lane.Lookups}) fill it in, and clear it at
+ * the end of the round.
  *
  * <p>A <i>turn</i> is a short pipeline that no other client may interrupt, so a wait in the middle
  * of a turn delays all clients. The first request of a turn therefore also waits for the data of

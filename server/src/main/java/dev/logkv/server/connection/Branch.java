@@ -6,9 +6,10 @@ import dev.logkv.server.connection.Request.Run;
 import java.util.ArrayDeque;
 
 /**
- * One shard's part of a {@link Fanout}. Its <i>runner</i> is a client of its own to admission and
- * the lanes, so its requests are checked, parked, paused and redirected like any others. The branch
- * is the runner's transport, and gets exactly one reply with each write.
+ * One shard's part of a pipeline that a {@link Fanout} has split. An internal {@link Client}, the
+ * <i>runner</i>, runs the branch's requests, so they are checked, delayed and redirected like any
+ * other requests. The branch acts as the runner's transport, and each write carries exactly one
+ * reply.
  */
 public final class Branch implements Transport {
     private static final long NOT_POSTPONED = -1;
@@ -19,11 +20,11 @@ public final class Branch implements Transport {
     /** The committed replies that wait for those of other branches. */
     private final ArrayDeque<byte[]> held = new ArrayDeque<>();
 
-    // The replies that are held, or await their commit.
+    // The number and total size of the replies that are held or await their commit.
     private int unsentReplies;
     private long unsentBytes;
 
-    /** The room that was too little for the next reply. */
+    /** The value of {@link #roomBytes} when the next request was postponed, or NOT_POSTPONED. */
     private long postponedBytes = NOT_POSTPONED;
 
     Branch(Fanout fanout) {
@@ -31,17 +32,20 @@ public final class Branch implements Transport {
         runner = new Client(fanout.client(), this);
     }
 
-    /** Returns the room for further replies that must wait for earlier ones. */
+    /** Returns how many more reply bytes this branch may buffer behind earlier replies. */
     public long roomBytes() {
         return Math.max(0, fanout.branchBytesMax() - unsentBytes);
     }
 
-    /** Returns the room for the next reply, which is unlimited if no other precedes it. */
+    /** Returns the size limit of the next reply; unlimited if the reply can be sent at once. */
     public long nextReplyBytesMax() {
         return unsentReplies == 0 && fanout.awaits(this) ? Long.MAX_VALUE : roomBytes();
     }
 
-    /** Makes an undone request wait until its reply has more than twice the room. */
+    /**
+     * Postpones a request that was undone because its reply did not fit. It runs again once the
+     * available room has more than doubled.
+     */
     public void postpone(Run request) {
         postponedBytes = roomBytes();
         runner.input().hold(new Pending(request, null));
@@ -110,7 +114,10 @@ public final class Branch implements Transport {
         unsentBytes += bytes;
     }
 
-    /** The error of a failed commit has another size than the reply that it replaces. */
+    /**
+     * Subtracts a written reply. The byte count is reset after the last reply, because a failed
+     * commit replaces replies with errors of a different size.
+     */
     void countWritten(int bytes) {
         unsentBytes = --unsentReplies == 0 ? 0 : Math.max(0, unsentBytes - bytes);
     }

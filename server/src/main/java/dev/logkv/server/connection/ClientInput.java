@@ -32,8 +32,8 @@ public final class ClientInput {
     private long stamp;
 
     /**
-     * The number of parsed requests that had arrived by {@link #stamp}, counted from the most
-     * recently taken request.
+     * The number of parsed requests that share {@link #stamp}: the most recently taken request, and
+     * the following requests that had arrived by then.
      */
     private int stampedRequests;
 

@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the server has for a client: replies in an {@link Outbox}, large replies with the output
- * that follows them, and bytes in the transport.
+ * A client's unsent output. It consists of uncommitted replies in an {@link Outbox}, streamed
+ * {@link LargeReply large replies} with the output queued behind them, and bytes in the transport.
  */
 public final class ClientOutput {
     private final Transport transport;
@@ -14,7 +14,7 @@ public final class ClientOutput {
     private long writtenBytes;
     private long sentBytes;
 
-    /** The first is being sent. */
+    /** The unfinished large replies, in order. Only the first is being sent. */
     private final ArrayDeque<LargeReply> largeReplies = new ArrayDeque<>(0);
 
     /** The memory of the large replies and of the output that follows them. */
@@ -28,7 +28,9 @@ public final class ClientOutput {
         this.transport = transport;
     }
 
-    /** Returns the outbox with its replies that await a commit, or null if there are none. */
+    /**
+     * Returns the outbox that holds the client's uncommitted replies, or null if there are none.
+     */
     public @Nullable Outbox outbox() {
         return outbox;
     }
@@ -53,7 +55,10 @@ public final class ClientOutput {
         return sentBytes;
     }
 
-    /** Returns whether the transport has sent or discarded its first bytes. */
+    /**
+     * Returns whether at least the given number of bytes has been sent or discarded in total, and
+     * no large reply is pending.
+     */
     public boolean hasSent(long bytes) {
         return largeReplies.isEmpty() && writtenBytes - unreadBytes >= bytes;
     }
@@ -62,7 +67,7 @@ public final class ClientOutput {
         this.outbox = outbox;
     }
 
-    /** Returns the protocol as of the last reply that was sent, in which a message must follow. */
+    /** Returns whether the last sent reply used RESP3. Push messages must use that protocol too. */
     boolean sendsResp3() {
         return sendsResp3;
     }
@@ -102,7 +107,11 @@ public final class ClientOutput {
         resumeLargeReply();
     }
 
-    /** Continues after the first large reply, which has held some memory. */
+    /**
+     * Removes the finished large reply, and sends the output that was queued behind it.
+     *
+     * @param bytes the reply's memory, which is released
+     */
     void endLargeReply(long bytes) {
         byte[] following = largeReplies.remove().following().toByteArray();
         heldBytes -= bytes + following.length;
@@ -125,7 +134,7 @@ public final class ClientOutput {
         }
     }
 
-    /** Notes that a flush is due, and returns whether that is new. */
+    /** Requests a flush. Returns false if a flush was already requested. */
     boolean requestFlush() {
         boolean isNew = !needsFlush;
         needsFlush = true;
@@ -137,7 +146,10 @@ public final class ClientOutput {
         transport.flush();
     }
 
-    /** Subtracts sent bytes, and returns how many of them were still counted. */
+    /**
+     * Subtracts sent bytes from the unread output, and returns the amount subtracted. That amount
+     * is smaller if {@link #discard} has already released the bytes.
+     */
     long sent(long bytes) {
         long counted = Math.min(bytes, unreadBytes);
         unreadBytes -= counted;
@@ -146,7 +158,7 @@ public final class ClientOutput {
         return counted;
     }
 
-    /** Closes the transport after the output that it has. */
+    /** Closes the transport once all queued output has been sent. */
     void close() {
         if (!isClosing) {
             isClosing = true;
@@ -156,7 +168,7 @@ public final class ClientOutput {
         }
     }
 
-    /** Accepts no more output, and returns the bytes that no longer count. */
+    /** Drops all unsent output, refuses further output, and returns the bytes released. */
     long discard() {
         isClosing = true;
         largeReplies.forEach(LargeReply::cancel);

@@ -91,7 +91,7 @@ public final class ClientSession {
         return user;
     }
 
-    /** Returns whether its user may run a request now. A denial is not logged. */
+    /** Returns whether the session's user may run a request now. A denial is not logged. */
     public boolean permits(Command command, byte[][] request) {
         return user != null && user.check(command, request, database) == null;
     }
@@ -130,7 +130,7 @@ public final class ClientSession {
         this.libraryVersion = libraryVersion;
     }
 
-    /** Returns whether the client is the last to be closed when all together exceed a limit. */
+    /** Returns whether the client is evicted last when all clients' buffers exceed their limit. */
     public boolean isNoEvict() {
         return noEvict;
     }
@@ -139,7 +139,7 @@ public final class ClientSession {
         this.noEvict = noEvict;
     }
 
-    /** Returns whether its commands, except {@code TOUCH}, do not count as a use of their keys. */
+    /** Returns whether commands other than {@code TOUCH} leave keys' access times unchanged. */
     public boolean isNoTouch() {
         return noTouch;
     }
@@ -148,7 +148,7 @@ public final class ClientSession {
         this.noTouch = noTouch;
     }
 
-    /** Returns whether it has sent {@code MONITOR}. */
+    /** Returns whether the client has sent {@code MONITOR}. */
     public boolean isMonitoring() {
         return monitoring;
     }
@@ -175,7 +175,7 @@ public final class ClientSession {
         hasUsedLeader = true;
     }
 
-    /** Returns whether it takes this node for a sentinel, and not for a server of data. */
+    /** Returns whether the client uses this node as a Redis Sentinel, not as a data server. */
     public boolean isSentinelClient() {
         return isSentinelClient && !hasUsedLeader;
     }
@@ -184,7 +184,10 @@ public final class ClientSession {
         isSentinelClient = is;
     }
 
-    /** Sets whether the client gets replies, from the current request on. Messages always come. */
+    /**
+     * Sets whether the client gets replies, from the current request on. Push messages are
+     * unaffected.
+     */
     public void setReplying(boolean replying) {
         lastMutedRequest = replying ? -1 : Long.MAX_VALUE;
     }
@@ -210,8 +213,8 @@ public final class ClientSession {
     }
 
     /**
-     * Like {@link #endTransaction}, but returns the watched keys, whose lanes still report to them.
-     * The caller either clears them or passes them to {@link #restoreTransaction}.
+     * Like {@link #endTransaction}, but returns the watched keys, which still detect changes. The
+     * caller either clears them or passes them to {@link #restoreTransaction}.
      */
     public WatchedKeys detachTransaction() {
         WatchedKeys detached = watched;
@@ -234,7 +237,10 @@ public final class ClientSession {
         return tracker;
     }
 
-    /** Sets those options. Commands go through the node's tracking, which also registers them. */
+    /**
+     * Sets the options for client-side caching. Commands must use the node's {@code Tracking}
+     * instead, which calls this method and also registers the client.
+     */
     public void setTracker(@Nullable Tracker tracker) {
         this.tracker = tracker;
     }
@@ -249,7 +255,11 @@ public final class ClientSession {
         return subscriptions > 0;
     }
 
-    /** Counts a name that the server retains for the client (+1) or has released (-1). */
+    /**
+     * Accounts for the memory of a name, such as a channel, that the server stores for this client.
+     *
+     * @param sign +1 when the name is added, -1 when it is removed
+     */
     public void register(byte[] retained, boolean isSubscription, int sign) {
         registeredBytes += sign * ((long) retained.length + Caller.REGISTRATION_BYTES);
         subscriptions += isSubscription ? sign : 0;
@@ -305,7 +315,7 @@ public final class ClientSession {
         return copy;
     }
 
-    /** Returns whether commands on data would do the same with a {@link #copy}. */
+    /** Returns whether data commands would behave the same on a {@link #copy} of this session. */
     boolean isCopyable() {
         return tracker == null && !isMuted() && (transaction == null || watched.isClear());
     }

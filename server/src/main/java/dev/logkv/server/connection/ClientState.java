@@ -13,28 +13,29 @@ public sealed interface ClientState {
 
     /** The states without any data. */
     enum Plain implements ClientState {
-        /** It has no complete request, or must read its replies first. */
+        /** The client has no complete request, or must read its replies first. */
         IDLE,
-        /** It has its turn in a round. */
+        /** The client's requests are being executed. */
         RUNNING,
-        /** Its next request must wait until the lane has sent the earlier replies. */
+        /** The client's next request must wait until its lane has sent the earlier replies. */
         LEAVING,
-        /** It runs no more requests. It may still have output to send. */
+        /** The client runs no more requests, but may still have output to send. */
         ENDED
     }
 
     /**
-     * It is in the queue of a lane.
+     * The client is queued in a lane, the serial executor of a store.
      *
-     * @param sinceNanos a {@link System#nanoTime}, or 0 if latencies are not measured
+     * @param sinceNanos the {@link System#nanoTime} at which it was queued, or 0 if latencies are
+     *     not measured
      */
     record Queued(long sinceNanos) implements ClientState {}
 
     /**
-     * Its current request waits, so it cannot run another.
+     * The client's current request is waiting, so its later requests cannot run.
      *
      * @param bytes the heap memory that the wait retains, apart from a pending request
-     * @param release makes the class that began the wait forget the client
+     * @param release unregisters the client from whatever it waits for; runs when the wait ends
      */
     record Waiting(Reason reason, long bytes, Runnable release) implements ClientState {}
 
@@ -48,7 +49,7 @@ public sealed interface ClientState {
         LEADER,
         /** The result of an operation on another thread. */
         RESULT,
-        /** The data that its request has missed in the cache. It is <i>parked</i>. */
+        /** A disk read after a cache miss. Such a client is called <i>parked</i>. */
         DISK,
         /** The end of a write stall. */
         STALL,
@@ -60,8 +61,8 @@ public sealed interface ClientState {
         FANOUT;
 
         /**
-         * Returns whether the wait is visible to clients, and may last indefinitely. Any other is
-         * only the server being slow.
+         * Returns whether the client counts as blocked, in which case the wait may last
+         * indefinitely. The other waits are internal delays, which clients see only as latency.
          */
         public boolean blocks() {
             return this == KEYS || this == PAUSE || this == LEADER || this == RESULT;

@@ -267,7 +267,10 @@ public final class Clients {
         return !inputQueue.isEmpty() || !outputQueue.isEmpty() || !receiving.isEmpty();
     }
 
-    /** Closes the idle connections, except for those that wait for a key or for messages. */
+    /**
+     * Closes the connections that have exceeded the idle timeout. Subscribers, monitors, in-process
+     * clients, and clients whose request or large reply is queued, running or waiting are exempt.
+     */
     public void closeIdle() {
         if (idleSecondsMax > 0) {
             long now = clock.read(System.nanoTime());
@@ -309,8 +312,8 @@ public final class Clients {
     }
 
     /**
-     * Sends output at once, bypassing the {@link Outbox}. No round (a batch of commands that commit
-     * together) may be running.
+     * Sends output at once, bypassing the {@link Outbox}. Must not be called during a round (a
+     * batch of commands that commit together).
      */
     public void send(Client client, byte[] bytes) {
         write(client, bytes, 0, bytes.length);
@@ -335,7 +338,7 @@ public final class Clients {
         return outputBytes;
     }
 
-    /** Returns the first client to close for its unread output. There must be such output. */
+    /** Returns the client to evict for unread output. Some client must have unread output. */
     Client slowest() {
         return largest(client -> client.output().unreadBytes(), _ -> false);
     }

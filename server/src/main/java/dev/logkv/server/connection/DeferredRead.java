@@ -3,21 +3,22 @@ package dev.logkv.server.connection;
 import dev.logkv.server.resp.ReplyBuffer;
 import java.util.function.LongConsumer;
 
-/** A command whose reply is produced later, on another thread, from the data of its round. */
+/** A read command whose reply is produced later, on another thread, from a snapshot. */
 public interface DeferredRead {
     /**
      * Runs the handler. Each call writes the same bytes.
      *
-     * @param memory gets the size of the working memory before that grows much, and may throw
+     * @param memory a callback that is told the handler's working memory in bytes before any large
+     *     increase. It may throw to abort the read
      */
     void writeTo(ReplyBuffer reply, LongConsumer memory);
 
-    /** Returns the heap memory that it retains. */
+    /** Returns the heap memory that this read retains. */
     long bytes();
 
     /** Returns whether its snapshot retains old data in a nearly full store. Thread-safe. */
     boolean blocksWrites();
 
-    /** Releases its data. */
+    /** Releases the snapshot. */
     void close();
 }

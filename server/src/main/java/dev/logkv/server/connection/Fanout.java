@@ -12,7 +12,7 @@ import java.util.Map;
  * its requests.
  */
 public final class Fanout {
-    /** The limit for the replies that wait for earlier ones. The branches get equal parts. */
+    /** The memory limit for replies that wait for earlier replies, split evenly among branches. */
     private static final long HELD_BYTES_MAX = 2 << 20;
 
     /** The estimated heap size of a branch without its requests. */
@@ -30,7 +30,10 @@ public final class Fanout {
     private int blockedBranches;
     private int parkedBranches;
 
-    /** Starts with an admitted request, which takes the client's transaction with it. */
+    /**
+     * Creates a fanout with its first request, which has already been checked. The client's open
+     * transaction, if any, moves to that request's branch.
+     */
     Fanout(Client client, Clients clients, Pending first, int shard) {
         this.client = client;
         this.clients = clients;
@@ -69,12 +72,12 @@ public final class Fanout {
                 : Math.min(HELD_BYTES_MAX, clients.limits().commandBytesMax() / 8) / byShard.size();
     }
 
-    /** Returns whether the client is ready for a reply, and the next one is that of a branch. */
+    /** Returns whether the given branch's reply is next in order, and the client has no backlog. */
     boolean awaits(Branch branch) {
         return branch.equals(order.peek()) && !client.hasBacklog();
     }
 
-    /** Takes a branch's next reply, and writes all that no longer wait for an earlier one. */
+    /** Receives a branch's next reply, and writes the replies that are now next in order. */
     void receive(Branch branch, byte[] source, int from, int count) {
         if (branch.equals(order.peek())) {
             write(source, from, count);
@@ -85,7 +88,7 @@ public final class Fanout {
         writeHeld();
     }
 
-    /** The same for a large reply. A branch produces one only when no other reply precedes it. */
+    /** Receives a branch's large reply, which must be the next reply in order. */
     void receive(Branch branch, LargeReply reply) {
         if (order.isEmpty()) {
             reply.cancel();
@@ -108,7 +111,8 @@ public final class Fanout {
     /** Sends what was written, and lets the client continue after the last reply. */
     void flush() {
         if (isOver) {
-            return; // the client may be in its next wait by now
+            // The fanout has ended. Do not call endWait, which might end an unrelated wait.
+            return;
         }
         client.output().flush();
         if (order.isEmpty()) {

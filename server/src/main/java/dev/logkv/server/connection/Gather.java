@@ -17,12 +17,12 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command on all keys that runs on several shards, one after the other, and its merged reply:
- * integers are added, arrays are joined, and the first string that is not null wins.
+ * Tracks a command, such as {@code DBSIZE}, that runs on several shards in sequence, and merges
+ * their replies. Integers are added, arrays are joined, and the first string that is not null wins.
  *
- * <p>For a command on the function libraries, the shards' replies must be equal instead. It
- * continues after a shard has refused it, so that repeating it reaches the shards that it has
- * missed.
+ * <p>For a command on the function libraries, the shards' replies must be equal instead. Such a
+ * command continues after one shard's error, so that retrying a partly applied command reaches the
+ * remaining shards.
  */
 public final class Gather {
     /** The heap overhead of an element, which also covers its framing in the reply. */
@@ -35,14 +35,14 @@ public final class Gather {
     private final long bytesMax;
     private final int clusterShards;
 
-    /** A slot of each shard that is still to come. */
+    /** The remaining shards, each identified by one of its hash slots. */
     private final ArrayDeque<Integer> slots;
 
     private final List<byte[]> elements = new ArrayList<>();
     private long bytes;
     private long sum;
 
-    /** The shards whose arrays are too large to collect. */
+    /** Deferred reads for the shards whose array replies are too large to buffer. */
     private final List<DeferredRead> deferred = new ArrayList<>();
 
     private ReplyReader.Type type = ReplyReader.Type.NIL;
@@ -53,7 +53,7 @@ public final class Gather {
     /** The first shard's reply to a command on the libraries. */
     private byte @Nullable [] common;
 
-    /** The shards come in a random order, for the sake of {@code RANDOMKEY}. */
+    /** Creates a gather that visits the shards in random order, as {@code RANDOMKEY} requires. */
     public Gather(
             Command command,
             List<Integer> slots,
@@ -82,7 +82,7 @@ public final class Gather {
         return slots.isEmpty();
     }
 
-    /** Returns the heap size of what it has collected. */
+    /** Returns the heap size of the replies collected so far. */
     long bytes() {
         return bytes;
     }
@@ -92,13 +92,16 @@ public final class Gather {
         return slots.element();
     }
 
-    /** Takes the next shard's read, whose encoded reply is then empty. */
+    /** Adds the current shard's reply as a deferred read. {@link #add} then gets an empty reply. */
     void defer(DeferredRead read) {
         deferred.add(read);
         bytes += read.bytes();
     }
 
-    /** Returns the merged reply if some shard's is deferred, or else null. The caller closes it. */
+    /**
+     * Returns the merged reply as a deferred read, which the caller must close, or null if no
+     * shard's reply was deferred.
+     */
     @Nullable DeferredRead takeDeferred() {
         List<DeferredRead> reads = List.copyOf(deferred);
         deferred.clear();
@@ -151,7 +154,7 @@ public final class Gather {
         if (wrote && !reason.startsWith("UNKNOWN")) {
             error = PARTIAL;
         } else if (reason.startsWith("MOVED")) {
-            // The other node would answer for other shards.
+            // Do not redirect: the other node would run the command on a different set of shards.
             error = "TRYAGAIN the command was not applied: a shard has changed its leader";
         } else {
             error = reason;

@@ -2,15 +2,18 @@ package dev.logkv.server.connection;
 
 import java.util.function.Consumer;
 
-/** A lane, as its clients know it. A lane owns a client while it has work or output for it. */
+/**
+ * The clients' view of a <i>lane</i>, the serial executor of one store. A lane owns a client while
+ * the client has requests, jobs or unsent replies there.
+ */
 public interface Owner {
 
-    /** Queues an idle client for a turn. */
+    /** Queues an idle client, so that the lane runs its next requests. */
     void enqueue(Client client);
 
     /** Runs a job for a client between two commands, before any further request. */
     void submit(Client client, Consumer<Outbox> job);
 
-    /** Returns whether this is a replica that did not lead its shard when its last round began. */
+    /** Returns whether the lane's replica was a follower when its last batch of commands began. */
     boolean isFollower();
 }

@@ -9,7 +9,10 @@ public final class Retry {
     /** The thread on which a single-shard request must run. It only changes to a later constant. */
     public enum Place {
         ANY,
-        /** On the event loop, if one commit suffices. The writes exceed a shard thread's memory. */
+        /**
+         * On the event loop, because the writes exceed a shard thread's memory limit. Applies only
+         * if the writes fit into one commit.
+         */
         LOOP_IF_SMALL,
         /** On a shard thread, because the event loop must not wait for several commits. */
         THREAD,

@@ -5,22 +5,22 @@ import dev.logkv.server.command.Flag;
 import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
-/** How one client has turned on client-side caching. */
+/** One client's {@code CLIENT TRACKING} options and state, for client-side caching. */
 public final class Tracker {
 
-    /** The keys of whose changes a client is told. */
+    /** Selects the keys for which a client receives invalidation messages. */
     public enum Mode {
-        /** Those that it has read. */
+        /** The keys that the client has read. */
         DEFAULT,
-        /** Those that it has read after {@code CLIENT CACHING YES}. */
+        /** The keys that the client has read directly after {@code CLIENT CACHING YES}. */
         OPTIN,
-        /** Those that it has read, except after {@code CLIENT CACHING NO}. */
+        /** The keys that the client has read, except directly after {@code CLIENT CACHING NO}. */
         OPTOUT,
-        /** All that have one of its prefixes. */
+        /** All keys that start with one of the client's prefixes. */
         BCAST
     }
 
-    /** The redirection of a client that gets its own messages. */
+    /** The {@link #redirect()} value of a client that receives its invalidations itself. */
     public static final long NO_REDIRECT = 0;
 
     private final Mode mode;
@@ -33,8 +33,8 @@ public final class Tracker {
     /**
      * Creates a tracker.
      *
-     * @param prefixes with one character per byte. The set passes from one tracker of a client to
-     *     the next, and the node's tracking changes it
+     * @param prefixes the key prefixes for {@code BCAST}, with one character per byte. The set is
+     *     not copied: a client's successive trackers share it, and {@code Tracking} modifies it
      * @param redirect the id of the client that gets the messages, or {@link #NO_REDIRECT}
      * @param noLoop whether the client is not told of its own changes
      */
@@ -76,9 +76,10 @@ public final class Tracker {
     }
 
     /**
-     * Ends the effect of {@code CLIENT CACHING}, which outlasts other {@code CLIENT} commands.
+     * Clears the effect of {@code CLIENT CACHING} at the start of a request, unless the previous
+     * command has {@link Flag#KEEPS_CACHING}.
      *
-     * @param previous the command of the request before the one that starts, if it had one
+     * @param previous the previous request's command, or null
      */
     void beginRequest(@Nullable Command previous) {
         overridden &= previous != null && previous.has(Flag.KEEPS_CACHING);

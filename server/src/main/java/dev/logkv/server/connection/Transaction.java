@@ -16,15 +16,15 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The commands that a client has queued since {@code MULTI}. Those of a long transaction are
- * packed, because a short command takes several times its length as arrays.
+ * The commands that a client has queued since {@code MULTI}. A long transaction is packed into
+ * large byte arrays, because one array per argument multiplies the memory of short commands.
  */
 public final class Transaction implements Iterable<Transaction.Queued> {
     /** A queued command, whose arity has been checked. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Queued(Command command, byte[][] request) {}
 
-    /** Some commands. Each request is the number of its arguments, and each with its length. */
+    /** Packed commands. Each request is an argument count, then length-prefixed arguments. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Pack(List<Command> commands, byte[] requests) {}
 
@@ -74,7 +74,7 @@ public final class Transaction implements Iterable<Transaction.Queued> {
         return size;
     }
 
-    /** Returns whether it has a command of some kind. */
+    /** Returns whether any queued command matches the predicate. */
     public boolean has(Predicate<Command> kind) {
         for (Command command : kinds) {
             if (kind.test(command)) {
@@ -101,7 +101,7 @@ public final class Transaction implements Iterable<Transaction.Queued> {
     /**
      * Queues a command.
      *
-     * @throws CommandException if the queue would exceed a size
+     * @throws CommandException if the queue would exceed {@code bytesMax}
      */
     public void add(Command command, byte[][] request, long bytesMax) {
         if (failed) {

@@ -3,18 +3,18 @@ package dev.logkv.server.connection;
 /** The server's end of a connection. All calls but {@link #remoteAddress} are on the event loop. */
 public interface Transport {
 
-    /** What a transport reports to: a {@link Client}, or a relay to one on another thread. */
+    /** The listener for a transport's events: a {@link Client}, or a relay to another thread. */
     interface Receiver {
         /** Receives input, and takes ownership of the array. */
         void received(byte[] bytes);
 
-        /** Learns that no more input will come. The requests that have arrived still run. */
+        /** Called when no more input will come. The requests that have arrived still run. */
         void inputEnded();
 
-        /** Learns that the transport has sent or discarded some output. */
+        /** Called when the transport has sent or discarded some output. */
         void sent(long bytes);
 
-        /** Learns that the connection is closed. */
+        /** Called when the connection is closed. */
         void closed();
     }
 
@@ -27,8 +27,8 @@ public interface Transport {
     void flush();
 
     /**
-     * Reports the output that another thread has sent, after waiting for that thread but not for
-     * the peer. Returns whether there was any.
+     * Waits for the connection's I/O thread, if any, and reports the bytes that it has sent to the
+     * receiver. Never waits for the peer. Returns whether any bytes were reported.
      */
     default boolean catchUp() {
         return false;

@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** The keys that one client watches, and whether any has changed. Their lanes report to it. */
+/** The keys that one client watches with {@code WATCH}, and whether any has changed. */
 public final class WatchedKeys {
 
     /**
      * @param existed whether the key existed when it was watched
-     * @param release makes the key's lane stop reporting it
+     * @param release unregisters the watch from the key's store
      */
     private record Watch(boolean existed, Runnable release) {}
 
@@ -27,7 +27,7 @@ public final class WatchedKeys {
     /**
      * Adds a key, and returns whether it is new.
      *
-     * @param deadline the key's deadline, whose passing also counts as a change
+     * @param deadline the key's expiry time; expiring also counts as a change
      */
     public boolean add(Key key, boolean exists, long deadline, Runnable release) {
         if (watches.putIfAbsent(key, new Watch(exists, release)) != null) {
@@ -44,7 +44,7 @@ public final class WatchedKeys {
         return watches.keySet();
     }
 
-    /** Returns whether nothing here can make a transaction fail. */
+    /** Returns whether no key is watched and no change has been recorded. */
     public boolean isClear() {
         return watches.isEmpty() && !isDirty;
     }
@@ -59,7 +59,10 @@ public final class WatchedKeys {
         isDirty = true;
     }
 
-    /** A flush or a swap changes a key that existed before it or exists after it. */
+    /**
+     * Handles a flush or swap of a watched key's database. The key counts as changed if it existed
+     * when it was watched, or exists now.
+     */
     public void replaced(Key key, boolean exists) {
         isDirty |= exists || Objects.requireNonNull(watches.get(key)).existed();
     }

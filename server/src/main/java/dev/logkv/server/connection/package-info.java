@@ -1,8 +1,8 @@
 /**
- * Connections: what a client has sent, what it is doing, and what it may be told. Everything here
- * is confined to the event loop. A shard thread gets a copy of the session, and reads only the
- * address of the client. This package knows lanes only as an {@link
- * dev.logkv.server.connection.Owner}, and routing only as an {@link
+ * Connections: what a client has sent, what it is doing, and which replies may be sent to it.
+ * Everything here is confined to the event loop. A shard thread gets a copy of the session, and
+ * reads only the address of the client. This package knows lanes (the serial executors of stores)
+ * only as an {@link dev.logkv.server.connection.Owner}, and routing only as an {@link
  * dev.logkv.server.connection.Intake}.
  *
  * <p><b>Order.</b> RESP has no request ids, so a client's replies must leave in the order of its
@@ -21,10 +21,11 @@
  *
  * <p><b>Waiting.</b> A request that cannot finish now puts its client into {@link
  * dev.logkv.server.connection.ClientState.Waiting}. If the request has not run, the client keeps it
- * as pending, and it is admitted again when the wait ends. The state carries the action that makes
- * the waited-for class forget the client, so a disconnect needs no list of those classes. A new
- * kind of wait needs only a new reason. A client that only waits for the disk is not blocked: it is
- * slowed down like a running one, instead of being read up to its limit.
+ * as pending, and it is admitted again when the wait ends. The state carries the action that
+ * unregisters the waiting client, so a disconnect handles all kinds of wait alike. A new kind of
+ * wait needs only a new reason. A client that only waits for the disk is not blocked: its socket
+ * gets the same backpressure as a running client's, whereas a blocked client is read up to its
+ * memory limit.
  *
  * <p><b>Why a reply may leave.</b> Commands read the writes of earlier commands of their round,
  * which are not committed yet. The outbox therefore holds all output of a round until its commit
@@ -36,7 +37,7 @@
  * server retain: unparsed bytes, a pending request, a transaction, watches, subscriptions and
  * unread output. A client past its own limit is disconnected. Before the limit for all is reached,
  * large requests wait in the {@code InputQueue}, and large replies in the {@link
- * dev.logkv.server.connection.OutputQueue}. If it is passed all the same, the largest client is
+ * dev.logkv.server.connection.OutputQueue}. If that limit is still exceeded, the largest client is
  * disconnected, starting with the unauthenticated ones and ending with those that set {@code
  * NO-EVICT}. Otherwise an {@link OutOfMemoryError} would pick the victim.
  */

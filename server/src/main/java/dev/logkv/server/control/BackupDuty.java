@@ -15,17 +15,21 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a replica's backup what the topology says about its shard. The replica that backs a shard
- * up keeps that duty, because any other would have to upload its own files. It is replaced if it
- * declines, or has been down or failing for about as long as such an upload takes. The repository
- * fences writers off, so replicas that disagree about the successor do no harm. Thread-safe.
+ * Decides from the cluster topology whether this replica should back up its shard. The replica that
+ * currently uploads, the <i>writer</i>, keeps that duty, because another replica would have to
+ * upload all its own files first. The writer is replaced if it gives up the duty, or has been down
+ * or failing for about as long as a full upload takes. The repository fences off old writers, so
+ * replicas may safely disagree about the successor. Thread-safe.
  */
 final class BackupDuty implements ContinuousBackup.Replica {
     private static final long UPLOAD_BYTES_PER_SECOND = 10 << 20;
     private static final long GRACE_SECONDS_MIN = 10;
     private static final long GRACE_SECONDS_MAX = 600;
 
-    /** A longer time between observations is a pause of this node, and not another's absence. */
+    /**
+     * The cap on the time counted between two observations, so that a pause of this node is not
+     * mistaken for the writer's absence.
+     */
     private static final long STEP_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private static final Duration NEVER_CURRENT = Duration.ofDays(1);
@@ -40,7 +44,7 @@ final class BackupDuty implements ContinuousBackup.Replica {
     /** How long no replica has worked on the backup although there was a leader. */
     private long idleNanos;
 
-    /** How long the writer has been reporting that it does not continue. */
+    /** How long the writer has been reporting that it has given up the duty. */
     private long declinedNanos;
 
     private Topology topology;
@@ -53,7 +57,8 @@ final class BackupDuty implements ContinuousBackup.Replica {
     /**
      * Creates the duty.
      *
-     * @param parent empty unless this node has seen a split make the shard
+     * @param parent the shard from which this shard was split, or empty if this node did not see
+     *     the split
      */
     BackupDuty(
             int index,
@@ -72,7 +77,11 @@ final class BackupDuty implements ContinuousBackup.Replica {
         observedNanos = createdNanos;
     }
 
-    /** Takes in the current topology, and whether this node backs the {@link #parent} up. */
+    /**
+     * Updates the timers from the current topology.
+     *
+     * @param hasParent whether this node backs up the {@link #parent} shard
+     */
     synchronized void observe(Topology current, boolean hasParent) {
         topology = current;
         backsUpParent = hasParent;
@@ -83,13 +92,17 @@ final class BackupDuty implements ContinuousBackup.Replica {
         if (isIdle) {
             idleNanos += step;
         } else if (!shard().lacksBackup() || copyOf(writer).filter(this::works).isPresent()) {
-            idleNanos = 0; // but not for another's attempt to take over, which may fail again
+            // Reset only if the backup is healthy or its writer is working. Another replica's
+            // takeover attempt does not count, because it may fail.
+            idleNanos = 0;
         }
         declinedNanos =
                 isIdle && copyOf(writer).filter(BackupDuty::declines).isPresent()
                         ? declinedNanos + step
                         : 0;
-        if (isUnable()) { // after an outage of the repository, the writer gets the first chance
+        // Keep the idle time below the grace period while this replica cannot back up either, so
+        // that the writer can resume first after a repository outage.
+        if (isUnable()) {
             idleNanos =
                     Math.min(
                             idleNanos,
@@ -101,7 +114,7 @@ final class BackupDuty implements ContinuousBackup.Replica {
         }
     }
 
-    /** Returns how long this replica has seen no other work on the backup. */
+    /** Returns how long no replica has been seen working on the backup. */
     synchronized Duration idleTime() {
         return Duration.ofNanos(idleNanos);
     }
@@ -132,7 +145,8 @@ final class BackupDuty implements ContinuousBackup.Replica {
     @Override
     public synchronized boolean replaces(@Nullable UUID other) {
         if (other == null) {
-            // After a split, the parent's writer has the files that the repository has already.
+            // The shard has no usable writer. After a split, prefer the parent shard's writer,
+            // whose files are already in the repository.
             long ageSeconds = TimeUnit.NANOSECONDS.toSeconds(nanos.getAsLong() - createdNanos);
             boolean leads = topology.self().equals(shard().leader());
             // A replica that fails keeps trying, so that it keeps reporting its error.
@@ -149,8 +163,9 @@ final class BackupDuty implements ContinuousBackup.Replica {
     }
 
     /**
-     * Prefers the later {@link BackupState}, so that a node with another repository comes last, and
-     * then the leader.
+     * Returns whether this replica is the best candidate to become the writer. The highest {@link
+     * BackupState} wins, which ranks a node with a different repository last. Ties go to the
+     * leader.
      */
     private boolean isSuccessor() {
         return shard().copies().stream()
@@ -168,7 +183,11 @@ final class BackupDuty implements ContinuousBackup.Replica {
         return Math.clamp(bytes / UPLOAD_BYTES_PER_SECOND, GRACE_SECONDS_MIN, GRACE_SECONDS_MAX);
     }
 
-    /** This replica's own takeover does not count, since it asks again before it claims. */
+    /**
+     * Returns whether a replica is working on the backup. This replica's own unfinished takeover
+     * does not count, because {@link #replaces} is called again before the claim, and must stay
+     * true.
+     */
     private boolean works(Topology.Copy copy) {
         return copy.isCurrent()
                 && switch (copy.backup()) {
@@ -179,7 +198,10 @@ final class BackupDuty implements ContinuousBackup.Replica {
                 };
     }
 
-    /** A writer that receives a snapshot loses its files, and with them its advantage. */
+    /**
+     * Returns whether the writer has given up the duty. Receiving a Raft snapshot counts too,
+     * because the snapshot replaces the files that the writer has uploaded.
+     */
     private static boolean declines(Topology.Copy copy) {
         return copy.snapshotBytes() > 0
                 || switch (copy.backup()) {

@@ -101,7 +101,10 @@ public final class CompactionCommands {
         }
     }
 
-    /** Only commands start compactions, so the id cannot change between the two calls. */
+    /**
+     * Cancels the active compaction, unless the request gives another id. The id check cannot race
+     * with a new compaction, because only commands start compactions.
+     */
     private void cancel(Call call) {
         if (call.count() > 3) {
             throw CommandException.subcommandSyntax(call.request());

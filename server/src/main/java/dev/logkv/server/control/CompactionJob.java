@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * One manual compaction of a server's stores, one after another. Thread-safe.
  *
  * <p>A node's replicas can be closed at any time, so the stores are listed again after each one.
- * The job ends when all current stores have had their turn. It thus skips a replica that has moved
+ * The job ends when all current stores have been visited. It thus skips a replica that has moved
  * away, and starts over on one that was rebuilt, whose files come from another node. A failure of
- * one store does not keep the others from their turn.
+ * one store does not stop the compaction of the other stores.
  */
 final class CompactionJob implements Runnable {
     /**
@@ -73,7 +73,7 @@ final class CompactionJob implements Runnable {
         log(status().state().label());
     }
 
-    /** The log is the operator's record of an erasure. */
+    /** Logs a job event, so that operators have a record of when deleted data was erased. */
     private void log(String event) {
         LOG.log(System.Logger.Level.INFO, "manual compaction " + id + ": " + event);
     }
@@ -83,7 +83,7 @@ final class CompactionJob implements Runnable {
         return end(State.CANCELLED);
     }
 
-    /** Stores that have not had their turn are assumed to be like the others. */
+    /** Returns the progress. The total assumes that unvisited stores are of average size. */
     synchronized CompactionStatus status() {
         int begun = Math.min(storesDone + (state == State.WAITING ? 0 : 1), storesTotal);
         return new CompactionStatus(
@@ -120,7 +120,7 @@ final class CompactionJob implements Runnable {
         }
     }
 
-    /** Returns false if the store has nothing in the scope. */
+    /** Compacts one store. Returns false if the store has nothing in the scope. */
     private boolean compact(LogKV store) {
         try {
             List<Consumer<ProgressListener>> steps = scope.steps(store);
@@ -132,7 +132,7 @@ final class CompactionJob implements Runnable {
             return !steps.isEmpty();
         } catch (RuntimeException e) {
             checkActive();
-            // A replica is unlisted before its store is closed.
+            // Ignore the failure if the replica was closed. A closed store is never listed.
             if (targets.get().open().contains(store)) {
                 fail(e);
             }
@@ -140,7 +140,10 @@ final class CompactionJob implements Runnable {
         }
     }
 
-    /** Returns the listener of the next step. What an earlier one has left undone is dropped. */
+    /**
+     * Returns the progress listener for the next step. Bytes that earlier steps announced but did
+     * not process are dropped from the total.
+     */
     private synchronized ProgressListener nextListener() {
         checkActive();
         long before = doneBytes;

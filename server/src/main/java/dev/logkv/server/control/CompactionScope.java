@@ -20,7 +20,7 @@ sealed interface CompactionScope {
     /** Returns the compactions to run on a store; none if it lacks the buckets. */
     List<Consumer<ProgressListener>> steps(LogKV store);
 
-    /** The whole store. Only this scope erases and verifies. */
+    /** The whole store. Only this scope guarantees to erase deleted data and verify the files. */
     record All() implements CompactionScope {
         @Override
         public String label() {
@@ -63,7 +63,10 @@ sealed interface CompactionScope {
         }
     }
 
-    /** Never creates the bucket, because only replication may write to a replica. */
+    /**
+     * Returns the step that compacts a bucket's range, or no step if the bucket is missing. The
+     * bucket is never created, because only replication may write to a replica.
+     */
     private static Stream<Consumer<ProgressListener>> step(LogKV store, String name, Range range) {
         Bucket bucket = store.findBucket(name);
         return bucket == null

@@ -30,7 +30,7 @@ public record CompactionStatus(
         /** No compaction has been started. */
         NONE,
         RUNNING,
-        /** Only replicas remain that are being restarted or copied. */
+        /** The job is waiting for its remaining replicas, which are being restarted or copied. */
         WAITING,
         DONE,
         FAILED,

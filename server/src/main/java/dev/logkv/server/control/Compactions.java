@@ -20,7 +20,7 @@ public final class Compactions implements AutoCloseable {
     private final Stores stores;
     private final @Nullable Cluster cluster;
 
-    /** The first job starts the thread. */
+    /** Runs the jobs. Its thread starts with the first job. */
     private final ExecutorService worker =
             Executors.newSingleThreadExecutor(
                     Thread.ofPlatform().name("logkv-manual-compaction").daemon().factory());
@@ -45,7 +45,10 @@ public final class Compactions implements AutoCloseable {
         return last != null && last.cancel();
     }
 
-    /** Cancels the active compaction and waits for the thread. No command may run any longer. */
+    /**
+     * Cancels the active compaction and waits for the thread. Must be called after the last command
+     * has run.
+     */
     @Override
     public void close() {
         cancel();
@@ -53,10 +56,11 @@ public final class Compactions implements AutoCloseable {
     }
 
     /**
-     * Starts a compaction for the running command, and returns its id. It begins after the round's
-     * commit, so that it covers the deletions that precede the command in a pipeline.
+     * Starts a compaction for the running command, and returns its id. It begins after the pending
+     * writes have been committed, so that it covers the deletions that precede the command in a
+     * pipeline.
      *
-     * @throws CommandException if one is active, or inside a transaction
+     * @throws CommandException if a compaction is active, or inside a transaction
      */
     synchronized long start(Call call, CompactionScope scope) {
         CompactionStatus status = status();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param cluster null for a standalone server
  * @param sentinelName null unless the node serves Sentinel clients
  * @param address returns the address on which the server listens
- * @param ioThreads the threads for sockets, including the server's loop
+ * @param ioThreads the number of socket I/O threads, including the event loop
  * @param portSettings the fixed parameters of {@code CONFIG} about sockets and TLS
  */
 public record Deployment(

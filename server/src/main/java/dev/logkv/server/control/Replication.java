@@ -31,7 +31,8 @@ public record Replication(
         Member self = roles.self();
         Shard first = roles.topology().shards().getFirst();
         if (!deployment.redirects() && !roles.topology().self().equals(first.leader())) {
-            // Sentinel clients take the role as proof, so a stand-in is no master.
+            // Sentinel clients trust ROLE to identify the leader. Report any other node as a
+            // replica, even if Roles lists it as the master of a leaderless shard.
             return new Replication(
                     roles.master(first).address(),
                     first.leader() != null && roles.isOnline(self),
@@ -81,7 +82,7 @@ public record Replication(
         }
     }
 
-    /** Writes the section of {@code INFO}. */
+    /** Writes the replication section of {@code INFO}. */
     public void writeInfo(Report report) {
         report.add("role", master == null ? "master" : "slave");
         if (master != null) {

@@ -15,8 +15,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code SHUTDOWN}. It only asks the program that runs the server to close it, which is the same
- * orderly stop with any options.
+ * Implements {@code SHUTDOWN} by asking the host program to close the server. The stop is always
+ * orderly: options such as {@code NOSAVE} are accepted but have no effect.
  */
 public final class ShutdownCommand {
     private static final System.Logger LOG = System.getLogger(ShutdownCommand.class.getName());

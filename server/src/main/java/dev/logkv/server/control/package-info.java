@@ -1,10 +1,10 @@
 /**
- * How a server is deployed, and what runs beside its lanes: backups, manual compactions and the
- * shutdown.
+ * How a server is deployed, and what runs beside its lanes (the serial executors of commands):
+ * backups, manual compactions and the shutdown.
  *
  * <p>The subpackages have the commands that work on a connection or on the server itself. They run
- * on the event loop, in whichever lane routing has chosen, so one that changes shared state must
- * not assume a lane.
+ * on the event loop, in whichever lane routing has chosen, so a command that changes shared state
+ * must work in any lane.
  *
  * <p>A savepoint undoes writes and events, but not the server's own state, and any of these
  * commands may be part of a transaction that fails later. A handler therefore chooses one of three

@@ -23,18 +23,20 @@ public final class Diagnosis {
     /** The number of replicas that a shard has if there are enough nodes. */
     public static final int REPLICAS = 3;
 
-    /** Half the offset at which a node stops leading. */
+    /** The clock offset that causes a warning: half the offset at which a node stops leading. */
     private static final long CLOCK_OFFSET_MILLIS_MAX = 1_000;
 
     private static final long HEADROOM_BYTES_MIN = 1L << 30;
     private static final int SHARDS_NAMED = 8;
 
-    /** A copy of a larger shard takes more than about ten minutes at 1 Gbit/s. */
+    /**
+     * The shard size above which a split is advised. Copying it takes about 10 minutes at 1 Gbit/s.
+     */
     private static final long SHARD_GIB_MAX = 64;
 
     /** The summary of the warnings. */
     public enum Verdict {
-        /** Any one node may stop. */
+        /** The cluster can lose any single node without an outage. */
         HEALTHY,
         /** All shards have a leader, but there are warnings. */
         DEGRADED,
@@ -97,7 +99,8 @@ public final class Diagnosis {
         if (count(Kind.LEADER) > 0) {
             return Verdict.UNAVAILABLE;
         }
-        // A missing backup is no reason to hold up a rolling restart, which may be its remedy.
+        // Backup warnings still count as healthy, so that they do not block a rolling restart,
+        // which may be needed to fix the backup.
         return warnings.stream().allMatch(warning -> warning.kind() == Kind.BACKUP)
                 ? Verdict.HEALTHY
                 : Verdict.DEGRADED;
@@ -137,7 +140,10 @@ public final class Diagnosis {
         return warnings.stream().filter(warning -> warning.kind() == kind).count();
     }
 
-    /** Returns a member's offset from the median clock; the asked node's may be the wrong one. */
+    /**
+     * Returns a member's offset from the median of the members' clocks. The reporting node's clock
+     * is not the reference, because it may itself be wrong.
+     */
     public long clockOffsetMillis(Member member) {
         return member.clockOffsetMillis() - medianOffsetMillis;
     }
@@ -263,7 +269,10 @@ public final class Diagnosis {
         return member.isReachable() && !member.isStopping() && !member.hasHungDisk();
     }
 
-    /** Returns whether a shard counts on a node. It does not on a replica that has moved away. */
+    /**
+     * Returns whether a shard relies on a node. An unassigned learner, which remains after a
+     * replica has moved away, does not count.
+     */
     private static boolean counts(Shard shard, String id) {
         return shard.assigned().contains(id)
                 || copiesOn(shard, id).anyMatch(copy -> copy.role() != Role.LEARNER);

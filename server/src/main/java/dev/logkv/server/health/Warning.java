@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /** A problem of a cluster. Programs use its kind; the text is for the operator. */
 public record Warning(Kind kind, String text) {
-    /** The labels are part of {@code CLUSTER STATUS} and of the meters: never rename. */
+    /** The warning's category. Never rename: labels appear in CLUSTER STATUS and in metrics. */
     public enum Kind {
         LEADER,
         UNREACHABLE,
@@ -23,7 +23,7 @@ public record Warning(Kind kind, String text) {
             return name().toLowerCase(Locale.ROOT);
         }
 
-        /** Returns whether it can keep a replica or a leader from moving. */
+        /** Returns whether this problem can keep a replica or a leader from moving. */
         public boolean isObstacle() {
             return this != BEHIND && this != REPLICAS && this != ZONE && this != BACKUP;
         }

@@ -15,7 +15,7 @@ final class Assets {
     /** Where the build unpacks uPlot's WebJar. The version is that of the module's POM. */
     private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/dist/";
 
-    /** Resource names by path. No part of a request becomes part of a name. */
+    /** Maps URL paths to resource names. The map is fixed, which rules out path traversal. */
     private static final Map<String, String> RESOURCES =
             Map.of(
                     "/assets/icon.svg", "page/icon.svg",
@@ -41,7 +41,7 @@ final class Assets {
         return read("page/index.html");
     }
 
-    /** Returns the file at a path as a function of the query, or null if there is none. */
+    /** Returns a handler that serves the asset at a URL path, or null if the path is unknown. */
     static @Nullable Function<String, Page> find(String path) {
         String resource = RESOURCES.get(path);
         return resource == null ? null : _ -> read(resource);

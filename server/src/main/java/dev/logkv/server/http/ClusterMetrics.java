@@ -22,7 +22,7 @@ final class ClusterMetrics implements AutoCloseable {
     private final Cluster cluster;
     private final Map<Replica, StoreMetrics> bound = new HashMap<>();
 
-    // As of the last update, so that the gauges of one scrape agree.
+    // Both are captured by update(), so that the gauges of one scrape are consistent.
     private Topology current;
     private Diagnosis diagnosis;
 
@@ -63,8 +63,8 @@ final class ClusterMetrics implements AutoCloseable {
     }
 
     /**
-     * Prepares a scrape: reads the topology, and makes the replicas' meters those of the given
-     * ones.
+     * Prepares a scrape: reads the topology, registers meters for new replicas, and removes the
+     * meters of departed replicas.
      */
     void update(List<Replica> replicas) {
         current = cluster.topology();
@@ -80,7 +80,7 @@ final class ClusterMetrics implements AutoCloseable {
             try {
                 bound.computeIfAbsent(replica, _ -> StoreMetrics.of(registry, replica, cluster));
             } catch (IllegalStateException _) {
-                // It was just detached, and its store is closed.
+                // Skip a replica that has just been detached, and whose store is closed.
             }
         }
     }

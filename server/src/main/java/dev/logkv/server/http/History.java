@@ -11,16 +11,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The points of the charts, in a fixed amount of memory. Each range has its own resolution. Its
- * points are computed from joined histograms, so they are true percentiles and not means of
- * percentiles. Not thread-safe.
+ * Stores the data points of the status page's charts in a fixed amount of memory. Each {@link
+ * Range} has its own resolution. Coarse points are computed from merged histograms, so they are
+ * true percentiles, not averages of percentiles. Not thread-safe.
  */
 final class History {
 
     /** The time between two samples. */
     static final int SAMPLE_SECONDS = 2;
 
-    /** The length of {@link #recent}. */
+    /** The time span covered by {@link #recent}. */
     private static final int RECENT_SECONDS = 60;
 
     /** A time span that the charts can show, and the time between its points. */

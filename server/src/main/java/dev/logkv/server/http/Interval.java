@@ -5,7 +5,8 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * What happened in a span of time. A sample is the interval since the server's start. Immutable.
+ * The metrics of a time span. A <i>sample</i> is an interval that begins at the server's start.
+ * Immutable.
  *
  * @param startNanos a {@link System#nanoTime}, as is {@code endNanos}
  * @param values the growth of each counter and the peak of each gauge; absent ones are zero
@@ -29,8 +30,8 @@ record Interval(
     }
 
     /**
-     * Returns the interval between an earlier sample and this one. A counter that has shrunk, by
-     * {@code CONFIG RESETSTAT} or with a replica that has left, counts as unchanged.
+     * Returns the interval between an earlier sample and this one. A counter that has shrunk, after
+     * {@code CONFIG RESETSTAT} or the removal of a replica, counts as unchanged.
      */
     Interval since(Interval earlier) {
         var changes = new EnumMap<Quantity, Double>(Quantity.class);

@@ -9,14 +9,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Shows a client's bytes as text that cannot hide or reorder anything. Invalid UTF-8 and characters
- * without a glyph, which include the bidirectional controls, appear as {@code \xNN}, as {@code
- * redis-cli} reads them.
+ * Escapes untrusted bytes for display, so that they cannot hide or reorder the text around them.
+ * Invalid UTF-8 and characters without a glyph, which include the bidirectional controls, appear as
+ * {@code \xNN}, as {@code redis-cli} reads them.
  */
 final class Printable {
     private static final HexFormat ESCAPES = HexFormat.of().withPrefix("\\x");
 
-    /** Text that was cut inside a character has this many malformed bytes; binary data has more. */
+    /**
+     * Input with more malformed bytes than this is shown as binary. Truncating UTF-8 text within a
+     * character leaves at most this many.
+     */
     private static final int CUT_BYTES_MAX = 3;
 
     private Printable() {}

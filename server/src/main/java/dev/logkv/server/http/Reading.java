@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of a server, read without its event loop.
  *
- * @param stores of a standalone server, or of a node's replicas
+ * @param stores the statistics of a standalone server's store, or of a node's replicas
  * @param topology null for a standalone server
  */
 record Reading(Statistics statistics, List<Stats> stores, @Nullable Topology topology) {

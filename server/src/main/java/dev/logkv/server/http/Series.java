@@ -5,7 +5,7 @@ import java.util.function.ToDoubleFunction;
 
 /**
  * A line of a chart: one value for each {@link Interval}, or NaN. Its name in lower case is its
- * member in {@code /status.json}. Times are in seconds, sizes in bytes, and rates per second.
+ * JSON key in {@code /status.json}. Times are in seconds, sizes in bytes, and rates per second.
  */
 enum Series {
     COMMANDS(Quantity.COMMANDS),

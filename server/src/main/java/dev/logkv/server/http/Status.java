@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param problems why requests fail
  * @param warnings what needs attention although requests succeed
- * @param lastMinute null just after the start
- * @param points those of the range, oldest first
+ * @param lastMinute the last minute's metrics, or null just after the server's start
+ * @param points the chart points of {@code range}, oldest first
  */
 record Status(
         Server server,
@@ -27,12 +27,13 @@ record Status(
         Backups.@Nullable Summary backup) {
 
     /**
-     * The basic facts.
+     * General information about the server.
      *
      * @param address where it listens for Redis clients
      * @param syncs whether a standalone server fsyncs writes before their replies
-     * @param keys in all databases or replicas; -1 if unknown
-     * @param headroomBytes {@link Long#MAX_VALUE} if the disk has no known limit
+     * @param keys the number of keys in all databases or replicas; -1 if unknown
+     * @param headroomBytes the disk space left for writes, or {@link Long#MAX_VALUE} if the disk
+     *     has no known limit
      */
     record Server(
             String version,

@@ -90,7 +90,10 @@ final class StatusJson {
         }
     }
 
-    /** Times derive from the monotonic clock, so they ascend even if the system clock jumps. */
+    /**
+     * Writes the chart data. Times derive from the monotonic clock, so they ascend even if the
+     * system clock jumps.
+     */
     private void history(Status status) {
         long millis = System.currentTimeMillis();
         long nanos = System.nanoTime();

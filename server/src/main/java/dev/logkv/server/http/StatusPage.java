@@ -147,7 +147,10 @@ final class StatusPage {
         }
     }
 
-    /** Returns the number of keys in the stores. If it is unreadable, adds why and returns -1. */
+    /**
+     * Returns the number of keys in the stores. If a store is unreadable, adds the reason to {@code
+     * problems} and returns -1.
+     */
     private long countKeys(List<String> problems) {
         try {
             return Reading.ofEachStore(deployment.stores(), StatusPage::keysOf).stream()

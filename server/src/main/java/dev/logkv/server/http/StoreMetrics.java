@@ -36,7 +36,7 @@ final class StoreMetrics implements AutoCloseable {
                 "Bytes that can be written before the disk is full");
     }
 
-    /** Registers the meters of a replica's store, and those of its place in the shard. */
+    /** Registers the meters of a replica's store, and gauges for its leadership, term and lag. */
     static StoreMetrics of(MeterRegistry registry, Replica replica, Cluster cluster) {
         int index = replica.shard();
         var metrics =

@@ -12,10 +12,10 @@ import java.util.Locale;
 /** Finds what needs an operator's attention although the {@link Health} check passes. */
 final class Warnings {
 
-    /** Shorter stalls and delays occur in normal operation. */
+    /** The shortest stall or delay that causes a warning. Shorter waits are normal. */
     private static final double WAIT_SECONDS_MIN = 1;
 
-    /** The headroom is low below this fraction of the stores' size. */
+    /** A warning appears if the disk space left is below this fraction of the stores' size. */
     private static final double HEADROOM_FRACTION_MIN = 0.1;
 
     private Warnings() {}
@@ -49,7 +49,7 @@ final class Warnings {
         return warnings;
     }
 
-    /** Omits missing leaders, which {@link Health} reports. */
+    /** Returns the cluster's warnings, except for missing leaders, which {@link Health} reports. */
     static List<String> ofCluster(Topology topology) {
         return new Diagnosis(topology)
                 .warnings().stream()

@@ -13,15 +13,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the keys of some slots in database 0 while commands change them. Another thread counts a
- * snapshot, and the commands add up their changes since then. That sum is an entry of the store, so
- * it is undone with a command. Not thread-safe.
+ * Counts the keys in a slot range of database 0 while commands keep running. A background thread
+ * counts the keys in a snapshot, and commands add their changes since that snapshot to a delta. The
+ * delta is an ordinary store entry, so rolling back a command also rolls back its contribution. Not
+ * thread-safe.
  */
 public final class Census {
     /** The number of entries that one {@link #advance} reads. */
     private static final int STEP_ENTRIES = 1 << 16;
 
-    /** On disk: never change. */
+    /** The key of the delta's entry. Part of the disk format: never change. */
     private static final byte[] CHANGES_KEY = Text.bytes("census");
 
     private static final Counts ONE_KEY = new Counts(1, 0, 0);
@@ -35,7 +36,8 @@ public final class Census {
     private Counts counted = Counts.ZERO;
 
     /**
-     * Begins a census, as the first write of a round. It is void if that round fails.
+     * Begins a census. Must be called before any other write of a round (a batch of commands that
+     * commit together). If that round's commit fails, the census is invalid.
      *
      * @param snapshot a new overlay of the same store
      */
@@ -57,7 +59,7 @@ public final class Census {
         keyspace.setCounted(slots);
     }
 
-    /** Ends a census in a keyspace, which gets these counts for database 0. */
+    /** Stores the final counts of database 0 in a keyspace, and deletes the delta. */
     public static void conclude(Keyspace keyspace, Counts counts) {
         keyspace.database(0).setCounts(counts);
         state(keyspace).delete(CHANGES_KEY);
@@ -88,7 +90,10 @@ public final class Census {
         return entries;
     }
 
-    /** Returns the current counts of a complete census, or null after a flush or a swap. */
+    /**
+     * Returns the current counts of a complete census, or null if a database flush or swap has
+     * invalidated it.
+     */
     public @Nullable Counts result() {
         byte[] changes = state(keyspace).get(CHANGES_KEY);
         return changes == null ? null : counted.plus(Counts.decode(changes));

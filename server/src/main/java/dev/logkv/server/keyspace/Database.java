@@ -177,7 +177,7 @@ public final class Database {
     /**
      * Visits the live keys from a cursor on, as {@linkplain Item headers}. Keys with equal
      * positions are visited together. Expired keys are skipped, not deleted, so that a scan of any
-     * length fits into one round.
+     * length adds no writes to the commit.
      *
      * @param count how many entries to read
      * @param wanted selects names. The values of other keys are not read, unless the name is long
@@ -246,7 +246,7 @@ public final class Database {
 
     /** Deletes all keys, in a time that does not depend on their number. */
     public void flush() {
-        // After a repair of the store, the count may be wrong.
+        // Also look for entries, because after a repair of the store, the count may be wrong.
         if (counts().keys() != 0 || hasEntries()) {
             for (String name : BUCKETS) {
                 bucket(name).deleteRange(partitionRange());

@@ -13,7 +13,7 @@ public enum EvictionPolicy {
     VOLATILE_RANDOM,
     VOLATILE_TTL;
 
-    /** Throws {@link IllegalArgumentException} for a name that is not supported. */
+    /** Parses a policy name, or throws {@link IllegalArgumentException} if it is unsupported. */
     public static EvictionPolicy parse(String name) {
         String label = name.toLowerCase(Locale.ROOT);
         if (label.matches("(allkeys|volatile)-lfu")) {
@@ -36,7 +36,7 @@ public enum EvictionPolicy {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Returns whether it evicts only keys with a deadline. */
+    /** Returns whether this policy evicts only keys with an expiry time. */
     boolean isVolatile() {
         return this == VOLATILE_LRU || this == VOLATILE_RANDOM || this == VOLATILE_TTL;
     }

@@ -9,10 +9,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deadlines of a hash's fields: two indexes among its elements, by name and by deadline, and a
- * summary in the key's entry. The summary tells without a further read whether any field has
- * expired, or all. Fields are given by their {@linkplain Names#stored stored names}. The caller
- * saves the key after a change. Not thread-safe.
+ * The deadlines (expiry times) of a hash's fields. They are stored among the hash's {@link
+ * Elements} in two indexes, by name and by deadline, and summarized in the key's entry. The summary
+ * tells without a further read whether any or all fields have expired. Fields are given by their
+ * {@linkplain Names#stored stored names}. The caller saves the key after a change. Not thread-safe.
  */
 public final class FieldDeadlines {
     // The first byte of an element's key. On disk: never renumber.
@@ -22,7 +22,8 @@ public final class FieldDeadlines {
     /**
      * The number of fields with a deadline, at least 1, and the bounds of those deadlines.
      *
-     * @param isTight whether fields are known to have these two deadlines, as in a stored summary
+     * @param isTight whether {@code earliest} and {@code latest} are exact, not merely bounds.
+     *     Stored summaries are always exact
      */
     record Summary(long count, long earliest, long latest, boolean isTight) {
         static final int BYTES = 3 * Long.BYTES;
@@ -60,7 +61,10 @@ public final class FieldDeadlines {
         return stored == null ? Item.NO_DEADLINE : ByteBuffer.wrap(stored).getLong();
     }
 
-    /** Sets or removes the deadline of a field. A hash that gets one must not be inline. */
+    /**
+     * Sets or removes the deadline of a field. Setting a deadline requires a hash that is not
+     * {@linkplain Item#isInline inline}.
+     */
     public void set(byte[] name, long deadline) {
         long old = get(name);
         if (old != deadline && old != Item.NO_DEADLINE) {
@@ -71,7 +75,7 @@ public final class FieldDeadlines {
         }
     }
 
-    /** Counts the expired fields that have not been deleted, with one step for each. */
+    /** Counts the expired fields that have not been deleted, in time linear in their number. */
     public long countExpired() {
         long count = 0;
         try (Scan scan = scanExpired()) {
@@ -97,7 +101,9 @@ public final class FieldDeadlines {
                 proceeds = deleter.test(name);
             }
         }
-        tighten(); // also if nothing was found, because a repair of the store may have lost it
+        // Recompute the summary even if nothing was removed: a store repair may have lost the index
+        // entry of the earliest deadline.
+        tighten();
     }
 
     /** Returns the first deadline that has not passed, or {@link Item#NO_DEADLINE}. */
@@ -107,7 +113,10 @@ public final class FieldDeadlines {
                 : item.earliestFieldDeadline();
     }
 
-    /** Makes the summary exact. Its old bounds keep the scans off earlier tombstones. */
+    /**
+     * Recomputes the summary's exact earliest and latest deadlines. It scans only within the old
+     * bounds, which skips the tombstones of deadlines removed earlier.
+     */
     void tighten() {
         Summary old = item.fields();
         if (old != null) {

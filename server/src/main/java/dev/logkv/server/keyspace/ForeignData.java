@@ -9,9 +9,9 @@ import dev.logkv.server.storage.Scan;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The keys and buckets outside a keyspace's slots, which a split leaves in both halves. No command
- * reads or changes them, and ids are never reused. Their deletions can thus be computed on any
- * thread, and committed at any later time.
+ * Deletes <i>foreign data</i>: the keys and buckets outside a keyspace's slots, which a shard split
+ * leaves in both resulting shards. No command uses that data, and collection ids are never reused.
+ * The deletions can thus be computed on any thread, and committed at any later time.
  */
 public final class ForeignData {
     private static final int STEP_KEYS = 1 << 15;
@@ -19,7 +19,7 @@ public final class ForeignData {
     private ForeignData() {}
 
     /**
-     * Deletes some of it, without events and without changing the counts.
+     * Deletes one batch of foreign data, without events and without changing the key counts.
      *
      * @return the number of deleted keys and buckets; 0 if none was left
      */
@@ -35,7 +35,11 @@ public final class ForeignData {
         return count > 0 ? count : dropBuckets(keyspace, bytesMax) + dropDatabases(keyspace);
     }
 
-    /** A backup from before the first split may have others, which were emptied for it. */
+    /**
+     * Empties all databases but 0, and returns 1 if any had data. A split requires them to be
+     * empty, but a store restored from a backup taken before the first split may still have keys
+     * there.
+     */
     private static int dropDatabases(Keyspace keyspace) {
         long before = keyspace.overlay().writes();
         for (int index = 1; index < Keyspace.DATABASES; index++) {

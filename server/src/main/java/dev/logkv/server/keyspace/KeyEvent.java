@@ -6,13 +6,13 @@ public sealed interface KeyEvent {
     /** A key was created, changed or deleted. */
     record Modified(Key key) implements KeyEvent {}
 
-    /** A change that concerns only the clients that wait for a key, not those that watch it. */
+    /** A change that wakes the clients blocked on a key, but does not affect {@code WATCH}. */
     record Signaled(Key key) implements KeyEvent {}
 
-    /** Fields of a hash were deleted for their deadlines. */
+    /** Fields of a hash were deleted because they expired. */
     record FieldsExpired(long count) implements KeyEvent {}
 
-    /** Any key of a database may have changed. */
+    /** A database was flushed or swapped, so any of its keys may have changed. */
     record Replaced(int database) implements KeyEvent {}
 
     /**

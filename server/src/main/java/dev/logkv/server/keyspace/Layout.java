@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The reserved buckets, and the marker that says that they hold the server's data. */
+/**
+ * Defines the buckets reserved for Redis data, and the <i>marker</i>: an entry that identifies
+ * their content as the server's, and holds the layout version and the hash seed.
+ */
 public final class Layout {
     // On disk: never change.
     public static final String KEYS = "redis.keys";
@@ -79,7 +82,10 @@ public final class Layout {
         return new SipHash(fields.getLong(), fields.getLong());
     }
 
-    /** Returns the id of the value that an entry is an element of, without its partition; or 0. */
+    /**
+     * Returns the id of the large value to which an element entry belongs, without the id's leading
+     * partition byte. Returns 0 if the bucket holds no elements.
+     */
     public static long idOf(String bucket, byte[] key) {
         return bucket.equals(ELEMENTS) || bucket.equals(SCORES)
                 ? ByteBuffer.wrap(key).getLong() << Byte.SIZE >>> Byte.SIZE

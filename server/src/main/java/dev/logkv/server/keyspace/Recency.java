@@ -3,26 +3,30 @@ package dev.logkv.server.keyspace;
 import java.nio.ByteBuffer;
 
 /**
- * When keys were last used, approximately and only in memory. A key's hash selects a cell, which
- * has the <i>epoch</i> of its last use. Keys that share a cell all seem as young as the youngest,
- * so a collision never makes a hot key look cold. Epochs count uses, not time, and wrap around.
+ * An approximate in-memory record of when keys were last used, for LRU eviction. A key's hash
+ * selects a cell, which has the <i>epoch</i> of its last use. Keys that share a cell all seem as
+ * young as the youngest, so a collision never makes a hot key look cold. Epochs count uses, not
+ * time, and wrap around.
  *
- * <p>Only the lane changes it. Other threads may read it, and then see slightly older values.
+ * <p>Only the thread that runs the store's commands changes it. Other threads may read it, and then
+ * see slightly older values.
  */
 public final class Recency {
     private static final int CELLS_MIN = 1 << 12;
     private static final int CELLS_MAX = 1 << 30;
 
-    /** With at least this many cells per key, about a fifth of the keys share one at most. */
+    /** The target number of cells per key, at which about a fifth of the keys share a cell. */
     private static final int CELLS_PER_KEY = 4;
 
-    /** An epoch ends when this part of the keys has been used in it. */
+    /** An epoch ends once 1/32 of the keys have been used in it. */
     private static final int EPOCH_PART = 32;
 
-    /** Makes the keys that were not used since the start much older than all others. */
+    /**
+     * The initial epoch. Cells start at 0, so keys unused since startup look far older than others.
+     */
     private static final char FIRST_EPOCH = 1 << 10;
 
-    /** The golden ratio, which spreads the partition and the position over the upper bits. */
+    /** The multiplier for Fibonacci hashing of an entry key's first eight bytes. */
     private static final long MULTIPLIER = 0x9e3779b97f4a7c15L;
 
     private final long cellsMax;
@@ -35,7 +39,7 @@ public final class Recency {
         cellsMax = Math.min(bytesMax / Character.BYTES, CELLS_MAX);
     }
 
-    /** Adapts to the number of keys. Every key keeps its epoch. */
+    /** Grows the table to suit the number of keys. Every key keeps its epoch. */
     public void fit(long keyCount) {
         keys = keyCount;
         char[] old = cells;
@@ -52,7 +56,7 @@ public final class Recency {
         }
     }
 
-    /** Learns that a key was created (1) or deleted (-1). */
+    /** Records that a key was created (1) or deleted (-1). */
     void count(int moreKeys) {
         fit(keys + moreKeys);
     }

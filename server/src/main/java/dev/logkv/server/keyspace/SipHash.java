@@ -47,7 +47,7 @@ final class SipHash {
         return v0 ^ v1 ^ v2 ^ v3;
     }
 
-    /** The last word holds the remaining bytes and the length. */
+    /** Reads a 64-bit input word. The last word holds the remaining bytes and the input length. */
     private static long word(byte[] input, int from) {
         if (from + Long.BYTES <= input.length) {
             return (long) WORDS.get(input, from);

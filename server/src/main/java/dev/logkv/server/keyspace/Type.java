@@ -2,7 +2,7 @@ package dev.logkv.server.keyspace;
 
 /** The type of a key's value. */
 public enum Type {
-    // The codes are on disk, and equal the positions: never renumber.
+    // The codes are stored on disk, and must equal the ordinals: never renumber.
     NONE(0, "none", 'g'),
     STRING(1, "string", '$'),
     HASH(2, "hash", 'h'),

@@ -9,7 +9,7 @@ public final class Varints {
 
     private Varints() {}
 
-    /** Returns some values, one after the other. */
+    /** Returns the concatenated encodings of the values. */
     public static byte[] encode(long... values) {
         int length = 0;
         for (long value : values) {

@@ -14,21 +14,22 @@ import java.util.SplittableRandom;
  * thread-safe.
  *
  * <p>A <i>hand</i> circles over the candidates of all databases, as in CLOCK, and reads only their
- * names. It takes those that rank in the highest quarter of its last revolution, by age or by a
- * random number. Comparing only neighbors would be wrong, because a database or a hash tag may have
- * only hot keys. {@code volatile-ttl} needs no hand: the expiry index has its order.
+ * names. Each key gets a <i>rank</i>: its age for LRU, or else a random number. A key is chosen if
+ * its rank is in the top quarter of the ranks sampled during the last revolution. Comparing only
+ * neighbors would be wrong, because a database or a hash tag may have only hot keys. {@code
+ * volatile-ttl} needs no hand: the expiry index already lists the keys in eviction order.
  */
 public final class VictimSearch {
-    /** Limits the memory of one result. */
+    /** The most victims per search, which bounds the result's memory. */
     private static final int VICTIMS_MAX = 1 << 14;
 
-    /** Limits the time of one search, and so the age of its result. */
+    /** The most keys that one search visits, which bounds how stale its result can be. */
     private static final int VISITS_MAX = 1 << 17;
 
-    /** The number of ranks that stand for a revolution. */
+    /** The most ranks that are sampled per revolution of the hand. */
     private static final int SAMPLE_MAX = 1024;
 
-    /** A revolution evicts this part of the candidates. */
+    /** One revolution evicts about 1/4 of the candidates. */
     private static final int EVICTED_PART = 4;
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -56,7 +57,10 @@ public final class VictimSearch {
         return policy;
     }
 
-    /** Returns whether the policy allows any key to be evicted. It does not trust the counts. */
+    /**
+     * Returns whether the policy allows any key to be evicted. It looks for an actual key, because
+     * the stored key counts may be wrong.
+     */
     public boolean hasCandidates(Keyspace keyspace) {
         boolean found = false;
         for (int i = 0; policy != EvictionPolicy.NOEVICTION && i < keyspace.databaseCount(); i++) {
@@ -68,7 +72,10 @@ public final class VictimSearch {
         return found;
     }
 
-    /** Returns keys that take some space together. If they take less, the next call finds more. */
+    /**
+     * Returns keys to evict that total about {@code bytes} on disk. If a search limit is reached
+     * first, the total is smaller, and the next call continues the search.
+     */
     public List<Victim> find(Keyspace keyspace, long bytes) {
         victims = new ArrayList<>();
         missingBytes = bytes;
@@ -79,7 +86,7 @@ public final class VictimSearch {
                 advanceHand(keyspace);
             }
         } catch (RuntimeException e) {
-            // Otherwise the hand would never get past a corrupt block.
+            // Move the hand to a random position, or it would never get past a corrupt block.
             hand =
                     Arrays.copyOfRange(
                             Bytes.ofLong(random.nextLong(1L << Keyspace.CURSOR_BITS)),
@@ -116,7 +123,7 @@ public final class VictimSearch {
                 });
     }
 
-    /** Moves by at most one revolution. The first search only collects ranks. */
+    /** Collects victims for at most one revolution. The first search only samples ranks. */
     private void advanceHand(Keyspace keyspace) {
         long count = Math.max(1, keyspace.countKeys(policy.isVolatile()));
         long stride = Math.ceilDiv(count, SAMPLE_MAX);

@@ -5,15 +5,15 @@ import dev.logkv.server.command.Wait;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of running a request's handler. Only its lane's keyspace and reply buffer know of it
- * yet.
+ * The result of running a request's handler once. Its reply is not queued yet, and its key events
+ * are not handled yet; see {@link Dispatcher#conclude}.
  *
- * @param from the start of its reply in that buffer
- * @param error its reply, if it has failed and was undone
- * @param miss set if it was undone, and must park
- * @param isPostponed whether it was undone, and must run later
- * @param awaited set if it blocks
- * @param usedPending whether it has made a pending write, or may have read one
+ * @param from the reply's start offset in the reply buffer
+ * @param error the error reply if the request failed and was undone; otherwise null
+ * @param miss the cache miss whose data must be loaded before a retry, or null
+ * @param isPostponed whether the request was undone, and must run again later
+ * @param awaited what a blocking command waits for, or null if it does not block
+ * @param usedPending whether the request wrote, or may have read an uncommitted write
  */
 record Attempt(
         Execution execution,

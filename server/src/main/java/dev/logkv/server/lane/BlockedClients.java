@@ -25,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clients of a lane that wait for keys. Those that wait for the same condition of a key compete
- * for its elements, and are served in the order in which they started to wait.
+ * The clients of a {@link Lane} that are blocked on keys, as by {@code BLPOP}. Clients with the
+ * same key and condition are served in the order in which they blocked.
  */
 final class BlockedClients {
 
@@ -38,11 +38,11 @@ final class BlockedClients {
 
     /** The clients that wait for one key. */
     private static final class Waiters {
-        /** No set is empty. */
+        /** The waiting clients by condition, oldest first. Empty sets are removed. */
         final Map<Wait.Condition, LinkedHashSet<Client>> byCondition =
                 LinkedHashMap.newLinkedHashMap(1);
 
-        /** The conditions that the key's last change may have met, or null for all. */
+        /** The conditions still to test since the key's last change; null means all of them. */
         @Nullable ArrayDeque<Wait.Condition> unchecked;
 
         void add(Wait.Condition condition, Client client) {
@@ -67,7 +67,7 @@ final class BlockedClients {
     private final Parking parking;
     private final ScheduledExecutorService loop;
 
-    /** Concurrent only for {@link #mayWake}. */
+    /** The waiters by key. The map is concurrent because other threads call {@link #mayWake}. */
     private final Map<Key, Waiters> byKey = new ConcurrentHashMap<>();
 
     /** The keys with waiting clients that have changed, oldest change first. */
@@ -75,7 +75,10 @@ final class BlockedClients {
 
     private final Map<Client, Blocked> all = new LinkedHashMap<>();
 
-    /** The clients whose timeout has passed. They wait until a round replies. */
+    /**
+     * The clients whose timeout has passed. They stay blocked until a {@link Round} queues their
+     * timeout reply.
+     */
     private final LinkedHashSet<Client> timedOut = new LinkedHashSet<>();
 
     BlockedClients(
@@ -95,7 +98,7 @@ final class BlockedClients {
         return all.isEmpty();
     }
 
-    /** Makes a client wait. The lane pins it until the wait ends. */
+    /** Makes a client wait. It cannot move to another lane until the wait ends. */
     void block(Client client, Run request, Wait wait) {
         Future<?> timer =
                 wait.timeoutMillis() == 0
@@ -165,7 +168,8 @@ final class BlockedClients {
     void rerouteAll() {
         for (Blocked blocked : List.copyOf(all.values())) {
             Client client = blocked.client();
-            if (client.isWaiting()) { // admitting an earlier one may have evicted it
+            // Waking an earlier client may have disconnected this client to free memory.
+            if (client.isWaiting()) {
                 client.endWait();
                 client.input().hold(new Pending(blocked.request(), null));
                 client.wake();
@@ -174,7 +178,10 @@ final class BlockedClients {
         changed.clear();
     }
 
-    /** A timeout says that the keys are not ready, so those that have changed are checked first. */
+    /**
+     * Returns whether a timeout reply may be sent now. Changed keys must be checked first, because
+     * a client whose key is ready should not time out.
+     */
     boolean mayTimeOut() {
         return !timedOut.isEmpty() && !mayResume() && (changed.isEmpty() || !pause.isOnlyStalled());
     }
@@ -184,7 +191,9 @@ final class BlockedClients {
         return endWait(timedOut.getFirst());
     }
 
-    /** Returns whether {@link #next} should be called, which it must not be during a pause. */
+    /**
+     * Returns whether to call {@link #next}: an awaited key has changed, and no pause is active.
+     */
     boolean mayResume() {
         return !changed.isEmpty() && !pause.isActive();
     }
@@ -209,7 +218,10 @@ final class BlockedClients {
         return blocked;
     }
 
-    /** If the key cannot be read, the next client runs, and its command reports the failure. */
+    /**
+     * Returns the first client whose condition the key meets, or null. If reading the key fails, a
+     * waiting client is returned anyway, so that its command reports the failure.
+     */
     private @Nullable Client firstReady(Key key, Waiters waiters) {
         if (waiters.unchecked == null) {
             waiters.unchecked = new ArrayDeque<>(waiters.byCondition.keySet());
@@ -232,7 +244,11 @@ final class BlockedClients {
         return null;
     }
 
-    /** The conditions of a key share its lookup, which the array keeps. */
+    /**
+     * Tests a condition on a key.
+     *
+     * @param lookup a one-element cache, so that the key is read only once for all its conditions
+     */
     private boolean isMet(Wait.Condition condition, Key key, @Nullable Item[] lookup) {
         Item item = lookup[0];
         if (item == null) {

@@ -2,32 +2,35 @@ package dev.logkv.server.lane;
 
 import dev.logkv.server.spi.Effects;
 
-/** Work of the server's own that a lane does in its rounds. {@link Chores} decides when. */
+/**
+ * A maintenance task, such as expiry, that a {@link Lane} runs between client requests. Most of the
+ * work happens in <i>sweeps</i>: {@link Round rounds} without clients, scheduled by {@link Chores}.
+ */
 interface Chore {
 
-    /** Takes a bounded step in a sweep. Returns whether another is due at once. */
+    /** Does a bounded amount of work. Returns whether another sweep should follow at once. */
     default boolean sweep(Dispatcher dispatcher) {
         return false;
     }
 
-    /** Does what must precede the requests of every round. */
+    /** Called at the start of each round in which the lane may write, before any request. */
     default void beginRound(Dispatcher dispatcher) {}
 
-    /** Learns of writes that are about to be committed. Returns whether a sweep is due. */
+    /** Called with the writes that are about to be committed. Returns whether a sweep is due. */
     default boolean count(Effects effects) {
         return false;
     }
 
-    /** Returns for how long writers should be held back, so that it can catch up. */
+    /** Returns how long to delay writing clients, so that this chore can catch up. */
     default long writeDelayMillis() {
         return 0;
     }
 
-    /** Returns whether it should sweep although writers are held back. */
+    /** Returns whether this chore should also run during a write stall. */
     default boolean sweepsInStall() {
         return false;
     }
 
-    /** Learns that the store may have changed other than by this lane's rounds. */
+    /** Discards cached state, because the store may have changed outside this lane's rounds. */
     default void distrust() {}
 }

@@ -4,9 +4,9 @@ import dev.logkv.server.spi.Effects;
 import java.util.List;
 
 /**
- * Runs the {@link Chore}s of a lane in order, and only while the lane may write. They have rounds
- * of their own, the <i>sweeps</i>, so their failure never affects a client. While they have a
- * backlog, sweeps alternate with the clients' rounds.
+ * Runs the {@link Chore}s of a lane in order, and only while the lane may write. Chores run in
+ * separate {@link Round rounds}, called <i>sweeps</i>, so a chore's failure never affects a client.
+ * While they have a backlog, sweeps alternate with the clients' rounds.
  */
 final class Chores {
     private final Workspace work;
@@ -65,7 +65,7 @@ final class Chores {
         }
     }
 
-    /** Returns for how long writers should be held back, for the store or for any chore. */
+    /** Returns the longest delay of writing clients that the store or any chore requests. */
     long writeDelayMillis() {
         long millis = work.backend().committer().writeDelayMillis();
         for (Chore chore : all) {

@@ -2,7 +2,7 @@ package dev.logkv.server.lane;
 
 /**
  * The clock by which commands are measured. It is read once per command: the end of one is the
- * start of the next, so in a pipeline, a command's time includes its admission.
+ * start of the next, so in a pipeline, a command's time includes parsing, checking and routing it.
  */
 final class CommandTimer {
     private long nanos;

@@ -4,9 +4,9 @@ import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 
 /**
- * The memory that the rounds of all lanes hold during their offloads and commits. Each round is
- * bounded, but a node may have many shards whose commits hang, so further rounds wait while the sum
- * is too large.
+ * Limits the total memory of the {@link Round rounds} that are committing or running on shard
+ * threads. Each round is bounded, but commits may hang on many shards at once, so new rounds wait
+ * while the total exceeds the limit.
  */
 final class CommitMemory {
     private final Executor loop;

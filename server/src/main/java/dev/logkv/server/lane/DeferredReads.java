@@ -83,7 +83,8 @@ final class DeferredReads {
         }
         ReplyBuffer reply = call.reply();
         int from = reply.position();
-        // Reads share a view only while nothing is written.
+        // Once a transaction's reply is large, defer even small reads, unless a write since the
+        // last deferred read would require another frozen view.
         View view = execution.view();
         boolean isCrowded =
                 reply.replyBytes() > bufferedBytesMax

@@ -28,19 +28,20 @@ import java.util.TreeSet;
  * did get the reply, the element is delivered twice.
  */
 final class Deliveries implements Chore {
-    /** On disk: never change. */
+    /** The key prefix of stored receipts. Part of the disk format: never change. */
     private static final byte[] PREFIX = Text.bytes("receipt");
 
     /**
-     * The time for a client to store the element elsewhere, as Celery does on another connection. A
-     * longer one would repeat more of the jobs that are still running.
+     * The time after which a sent reply counts as confirmed without a further request. It lets a
+     * client save the element over another connection, as Celery does. With a longer time, a
+     * failover would redeliver more jobs that are already running.
      */
     private static final long CONFIRM_MILLIS = 500;
 
     /**
-     * A reply that a transport has.
+     * A pop's reply that has been passed to the client's transport.
      *
-     * @param end its end in the client's output
+     * @param end the offset at which the reply ends in the client's output stream
      * @param request the number of the client's last request at that time
      * @param millis when the commit ended, which may be long after the time of its round
      */
@@ -61,11 +62,11 @@ final class Deliveries implements Chore {
     private final WallClock clock;
     private final long roundBytesMax;
 
-    // Both have the keys of receipts.
+    // By receipt key: the replies that await confirmation, and the pops that must be undone.
     private final Map<Bytes, Sent> sent = new HashMap<>();
     private final TreeSet<Bytes> undelivered = new TreeSet<>();
 
-    /** It starts at random, so that different leaders use different keys. */
+    /** The serial number for receipt keys. It starts at random, so that leaders' keys differ. */
     private long serial = new SplittableRandom().nextLong(Long.MAX_VALUE / 2);
 
     private boolean needsScan = true;
@@ -91,7 +92,10 @@ final class Deliveries implements Chore {
         return new Bytes(key);
     }
 
-    /** Follows the reply that was just queued. A failed commit leads to a scan instead. */
+    /**
+     * Starts awaiting confirmation of the reply just queued, once its commit succeeds. After a
+     * failed commit, {@link #scan} finds the receipt if it was stored anyway.
+     */
     void track(Bytes key, Client client) {
         outbox.afterCommit(
                 error -> {
@@ -112,8 +116,8 @@ final class Deliveries implements Chore {
     }
 
     /**
-     * Learns that the store may have other receipts than this lane knows. Silence confirms nothing
-     * then, since the client's attempt to store the element may have failed.
+     * Schedules a scan for unknown receipts, as after a failover. Replies not followed by another
+     * request now count as undelivered, because the client may have failed to save the element.
      */
     @Override
     public void distrust() {
@@ -121,7 +125,7 @@ final class Deliveries implements Chore {
         needsScan = true;
     }
 
-    /** Deletes or undoes the receipts that are due. */
+    /** Deletes the receipts of confirmed replies, and undoes the undelivered pops. */
     @Override
     public void beginRound(Dispatcher dispatcher) {
         if (needsScan) {
@@ -174,7 +178,10 @@ final class Deliveries implements Chore {
         }
     }
 
-    /** Only the work after a change of leader reads, so it may wait for the disk. */
+    /**
+     * Runs an internal task, and returns whether it succeeded. It may block on the disk, which is
+     * acceptable because only recovery work reads the store.
+     */
     private boolean run(Dispatcher dispatcher, Runnable work) {
         return parking.testInline(() -> dispatcher.runInternal(work));
     }

@@ -18,50 +18,64 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the live data of a bounded store at its limit. The store itself enforces the bound on its
- * files; this class sees to it that writes still find room.
+ * Evicts keys from a store that has a maximum disk size, its <i>bound</i>. The store itself
+ * enforces the bound; this class keeps the live data at its <i>limit</i>, half the bound, so that
+ * writes still find room.
  *
  * <p>A deletion frees the disk only after a compaction, so evicting until disk use falls would
- * empty the cache. Instead, a loader takes a {@link SpaceSurvey} of the live data, and the sweep's
- * rounds delete its victims. The two alternate, so no excess is evicted twice. Writers that outrun
- * either eviction or compaction are held back, as in a write stall.
+ * empty the cache. Instead, a background thread measures the live data and chooses victims (a
+ * {@link SpaceSurvey}), and {@link #sweep} deletes them. Surveys and deletions alternate, so no
+ * excess is evicted twice. Writers that outrun either eviction or compaction are held back, as in a
+ * write stall.
  */
 final class Evictor implements Chore {
-    /** A survey is due when the live data may exceed its limit by this part of the bound. */
+    /** A survey is due when the estimated live data exceeds its limit by 1/64 of the bound. */
     private static final int SURVEY_PART = 64;
 
-    /** Writers wait when it may do so by this part. */
+    /** Writers wait when the estimated live data exceeds its limit by 1/24 of the bound. */
     private static final int HOLD_PART = 24;
 
-    /** A commit up to this part of the bound can count on compactions to make room for it. */
+    /** A commit of up to 1/16 of the bound may wait for compactions to free space for it. */
     private static final int COMMIT_PART = 16;
 
-    /** Writers also wait unless there is room for this part of the bound, or for the maximum. */
+    /** Writers wait unless 1/128 of the bound, capped at {@link #ROOM_BYTES_MAX}, is free. */
     private static final int ROOM_PART = 128;
 
-    /** In a store without room, eviction waits for compactions if this part is garbage. */
+    /** In a full store, eviction waits for compactions if garbage exceeds 1/16 of the bound. */
     private static final int GARBAGE_PART = 16;
 
-    /** It does not wait if the live data exceeds its limit by this part, as it may at a start. */
+    /**
+     * Eviction does not wait for compactions if the live data exceeds its limit by 1/8 of the
+     * bound, which can happen at startup.
+     */
     private static final int URGENT_PART = 8;
 
-    /** With less headroom than this part, the largest write that must succeed may not fit. */
+    /**
+     * Free space is <i>scarce</i> below 1/12 of the bound, where the largest guaranteed write may
+     * no longer fit.
+     */
     private static final int SCARCE_PART = 12;
 
-    /** The most that counts as scarce, also without a bound. A cluster soon refuses writes then. */
+    /**
+     * The cap on the threshold for scarce free space, and the threshold for a store without a
+     * bound. With less free space, a cluster soon refuses writes.
+     */
     private static final long SCARCE_BYTES_MAX = 40 << 20;
 
     private static final long ROOM_BYTES_MAX = 4 << 20;
     private static final long HOLD_MILLIS = 2;
     private static final int ROUND_KEYS_MAX = 2048;
 
-    /** After this time, any change is worth a survey, and a store without room is starved. */
+    /**
+     * The interval between routine surveys while the data changes. Also the time after which a
+     * store without room for writes counts as <i>starved</i>.
+     */
     private static final long SURVEY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The longest wait of an eviction for compactions: a snapshot may pin the garbage. */
+    /** How long eviction waits for compactions, which cannot free garbage that a snapshot pins. */
     private static final long GARBAGE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Writers wait this long for any progress. After that, they fail if they find no room. */
+    /** How long writers wait while no space is being freed. Then writes that do not fit fail. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Workspace work;
@@ -74,12 +88,12 @@ final class Evictor implements Chore {
     private final ArrayDeque<Victim> victims = new ArrayDeque<>();
     private VictimSearch search;
 
-    /** The result of the last survey. */
+    /** The size of the live data, as measured by the last survey. */
     private long liveBytes;
 
     private long storedBytes;
 
-    /** What was written since that survey began, less what was evicted. */
+    /** The bytes written since the last survey began, minus the bytes evicted. */
     private long addedBytes;
 
     private boolean isFull;
@@ -104,7 +118,10 @@ final class Evictor implements Chore {
         keyspace.trackRecency(recency);
     }
 
-    /** Returns whether any store is so full that no snapshot should retain garbage. Thread-safe. */
+    /**
+     * Returns whether a store, bounded or not, is so full that snapshots should be released to free
+     * its garbage. Thread-safe.
+     */
     static boolean lacksRoom(LogKV store) {
         try {
             return store.headroomBytes() < scarceBytes(store.diskBytesMax());
@@ -130,14 +147,17 @@ final class Evictor implements Chore {
                 && (bytes <= ROOM_BYTES_MAX || compactionsFree(bytes));
     }
 
-    /** They free only this store's garbage, which is no help if a disk is full of other data. */
+    /**
+     * Returns whether compacting this store's garbage could make room for the given bytes. It
+     * cannot if other files have filled the disk.
+     */
     private boolean compactionsFree(long bytes) {
         long stored = SpaceSurvey.storedBytes(store.stats());
         return stored > bytesMax / SpaceSurvey.LIVE_PART
                 && store.headroomBytes() + stored - liveBytes > bytes;
     }
 
-    /** Eviction continues while writers wait for it, but not while the store itself stalls. */
+    /** Returns true unless the store itself stalls writes: writers may be waiting for eviction. */
     @Override
     public boolean sweepsInStall() {
         return committer.writeDelayMillis() == 0;
@@ -194,15 +214,15 @@ final class Evictor implements Chore {
         if (awaitsCompactions()) {
             return false;
         }
-        // The survey has just read what the deletions read.
+        // Allow blocking reads. They are unlikely, since the survey has just cached these keys.
         CacheOnly.suspend(() -> evictSome(dispatcher));
         return true;
     }
 
     /**
-     * Returns whether garbage has taken the room. Deletions would use up their small reserve, and
-     * then wait in the store, which stalls reads too, or be refused. They are not urgent, because
-     * the writers wait as well.
+     * Returns whether eviction should wait for compactions, because garbage has filled the store.
+     * Deleting now would exhaust the small reserve for deletions, and further deletions would fail
+     * or block, stalling reads too. Waiting is safe, because writers are waiting as well.
      */
     private boolean awaitsCompactions() {
         if (excessBytes() > bytesMax / URGENT_PART
@@ -282,7 +302,9 @@ final class Evictor implements Chore {
     }
 
     /**
-     * The store would refuse a write at once if a snapshot retains all garbage, so writers wait.
+     * Returns whether there is enough free space to let writers run. More is required while a large
+     * reply's snapshot pins garbage, because a full store would then refuse writes instead of
+     * waiting.
      */
     private boolean hasRoom() {
         try {

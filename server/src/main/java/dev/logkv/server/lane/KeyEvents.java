@@ -21,7 +21,8 @@ record KeyEvents(Workspace work, Tracking tracking) {
         for (int i = 0; i < events.size(); i++) {
             switch (events.get(i)) {
                 case KeyEvent.Modified(Key key) -> {
-                    // An expiry, whose notification follows, is not the client's own change.
+                    // If an expiry event follows, the key has expired. Do not attribute that change
+                    // to the client, or NOLOOP would suppress its invalidation.
                     boolean expired = i + 1 < events.size() && isExpiry(events.get(i + 1));
                     work.watches().modified(key);
                     work.blocked().modified(key);
@@ -31,7 +32,8 @@ record KeyEvents(Workspace work, Tracking tracking) {
                         work.statistics().add(Counter.EXPIRED_SUBKEYS, count);
                 case KeyEvent.Signaled(Key key) -> work.blocked().modified(key);
                 case KeyEvent.Replaced(int database) -> {
-                    // Nothing can spill into a range whose deletion is pending.
+                    // End the round. A later large command could not commit its writes early
+                    // (spill) while this database's range deletion is uncommitted.
                     work.keyspace().overlay().markRoundFull();
                     work.watches().replaced(database, this::exists);
                     work.blocked().replaced(database);
@@ -64,10 +66,12 @@ record KeyEvents(Workspace work, Tracking tracking) {
         };
     }
 
-    /** Returns whether a key exists, without changing anything. An unreadable one does not. */
+    /**
+     * Returns whether a key exists, without changing anything. An unreadable key counts as absent.
+     */
     private boolean exists(Key key) {
         try {
-            // The command has ended, so it can no longer be undone and parked.
+            // Block on the disk if needed: the command has ended, so it cannot be retried later.
             return work.parking()
                     .testInline(
                             () ->

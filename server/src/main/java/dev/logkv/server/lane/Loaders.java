@@ -14,31 +14,33 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads that wait for the disk in place of the event loop. They start on demand, and end when
- * idle. They are platform threads, because a virtual one keeps its carrier during a file read.
+ * A pool of <i>loader</i> threads, which run groups of disk reads (<i>loads</i>) for the event
+ * loop. They start on demand, and end when idle. They are platform threads, because a virtual one
+ * keeps its carrier during a file read.
  *
  * <p>Waking a thread costs about as much CPU time as a read, so both hand-offs are batched. The
  * event loop passes all loads of a round at once, and wakes one loader. A loader wakes the next
  * only if reads are left and none is being woken, so under load most reads are taken by a loader
  * that has just finished one. In the other direction, only the first load to end wakes the loop.
  *
- * <p>The loop resumes the clients of such a batch a few at a time, and polls its sockets in
+ * <p>The loop resumes the clients of finished loads a few at a time, and polls its sockets in
  * between. Otherwise a request for a hot key would wait for all their retries and replies.
  *
- * <p>Loads take turns read by read, so that a large one does not delay a small one. A loader
- * survives an exhausted heap, since a load that never ended would leave its client waiting.
+ * <p>Loads are served round-robin, one read at a time, so that large loads do not delay small
+ * loads. A loader survives an exhausted heap, since a load that never ended would leave its client
+ * waiting.
  */
 final class Loaders {
-    /** The number of reads in flight, which saturates an SSD. */
+    /** The maximum number of concurrent reads, which is enough to saturate an SSD. */
     static final int THREADS_MAX = 64;
 
     /** The number of {@linkplain #runLarge large} reads at a time. */
     static final int LARGE_MAX = 2;
 
-    /** The number of loaders that other threads replace while they wait to run a large read. */
+    /** The most extra threads that stand in for loaders waiting in {@link #runLarge}. */
     private static final int REPLACED_MAX = 448;
 
-    /** The number of loads that end between two polls. */
+    /** The most finished loads that the event loop handles between two polls of its sockets. */
     private static final int ENDED_MAX = 3;
 
     private static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
@@ -55,13 +57,13 @@ final class Loaders {
         /** The next in the list of ended loads. */
         private @Nullable Load next;
 
-        /** Whether it has ended or was cancelled. Confined to the event loop. */
+        /** Whether this load has ended or was cancelled. Confined to the event loop. */
         private boolean isOver;
 
         /**
          * Creates a load.
          *
-         * @param reads at least one
+         * @param reads the read tasks; must not be empty
          * @param onEnd runs on the event loop after the last read, unless the load is cancelled
          */
         Load(List<Runnable> reads, Runnable onEnd) {
@@ -75,10 +77,10 @@ final class Loaders {
     private final Semaphore largeTurns = new Semaphore(LARGE_MAX, true);
     private final Runnable endLoads = this::endLoads;
 
-    /** The loads of the current round. Confined to the event loop. */
+    /** The added loads that {@link #flush} has not started yet. Confined to the event loop. */
     private final List<Load> unsent = new ArrayList<>();
 
-    /** The rest of the batch of ended loads that the event loop has taken. Confined to it. */
+    /** The list of finished loads that the event loop is working through. Confined to that loop. */
     private @Nullable Load ending;
 
     private long endingSinceNanos;
@@ -88,7 +90,9 @@ final class Loaders {
     private final ArrayDeque<Load> queued = new ArrayDeque<>();
     private final List<Loader> all = new ArrayList<>(THREADS_MAX + REPLACED_MAX);
 
-    /** The last to become idle is woken first, so that the others can end. */
+    /**
+     * The idle loaders. The most recently idle is woken first, so that surplus threads time out.
+     */
     private final ArrayDeque<Loader> idle = new ArrayDeque<>(THREADS_MAX + REPLACED_MAX);
 
     // The loads that have ended and that the event loop has not taken yet, in order.
@@ -105,9 +109,10 @@ final class Loaders {
     private boolean isClosed;
 
     /**
-     * Creates them, without any threads yet.
+     * Creates the pool without starting any threads.
      *
-     * @param spreadNanos after this time, the rest of a batch ends at once
+     * @param spreadNanos how long a batch of finished loads is interleaved with socket polls. After
+     *     that time, the rest of the batch is handled at once
      */
     Loaders(ScheduledExecutorService loop, long spreadNanos) {
         this.loop = loop;
@@ -119,12 +124,17 @@ final class Loaders {
         unsent.add(load);
     }
 
-    /** Returns an executor that adds each task as a load, whose end runs on the event loop. */
+    /**
+     * Returns an executor that runs each task as a load, and then {@code end} on the event loop.
+     */
     Executor followedBy(Runnable end) {
         return task -> add(new Load(List.of(task), end));
     }
 
-    /** Starts the added loads, at the latest when the current batch has ended. */
+    /**
+     * Starts the added loads. If the event loop is handling a batch of finished loads, they start
+     * after that batch.
+     */
     void flush() {
         if (unsent.isEmpty() || ending != null) {
             return;
@@ -172,8 +182,9 @@ final class Loaders {
     }
 
     /**
-     * Runs the part of a read that needs much memory, once it is its turn, unless the loaders were
-     * closed meanwhile. The calling loader does not count as in flight while it waits.
+     * Runs a memory-intensive read after waiting for one of {@link #LARGE_MAX} permits. Skips the
+     * read if the pool has been closed. A waiting loader does not count toward {@link
+     * #THREADS_MAX}.
      */
     void runLarge(Runnable read) {
         Loader substitute;
@@ -226,7 +237,7 @@ final class Loaders {
         return all.size() - idle.size() - Math.min(waiting, REPLACED_MAX);
     }
 
-    /** Returns null if no thread can be started. */
+    /** Starts a loader, and returns it. Returns null if no thread can be started. */
     private @Nullable Loader start() {
         try {
             var loader = new Loader();
@@ -244,7 +255,10 @@ final class Loaders {
         }
     }
 
-    /** Returns whether the event loop must be notified. The caller holds the lock. */
+    /**
+     * Queues a finished load, and returns whether the event loop must be notified. The caller holds
+     * the lock.
+     */
     private boolean addEnded(Load load) {
         Load previous = lastEnded;
         lastEnded = load;
@@ -317,7 +331,7 @@ final class Loaders {
                 Thread.ofPlatform().name("logkv-loader").daemon().unstarted(this);
         private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
 
-        /** Whether it has been chosen to look for a read, and has not looked yet. */
+        /** True from when this loader is chosen to be woken until it polls the queue. */
         private volatile boolean isChosen;
 
         /** The load of its current read. */
@@ -336,7 +350,7 @@ final class Loaders {
             }
         }
 
-        /** Ends its current read, and takes the next. If there is none, it becomes idle. */
+        /** Completes the current read, and returns the next, or null if this loader is now idle. */
         private @Nullable Runnable next() {
             boolean isFirstToEnd = false;
             Runnable read = null;
@@ -376,7 +390,7 @@ final class Loaders {
             }
         }
 
-        /** Returns false if the thread is to end instead. */
+        /** Waits until this loader is woken. Returns false on an idle timeout or after closing. */
         private boolean awaitChoice() {
             long deadline = System.nanoTime() + IDLE_NANOS_MAX;
             while (!isChosen) {
@@ -388,7 +402,8 @@ final class Loaders {
                         return false;
                     }
                 }
-                var _ = Thread.interrupted(); // a read of a closed store's mapping sets it
+                // Clear the interrupt flag, which a read of a closed store's mapping can set.
+                var _ = Thread.interrupted();
                 LockSupport.parkNanos(leftNanos);
             }
             return true;

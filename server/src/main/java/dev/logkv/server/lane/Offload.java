@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The requests of a {@link Round} that run on a shard thread, so that the event loop can serve
- * other shards meanwhile. The event loop {@linkplain #add admits} them, the thread {@linkplain #run
- * attempts} them in order, and the loop {@linkplain #conclude concludes} the attempts in the same
- * order. A client's requests stay in its input until then, so the thread may stop after any of
- * them.
+ * other shards meanwhile. The event loop checks and {@linkplain #add adds} the requests, and the
+ * thread {@linkplain #run runs} their handlers in order. The loop then {@linkplain #conclude
+ * concludes} these attempts: it queues their replies and handles their events in the same order. A
+ * client's requests stay in its input until then, so the thread may stop after any of them.
  */
 final class Offload {
     /** An attempt, with the events that it has caused. */
@@ -97,8 +97,8 @@ final class Offload {
 
     /**
      * Returns whether a request must go to {@link #add} instead of running now. Once the offload
-     * has a request, that holds for all but {@code MULTI}: a request that overtook the offload
-     * could fill the round or wake a blocked client.
+     * has a request, all later requests except {@code MULTI} must join it: a request that overtook
+     * the offload could fill the round or wake a blocked client.
      */
     boolean takes(Client client, Run request) {
         return turns.isEmpty()

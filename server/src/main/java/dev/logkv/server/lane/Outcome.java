@@ -6,7 +6,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Continues after a future in a task of the event loop. A stage would swallow its own failure. */
+/**
+ * Runs a future's continuation as a plain task of the event loop. A dependent {@code
+ * CompletableFuture} stage would silently swallow the continuation's exceptions.
+ */
 final class Outcome {
     private Outcome() {}
 

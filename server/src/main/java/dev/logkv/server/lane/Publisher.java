@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the messages of one lane's rounds to the subscribers on all nodes. They reach this node's
- * subscribers through the home lane, which also confirms subscriptions, so that no message
+ * Sends one {@link Lane}'s pub/sub messages to the subscribers on all nodes. Local delivery goes
+ * through the server's first (home) lane. That lane also confirms subscriptions, so no message
  * overtakes its subscription's confirmation.
  */
 final class Publisher {
@@ -21,7 +21,11 @@ final class Publisher {
     private final Outbox outbox;
     private final @Nullable Lane home;
 
-    /** The home lane is null if it is this one. */
+    /**
+     * Creates a lane's publisher.
+     *
+     * @param home the home lane, or null if this publisher belongs to the home lane
+     */
     Publisher(PubSub pubSub, @Nullable Cluster cluster, Outbox outbox, @Nullable Lane home) {
         this.pubSub = pubSub;
         this.cluster = cluster;
@@ -68,8 +72,8 @@ final class Publisher {
 
     /**
      * Passes a message to the other nodes and the home lane after the commit. Returns whether this
-     * lane must deliver it itself. An outbox that is too full to forward a message disconnects its
-     * receivers when it does.
+     * lane must deliver the message itself: if it is the home lane, or if its outbox is too full to
+     * forward. In the second case, the delivery disconnects the receivers.
      */
     private boolean forward(Publication publication, @Nullable Cluster others) {
         boolean isForwarded =

@@ -18,11 +18,12 @@ import org.jspecify.annotations.Nullable;
  * keyspace over a snapshot, and discards its writes, events and reply. What remains is the data
  * that it has brought into memory.
  *
- * <p>Rehearsals run in parallel, so each gets a small part of one command's memory. If that is too
- * little for a request that has missed, it waits for one of a few larger parts.
+ * <p>Rehearsals run in parallel, so each gets a small memory budget. If the rehearsal after a cache
+ * miss exceeds that budget, it runs again with a large budget, which only a few rehearsals may use
+ * at a time.
  */
 final class Rehearsals {
-    /** A rehearsal may read one entry for this much of its memory, which bounds its time. */
+    /** A rehearsal may read one entry per this many bytes of its budget, which bounds its time. */
     private static final int BYTES_PER_READ = 64;
 
     private static final int SMALL_BYTES_MIN = 16 << 10;
@@ -41,23 +42,24 @@ final class Rehearsals {
         largeBytes = Math.max(commandBytesMax / (2 * Loaders.LARGE_MAX), smallBytes);
     }
 
-    /** Returns the rehearsal of a command that has not run yet, in a small part only. */
+    /** Returns the rehearsal of a command that has not run yet, limited to the small budget. */
     Runnable ahead(Step step) {
         Rehearsal rehearsal = prepare((own, reply) -> run(step, own, reply));
         return () -> rehearsal.fits(smallBytes);
     }
 
     /**
-     * Returns the rehearsal of a command that has missed. It loads that block first, which only
-     * uncommitted writes may have led to.
+     * Returns the rehearsal of a command that has missed the cache. The missed block is loaded
+     * first, because the rehearsal does not see uncommitted writes, and so might not reach that
+     * block.
      *
-     * @param onTooLarge runs if even a large part is too little
+     * @param onTooLarge runs if the rehearsal exceeds even the large budget
      */
     Runnable after(CacheMiss miss, Step step, Runnable onTooLarge) {
         return after(miss, prepare((own, reply) -> run(step, own, reply)), onTooLarge);
     }
 
-    /** Returns the same for the server's own work. */
+    /** Returns the rehearsal of an internal task, such as expiry, that has missed the cache. */
     Runnable after(CacheMiss miss, Consumer<Keyspace> work) {
         return after(miss, prepare((own, _) -> work.accept(own)), () -> {});
     }

@@ -24,7 +24,7 @@ final class RoundTimer {
         this.statistics = statistics;
     }
 
-    /** Returns the time at which a client joins the queue. */
+    /** Returns {@link System#nanoTime}, or 0 if latencies are not measured. */
     long nanos() {
         return statistics.latencies() == null ? 0 : System.nanoTime();
     }
@@ -46,7 +46,7 @@ final class RoundTimer {
         commitNanos = timesCommit ? System.nanoTime() : nanos();
     }
 
-    /** Records the round, whose replies are about to be sent. */
+    /** Records the round's commit and request latencies, just before its replies are sent. */
     void endCommit(boolean hasWrites, long roundMillis) {
         if (timesCommit) {
             statistics

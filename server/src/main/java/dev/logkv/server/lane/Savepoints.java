@@ -25,9 +25,10 @@ import org.jspecify.annotations.Nullable;
  * its events and its changes to the server's own state. The caller undoes its partial reply.
  *
  * <p>A command that misses the cache is undone in the same way, and is not counted. If its request
- * may park, the miss is passed on. Otherwise the command runs again at once, and waits for the
- * disk. So does one that writes more than a commit takes; it then spills to the {@link UndoLog},
- * and so does the transaction or script that it is part of.
+ * may <i>park</i> (wait for a background read and retry), the miss is returned. Otherwise the
+ * command runs again at once, and waits for the disk. A command whose writes exceed one commit is
+ * also undone and rerun. It then <i>spills</i>: its writes, and those of any enclosing transaction
+ * or script, are committed in parts through the {@link UndoLog}.
  */
 final class Savepoints {
     private final Workspace work;
@@ -60,10 +61,11 @@ final class Savepoints {
     }
 
     /**
-     * Runs a handler. Returns null, or the miss for which it was undone and its request must park.
+     * Runs a handler. Returns null if it has completed. If it was undone and its request must park,
+     * returns the cache miss.
      *
-     * @throws CommandException for any failure, which has been undone
-     * @throws Postponed after undoing it
+     * @throws CommandException if the command has failed; it has been undone
+     * @throws Postponed if the command was undone, and must run again later
      */
     @Nullable CacheMiss invoke(Execution execution, Call call) {
         long seed = execution.nextSeed();
@@ -71,7 +73,8 @@ final class Savepoints {
         if (!call.command().isRepeatable()) {
             forbidParking(execution);
             if (call.command().scope() == Scope.NODE) {
-                // It may call into a store or the cluster, where nothing expects a miss.
+                // Allow blocking reads: the handler may call store or cluster code that cannot
+                // handle a CacheMiss.
                 CacheOnly.suspend(() -> attempt(execution, call, seed, false));
                 return null;
             }
@@ -89,7 +92,10 @@ final class Savepoints {
         return null;
     }
 
-    /** The same for a request that is postponed if its reply exceeds a size. */
+    /**
+     * Like {@link #invoke(Execution, Call)}, but throws {@link Postponed} if the reply exceeds
+     * {@code replyBytesMax}.
+     */
     @Nullable CacheMiss invoke(Execution execution, Call call, long replyBytesMax) {
         call.reply().postponeAbove(replyBytesMax);
         try {
@@ -119,7 +125,8 @@ final class Savepoints {
                 execution.requireLoop();
                 acl.authorize(execution.client(), command, request, origin, recorder);
             }
-            // A script's commands can spill only that script's writes.
+            // Spill the transaction's writes before a script starts, because commands inside the
+            // script can spill only the script's own writes.
             if (command.has(Flag.RUNS_SCRIPT)
                     && keyspace.overlay().isCrowded()
                     && keyspace.mayRaiseLayout()) {
@@ -149,7 +156,8 @@ final class Savepoints {
     }
 
     /**
-     * Runs work that is no command, and returns whether it has succeeded. A failure is logged.
+     * Runs an internal task, such as expiry, in a savepoint, and returns whether it has succeeded.
+     * A failure is logged.
      *
      * @throws CacheMiss after undoing the work
      */
@@ -172,7 +180,10 @@ final class Savepoints {
         }
     }
 
-    /** The miss is returned, because each frame that an exception passes is expensive. */
+    /**
+     * Runs a handler in a savepoint, and returns its cache miss, or null. The miss is not rethrown,
+     * because unwinding further stack frames is expensive.
+     */
     private @Nullable CacheMiss attempt(Execution execution, Call call, long seed, boolean spills) {
         Command command = call.command();
         Overlay overlay = keyspace.overlay();
@@ -238,7 +249,10 @@ final class Savepoints {
         return null;
     }
 
-    /** A denial must be logged, which only the event loop can do. */
+    /**
+     * Returns whether a nested command may run on a shard thread. A command that the ACL denies may
+     * not, because only the event loop can log the denial.
+     */
     private static boolean mayOffload(ClientSession session, Command command, byte[][] request) {
         return (command.usesOnlyItsCall() || command.isShardLocal() || command.has(Flag.STATELESS))
                 && session.permits(command, request);
@@ -266,7 +280,8 @@ final class Savepoints {
     private void forbidParking(Execution execution) {
         execution.forbidParking();
         tally.release();
-        if (execution.isNested()) { // its records are out, so it cannot be postponed either
+        // Forbid postponing too: a retry would count the statistics just released a second time.
+        if (execution.isNested()) {
             work.outbox().replies().postponeAbove(Long.MAX_VALUE);
         }
     }

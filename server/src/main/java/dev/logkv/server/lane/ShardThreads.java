@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class ShardThreads {
     public static final int COUNT_MAX = 128;
 
-    /** What the {@link dev.logkv.server.spi.Interpreter} expects. */
+    /** The stack size that the script {@link dev.logkv.server.spi.Interpreter} needs. */
     private static final long STACK_BYTES = 8 << 20;
 
     private final Executor loop;
@@ -21,7 +21,7 @@ public final class ShardThreads {
     private final BusyThreads busy;
     private final int count;
 
-    /** The work that has been passed to {@link #run}, and has not ended. */
+    /** The number of tasks that have been passed to {@link #run}, and have not ended. */
     private final AtomicInteger unfinished = new AtomicInteger();
 
     public ShardThreads(Executor loop, Limits limits, BusyThreads busy) {
@@ -82,7 +82,9 @@ public final class ShardThreads {
         try {
             pool.execute(task);
         } catch (OutOfMemoryError _) {
-            task.run(); // no thread could start, but the task may have been queued
+            // No thread could start, so run the task here. If the pool has queued it anyway,
+            // isClaimed prevents a second run.
+            task.run();
         }
     }
 }

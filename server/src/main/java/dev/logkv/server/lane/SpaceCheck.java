@@ -10,10 +10,13 @@ import org.jspecify.annotations.Nullable;
  * Refuses the commands of a lane that add data, once the data is at its bound or the disk is full.
  */
 record SpaceCheck(Backend backend, @Nullable Evictor evictor, Keyspace keyspace) {
-    /** What a script may add on a full disk, from the space that is reserved for deletions. */
+    /** The most bytes that a script may add on a full disk, out of the reserve for deletions. */
     private static final long RESERVE_BYTES_MAX = 4 << 10;
 
-    /** What a running script has done. As in Redis, one that has begun to write may go on. */
+    /**
+     * Tracks a running script's writes. As in Redis, a script that has already written may exceed
+     * the data limit, so that it is not stopped halfway.
+     */
     static final class Script {
         private final long keyBalance;
         private boolean passesBound;
@@ -26,9 +29,9 @@ record SpaceCheck(Backend backend, @Nullable Evictor evictor, Keyspace keyspace)
     }
 
     /**
-     * Checks a command that has written.
+     * Fails a command that has just written, if there is no space for the data that it adds.
      *
-     * @param script null unless a script has called it
+     * @param script the state of the calling script, or null outside a script
      * @param addedBytes by how much the pending writes have grown
      */
     void afterWrites(Command command, @Nullable Script script, long addedBytes) {
@@ -58,7 +61,10 @@ record SpaceCheck(Backend backend, @Nullable Evictor evictor, Keyspace keyspace)
                 || (evictor != null && evictor.expectsRoomFor(bytes));
     }
 
-    /** A script that leaves fewer keys than it found cannot fill the reserve by running again. */
+    /**
+     * Returns whether a script may write on a full disk: it must have reduced the key count, and
+     * added few bytes. Repeating such a script cannot fill the reserve for deletions.
+     */
     private boolean frees(Script script) {
         return keyspace.keyBalance() < script.keyBalance && script.addedBytes <= RESERVE_BYTES_MAX;
     }

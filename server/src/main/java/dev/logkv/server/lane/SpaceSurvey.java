@@ -8,7 +8,8 @@ import dev.logkv.server.keyspace.VictimSearch;
 import java.util.List;
 
 /**
- * A measurement of a bounded store, with the keys that it should lose.
+ * The measured space use of a store that has a maximum disk size (its <i>bound</i>), and the keys
+ * chosen for eviction. A store is <i>starved</i> if it has had no room for writes for a while.
  *
  * @param storedBytes the live data and the garbage; 0 unless the store is starved
  * @param isFull whether the live data must shrink, and no key may be evicted
@@ -21,12 +22,10 @@ record SpaceSurvey(
         List<Victim> victims,
         boolean isFull,
         boolean isShort) {
-    /**
-     * Live data may take this part of the bound. Garbage, the log and compactions need the rest.
-     */
+    /** Live data may take 1/2 of the bound. Garbage, the log and compactions need the rest. */
     static final int LIVE_PART = 2;
 
-    /** A starved store with less garbage than this part of the bound loses as much data. */
+    /** If a starved store's garbage is below 1/32 of the bound, at least 1/32 is evicted. */
     private static final int STARVED_PART = 32;
 
     /**
@@ -40,9 +39,10 @@ record SpaceSurvey(
         long live = store.liveBytes();
         long stored = isStarved ? storedBytes(store.stats()) : 0;
         long excess = live - store.diskBytesMax() / LIVE_PART;
-        // The disk may be far smaller than the bound.
+        // Cap the amount to evict by the store's size: the disk may be far smaller than the bound.
         long relief = Math.min(store.diskBytesMax(), LIVE_PART * stored) / STARVED_PART;
-        // The room may be missing on another replica, whose garbage is unknown here.
+        // Evict extra only if the local store lacks room. The shortage may instead be on another
+        // replica, whose amount of garbage is unknown here.
         boolean lacksRoom =
                 isStarved && store.headroomBytes() < store.diskBytesMax() / STARVED_PART;
         long wanted = lacksRoom && stored - live < relief ? Math.max(excess, relief) : excess;

@@ -23,12 +23,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leading lane's part in the split of its shard. It takes a {@link Census} of the slots that
- * leave, so that both halves start with exact counts; commits the split as a round; and then, in
- * each half, deletes the {@link ForeignData}.
+ * Carries out a shard split on the shard's leader. It counts the keys of the slots that move (a
+ * {@link Census}), so that both halves start with exact counts; commits the split as a round; and
+ * then, in each half, deletes the {@link ForeignData}.
  *
- * <p>A loader does the reading, and the sweep's rounds do the writing. Nothing is remembered but
- * what is in the store, so a new leader continues by itself.
+ * <p>A background thread does the reading, and {@link #sweep} does the writing. All state that is
+ * needed to resume is in the store, so a new leader can continue the work.
  */
 final class Splitter implements Chore {
     private record StepResult(int keys, List<Effects.Changes> deletions) {}
@@ -66,7 +66,7 @@ final class Splitter implements Chore {
                 && keyspace.overlay().bytes() > 0;
     }
 
-    /** Starts over. */
+    /** Discards the census and any background step, so that the current phase starts over. */
     @Override
     public void distrust() {
         if (census != null) {

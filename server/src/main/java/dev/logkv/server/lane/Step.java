@@ -10,10 +10,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One command of a client, with all that its handler may ask about that client. It is immutable, so
- * that another thread can rehearse it.
+ * A command with a copy of the client state that its handler may query. It is immutable, so that
+ * another thread can <i>rehearse</i> the command: dry-run it to load its data into the cache.
  *
- * @param seed that of its random choices
+ * @param seed the seed for the command's random choices
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Step(
@@ -28,8 +28,8 @@ record Step(
         implements Caller {
 
     /**
-     * Returns a command that has not begun, and whose seed is therefore unknown; or null if the
-     * client may not run it.
+     * Returns the step for a queued command, or null if the client may not run the command. The
+     * seed is 0, because the real seed is chosen only when the command runs.
      */
     static @Nullable Step ahead(Command command, byte[][] arguments, Client client, int database) {
         User user = client.session().user();
@@ -38,17 +38,22 @@ record Step(
                     ? null
                     : new Step(command, arguments, user, database, 0, false, false, 0);
         } catch (CommandException _) {
-            return null; // its key count is wrong, which it reports itself when it runs
+            // The key count is invalid. The command reports that error when it runs.
+            return null;
         }
     }
 
-    /** Returns whether its handler uses nothing but its call, and can thus run on any thread. */
+    /**
+     * Returns whether the command's handler uses nothing but its call, and can thus run on any
+     * thread.
+     */
     boolean isRehearsable() {
         return command.usesOnlyItsCall();
     }
 
     /**
-     * Returns whether a rehearsal usually finds more reads than the entries of its {@link #keys}.
+     * Returns whether the command usually reads more than its {@link #keys}' own entries, such as
+     * collection elements, so that a rehearsal is worthwhile.
      */
     boolean readsFurther() {
         return isRehearsable()
@@ -56,7 +61,7 @@ record Step(
                 && command.group() != Group.GENERIC;
     }
 
-    /** Returns the Redis keys that it declares. */
+    /** Returns the Redis keys among the command's arguments. */
     List<byte[]> keys() {
         return keysOf(command, arguments);
     }

@@ -19,14 +19,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records commands in the statistics and the slow log, and shows them to monitors. It holds the
- * records of nested commands back while their request may still park, because the retry runs them
- * again. During an {@link Offload} it holds all records back, for the event loop.
+ * records of nested commands back while their request may still be undone and retried, because the
+ * retry runs them again. During an {@link Offload} it holds back all records, because only the
+ * event loop may apply them.
  */
 final class Tally {
-    /** More calls of one request are held as a sum for each command. */
+    /** Once a request has this many held calls, they are collapsed into per-command totals. */
     private static final int CALLS_MAX = 1 << 14;
 
-    /** A request with more other records cannot be repeated, which bounds the memory. */
+    /**
+     * The limit for other held records, such as slow log entries. It bounds their memory: at the
+     * limit, the records are released, and the request can no longer be retried.
+     */
     private static final int OTHERS_MAX = 1 << 8;
 
     private final Statistics statistics;
@@ -64,7 +68,10 @@ final class Tally {
         release();
     }
 
-    /** Starts an execution. Monitors see a script before its commands, and all else afterwards. */
+    /**
+     * Called before a command runs. If it is a script, this prepares its MONITOR line, which must
+     * precede the lines of the script's commands. Other commands are shown after they have run.
+     */
     void begin(Call call) {
         if (isShown(call, true)) {
             others.add(monitors.prepare(call));
@@ -109,7 +116,7 @@ final class Tally {
         }
     }
 
-    /** Makes any other record at the next {@link #release}. */
+    /** Holds an arbitrary statistics or log update until the next {@link #release}. */
     void hold(Runnable record) {
         others.add(record);
     }
@@ -118,7 +125,7 @@ final class Tally {
         return others.size() >= OTHERS_MAX;
     }
 
-    /** Makes the records that are held back. */
+    /** Applies all held records. */
     void release() {
         assert !isOffloaded;
         if (calls == 0 && others.isEmpty()) {

@@ -26,22 +26,22 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a command atomic whose writes take several commits. Each commit also stores a record with
- * the values that it replaces, and the round's own commit deletes all records. Records that a round
- * finds at its start are thus those of an unfinished command, after a crash, a failover or a failed
- * commit. They are undone, newest first, before anything is read.
+ * Keeps a command atomic when its writes need several commits. Each commit also stores a record
+ * with the values that it replaces, and the final commit of the command's {@link Round} deletes all
+ * records. Records that a round finds at its start are thus those of an unfinished command, after a
+ * crash, a failover or a failed commit. They are undone, newest first, before anything is read.
  *
- * <p>The command waits for these commits, so no other of its lane sees the state between them.
- * Followers do, and therefore serve no reads while there is a record.
+ * <p>The command waits for these commits, so no other command of its lane sees the intermediate
+ * states. Followers do see those states, and therefore serve no reads while there is a record.
  */
 final class UndoLog implements Spill {
-    /** On disk: never change. */
+    /** The key prefix of undo records. Part of the disk format: never change. */
     private static final byte[] PREFIX = Text.bytes("undo");
 
-    /** A record ends after the old value with which it reaches this size. */
+    /** An undo record is complete once its old values reach this size. */
     private static final int RECORD_BYTES = 256 << 10;
 
-    /** A commit also ends after the write with which it reaches this size. */
+    /** A partial commit is complete once its new writes reach this size. */
     private static final int PART_BYTES = 1 << 20;
 
     private final Workspace work;
@@ -66,7 +66,7 @@ final class UndoLog implements Spill {
         overlay = work.keyspace().overlay();
     }
 
-    /** Undoes any unfinished command, unless the lane follows. It may wait for the disk. */
+    /** Undoes any unfinished command, except on a follower. May wait for the disk. */
     void beginRound() {
         failure = null;
         partBytes = 0;
@@ -90,7 +90,8 @@ final class UndoLog implements Spill {
             throw new CompletionException(failure);
         }
         if (hasSpilled) {
-            distrust(); // the commit may fail
+            // Check for records in the next round, in case the commit of this deletion fails.
+            distrust();
             overlay.begin();
             try {
                 overlay.bucket(Layout.STATE).deleteRange(Range.prefix(PREFIX));
@@ -100,7 +101,7 @@ final class UndoLog implements Spill {
         }
     }
 
-    /** Learns that the store may have records that this lane does not know. */
+    /** Makes the next round look for leftover undo records, and undo them. */
     void distrust() {
         needsRecovery = true;
     }
@@ -111,8 +112,9 @@ final class UndoLog implements Spill {
     }
 
     /**
-     * An application that embeds the server may use its buckets at any time, and every command
-     * reads the state.
+     * Returns whether a bucket's writes may be committed in parts. Only Redis data qualifies: an
+     * embedding application may use its own buckets at any time, and every command reads the state
+     * bucket.
      */
     @Override
     public boolean accepts(String bucket) {
@@ -160,7 +162,7 @@ final class UndoLog implements Spill {
     }
 
     private void append(String bucket, List<Write> writes, byte[] record) {
-        // An old and a new value that are both large would need too much memory in one commit.
+        // Commit a large undo record separately, before its writes, to limit each commit's memory.
         boolean isLarge = record.length > backend.committer().bytesMax() / 2;
         Overlay state = newState();
         Layout.raise(state);
@@ -178,7 +180,9 @@ final class UndoLog implements Spill {
         if (!backend.committer().hasRoomFor(part.bytes() + recordBytes)
                 && (evictor == null || !evictor.expectsRoomFor(partBytes))) {
             if (overlay.budget().mayPostpone()) {
-                throw new Postponed(); // on the event loop, it may fit into one commit
+                // Retry on the event loop, where the command may fit into one commit without undo
+                // records.
+                throw new Postponed();
             }
             throw CommandException.abort(
                     "DISKFULL the disk has no room for a change of this size; nothing was changed. Smaller deletes still work");
@@ -193,7 +197,10 @@ final class UndoLog implements Spill {
         }
     }
 
-    /** Only point reads, so that corruption elsewhere in the store does not stop the lane. */
+    /**
+     * Undoes the stored records from the newest down to {@code position}. It uses point reads, not
+     * a scan, so that corruption elsewhere in the store cannot make it fail.
+     */
     private void undoStored(long position) {
         Bucket state = store().findBucket(Layout.STATE);
         if (state == null) {
@@ -204,7 +211,9 @@ final class UndoLog implements Spill {
             end++;
         }
         if (end > recordCount) {
-            work.ranks().drop(Range.all()); // no journal has the changes of an earlier round
+            // The records are from an earlier round, whose changes to the rank trees can no longer
+            // be rolled back. Drop the trees.
+            work.ranks().drop(Range.all());
         }
         for (long number = end - 1; number >= position; number--) {
             UndoRecord record = UndoRecord.decode(Objects.requireNonNull(state.get(key(number))));
@@ -214,7 +223,9 @@ final class UndoLog implements Spill {
         }
     }
 
-    /** Returns the buckets that the records name. The others can be read before the undo. */
+    /**
+     * Returns the buckets that have undo records. Other buckets are safe to read before the undo.
+     */
     private Set<String> unfinishedBuckets() {
         var names = new HashSet<String>();
         try (Scan scan = overlay.bucket(Layout.STATE).scan(Range.prefix(PREFIX))) {
@@ -241,7 +252,7 @@ final class UndoLog implements Spill {
         return state;
     }
 
-    /** Returns the changes of the state together with some writes to a bucket. */
+    /** Combines the state bucket's changes and another bucket's writes into one commit. */
     private static Effects effects(
             Overlay state, String bucket, List<Write> writes, boolean grows) {
         long bytes = state.bytes() + 3L * bucket.length();
@@ -255,7 +266,7 @@ final class UndoLog implements Spill {
         return new Effects(changes, bytes, grows, false);
     }
 
-    /** Fails the round. The next one finds out what was stored. */
+    /** Fails the round, and returns the command's error. The next round undoes any stored parts. */
     private CommandException fail(Throwable cause) {
         distrust();
         failure = Failures.unwrap(cause);

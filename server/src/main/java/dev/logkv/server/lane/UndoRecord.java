@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The writes that reverse one commit of an {@link UndoLog}. They have no deadlines. */
+/** The writes that reverse one commit of an {@link UndoLog}. Expiry times are not encoded. */
 record UndoRecord(String bucket, List<Write> writes) {
 
     static UndoRecord decode(byte[] bytes) {

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 
 /** The keys of one lane that clients watch. */
 final class Watches {
-    /** Concurrent only for {@link #has}. */
+    /** The watchers by key. The map is concurrent because other threads call {@link #has}. */
     private final Map<Key, Set<WatchedKeys>> byKey = new ConcurrentHashMap<>();
 
     boolean isEmpty() {
@@ -29,7 +29,7 @@ final class Watches {
         }
     }
 
-    /** Its watchers stay dirty, so the key's later changes need not visit them again. */
+    /** Marks a changed key's watchers as dirty. They stay dirty, so they are also unregistered. */
     void modified(Key key) {
         Set<WatchedKeys> watchers = byKey.isEmpty() ? null : byKey.remove(key);
         if (watchers != null) {

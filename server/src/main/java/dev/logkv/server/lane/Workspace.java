@@ -17,8 +17,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the parts of one lane have in common: first its own state, and then what all lanes share. It
- * also decides which requests run on a shard thread.
+ * The objects that the components of one {@link Lane} share. The fields up to {@code roundBytesMax}
+ * belong to the lane, and the rest are server-wide. It also decides which requests run on a shard
+ * thread.
  *
  * @param deliveries null unless this is the lane of a replica that serves Sentinel clients
  * @param roundBytesMax a round ends after the command whose writes or replies reach this size
@@ -56,8 +57,9 @@ record Workspace(
     }
 
     /**
-     * A store with all keys has no other to run beside. But a request that commits in parts gets a
-     * thread in any case, even if the node has been given none.
+     * Returns whether a request should run on a shard thread. Normally that helps only with several
+     * shards, which can then run in parallel. A request that needs several commits always gets a
+     * thread, even if no shard threads are configured.
      */
     boolean prefersThread(Run request) {
         return request.place() == Retry.Place.THREAD
@@ -67,8 +69,10 @@ record Workspace(
     }
 
     /**
-     * Monitors expect one order of execution. A stall's timer asks the committer for room, as a
-     * shard thread would.
+     * Returns whether a request may run on a shard thread now. It may not while a client uses
+     * {@code MONITOR}, which needs a single execution order. Nor may it during a pause or write
+     * stall, because the stall's timer would race with the thread in the committer's free-space
+     * check.
      */
     boolean mayOffload(Client client, Run request) {
         return monitors.isEmpty() && !pause.isActive() && isLocal(client, request);

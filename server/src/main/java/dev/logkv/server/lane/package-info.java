@@ -5,10 +5,10 @@
  *
  * <p><b>Threads.</b> Every round begins and ends on the event loop. A lane has its own keyspace,
  * dispatcher, watches, blocked clients and outbox. The state that lanes share is in {@code node},
- * in a few counters, or in the memory budget of the rank trees. It reaches another lane in three
- * ways, all on the loop: it wakes a client or submits a job, it releases a client's watches, and it
- * appends an invalidation to the outbox that has the client's replies. A commit may complete on any
- * thread, and continues on the loop. Other lanes run their rounds meanwhile.
+ * in a few counters, or in the memory budget of the rank trees. A lane affects another lane in
+ * three ways, all on the loop: it wakes a client or submits a job, it releases a client's watches,
+ * and it appends an invalidation to the outbox that has the client's replies. A commit may complete
+ * on any thread, and continues on the loop. Other lanes run their rounds meanwhile.
  *
  * <p><b>A round</b> has three steps, and the next round starts only after the third.
  *

@@ -12,7 +12,7 @@ public final class BusyThreads {
         sinceNanos.put(Thread.currentThread(), nanos);
     }
 
-    /** Restarts the time of the calling thread, and returns whether that is busy. */
+    /** Resets the calling thread's start time if the thread is busy, and returns whether it is. */
     public boolean renew(long nanos) {
         return sinceNanos.replace(Thread.currentThread(), nanos) != null;
     }

@@ -50,7 +50,10 @@ public final class Histogram {
         return Double.NaN;
     }
 
-    /** Returns how many durations are below a bound, which is exact for a power of two. */
+    /**
+     * Returns how many durations are below a bound. The count is exact if the bound is a power of
+     * two.
+     */
     public static long countBelow(long[] counts, long nanos) {
         return Arrays.stream(counts, 0, bucketOf(nanos)).sum();
     }

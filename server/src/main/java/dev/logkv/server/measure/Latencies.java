@@ -1,10 +1,11 @@
 package dev.logkv.server.measure;
 
 /**
- * The latencies of all lanes.
+ * The server-wide latency histograms. A <i>round</i> is a batch of commands that commit together.
  *
  * @param requests for each request, the time from queueing its client to sending its round's
- *     replies: earlier rounds, the commands of its own, and the commit
+ *     replies. This includes the wait for earlier rounds, all commands of the request's round, and
+ *     the commit
  * @param commits for each round that has writes, the time of its commit
  */
 public record Latencies(Histogram requests, Histogram commits) {}

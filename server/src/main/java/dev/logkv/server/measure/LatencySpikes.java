@@ -11,28 +11,28 @@ import java.util.concurrent.TimeUnit;
  * loop, except for {@link #isSpike}.
  */
 public final class LatencySpikes {
-    /** What can take long. */
+    /** The kinds of operations that are monitored. */
     public enum Event {
         COMMAND,
         /** A command that should take constant or logarithmic time. */
         FAST_COMMAND,
-        /** A round that deletes expired keys. */
+        /** A pass of maintenance work, such as deleting expired keys. */
         EXPIRE_CYCLE,
-        /** The commit of a round, with its fsync or replication. */
+        /** The commit of a batch of commands, with its fsync or replication. */
         COMMIT
     }
 
     /** The longest spike of one second. */
     public record Sample(long epochSeconds, long millis) {}
 
-    /** As in Redis. */
+    /** The most samples kept per event, as in Redis. */
     private static final int SAMPLES_MAX = 160;
 
     private final Map<Event, List<Sample>> samples = new EnumMap<>(Event.class);
     private final Map<Event, Long> longestMillis = new EnumMap<>(Event.class);
     private volatile long thresholdMillis;
 
-    /** Returns the time from which an event is recorded; if 0, none is. */
+    /** Returns the minimum duration of a recorded event; 0 disables recording. */
     public long thresholdMillis() {
         return thresholdMillis;
     }

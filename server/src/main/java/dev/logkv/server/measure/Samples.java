@@ -33,7 +33,7 @@ public final class Samples {
                 (last.outputBytes() - first.outputBytes()) / seconds);
     }
 
-    /** Returns the used heap, which counts toward the peak. */
+    /** Returns the current heap use, and updates the recorded peak. */
     public long readHeapBytes() {
         Runtime runtime = Runtime.getRuntime();
         long bytes = runtime.totalMemory() - runtime.freeMemory();

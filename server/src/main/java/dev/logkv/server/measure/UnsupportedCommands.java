@@ -12,14 +12,14 @@ import java.util.SequencedMap;
 import java.util.Set;
 
 /**
- * The latest names that clients have sent and that are no command here. Libraries often hide the
- * error. Thread-safe.
+ * Records the unknown commands that clients have sent recently, for operators, because client
+ * libraries often hide the error. Thread-safe.
  */
 public final class UnsupportedCommands {
     /**
      * A name and its last use.
      *
-     * @param name arbitrary bytes, one per character
+     * @param name the command name, with one byte per character
      */
     public record Entry(String name, long calls, long millis, String address) {}
 
@@ -47,7 +47,7 @@ public final class UnsupportedCommands {
         if (entries.size() > NAMES_MAX) {
             entries.pollLastEntry();
         }
-        // Any other word may be a password in the wrong place.
+        // Log only known Redis and Valkey commands. Any other word may be a misplaced password.
         if (logged.size() < NAMES_MAX && CommandNames.isOfAnotherServer(name) && logged.add(name)) {
             LOG.log(
                     Level.WARNING,
@@ -77,7 +77,9 @@ public final class UnsupportedCommands {
         entries.clear();
     }
 
-    /** Changes only ASCII to lower case, because other bytes may be UTF-8. */
+    /**
+     * Truncates a name, and lowercases its ASCII letters. Other bytes may be UTF-8, and are kept.
+     */
     private static String word(byte[] sent) {
         byte[] word = Arrays.copyOf(sent, Math.min(sent.length, NAME_BYTES_MAX));
         for (int i = 0; i < word.length; i++) {

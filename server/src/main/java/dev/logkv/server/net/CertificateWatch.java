@@ -23,13 +23,13 @@ import java.util.stream.Stream;
  */
 public final class CertificateWatch implements AutoCloseable {
     /**
-     * The files of a port.
+     * The TLS files of one port.
      *
      * @param role {@code server} or {@code cluster}; a tag of the meters, so never rename
      * @param check refuses a new certificate with an {@link IllegalArgumentException}
      */
     public record Watched(String role, TlsFiles files, Consumer<Credentials> check) {
-        /** Returns when the first certificate of the chain in use expires. */
+        /** Returns the earliest expiry time of any certificate in the current chain. */
         public Instant expiry() {
             return files.current().chain().stream()
                     .map(certificate -> Validity.of(certificate).end())
@@ -68,7 +68,7 @@ public final class CertificateWatch implements AutoCloseable {
         return watched;
     }
 
-    /** Returns why peers that verify a certificate cannot connect. */
+    /** Returns a message for each port whose certificate has expired or is not valid yet. */
     public List<String> problems() {
         Instant now = clock.instant();
         var problems = new ArrayList<String>();
@@ -82,8 +82,8 @@ public final class CertificateWatch implements AutoCloseable {
     }
 
     /**
-     * Returns what may become a problem. That includes an expired issuer: peers may know another
-     * path.
+     * Returns warnings about upcoming expiries and failed reloads. An expired issuer is only a
+     * warning, because peers may know another certification path.
      */
     public List<String> warnings() {
         Instant now = clock.instant();

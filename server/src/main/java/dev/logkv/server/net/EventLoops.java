@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Starts and stops event loops of one thread each. */
 public final class EventLoops {
-    /** Scripts recurse deeply. Only the pages that are used take memory. */
+    /** The thread stack size: large, since scripts recurse deeply. Unused pages take no memory. */
     private static final long STACK_BYTES = 8 << 20;
 
     private EventLoops() {}
@@ -34,7 +34,7 @@ public final class EventLoops {
     /** Runs the loop's queued tasks, closes its sockets, and waits for it to end. */
     public static void stop(EventLoopGroup loops) {
         var _ = loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
-        // The group's own future would need a new thread to complete.
+        // Wait for each loop, because the group's own future would need a new thread to complete.
         loops.forEach(loop -> loop.terminationFuture().awaitUninterruptibly());
     }
 

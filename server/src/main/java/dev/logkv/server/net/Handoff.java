@@ -122,7 +122,10 @@ final class Handoff {
         return addedBytes.get() - doneBytes.get();
     }
 
-    /** Returns false if the loop has stopped, and so has no connections left to serve. */
+    /**
+     * Submits a task to a loop. Returns false if the loop has stopped; the task is then not needed,
+     * because the loop has no connections left.
+     */
     static boolean submit(EventLoop loop, Runnable task) {
         try {
             loop.execute(task);

@@ -5,19 +5,25 @@ import java.lang.ref.SoftReference;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Makes event loops wait between two tasks while the heap is exhausted, where that harms nothing.
- * The JVM clears a soft reference before it throws an {@link OutOfMemoryError}. That tells the
- * loops, and frees memory with which a running task can end. All servers of a JVM share the
- * reserve. Thread-safe.
+ * Pauses event loops at a safe point, between tasks, while the heap is exhausted. The reserve is a
+ * softly referenced array, which the JVM frees before it throws an {@link OutOfMemoryError}. The
+ * freed memory lets running tasks finish, and the cleared reference tells the loops to wait until
+ * the reserve can be allocated again. All servers in a JVM share the reserve. Thread-safe.
  */
 final class HeapReserve {
     private static final System.Logger LOG = System.getLogger(HeapReserve.class.getName());
 
-    /** At least a region of G1, which cannot use less, without the array's header. */
+    /**
+     * The reserve's size, minus room for the array header. It fills at least one G1 region, because
+     * G1 reuses memory only in whole regions.
+     */
     private static final int BYTES =
             Math.clamp(Runtime.getRuntime().maxMemory() >> 10, 1 << 20, 32 << 20) - 64;
 
-    /** The loops then continue, since the memory may be their own. */
+    /**
+     * How long the loops wait for memory. They then continue without the reserve, because they may
+     * themselves be holding the memory.
+     */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** How often loops that have continued without the reserve try to get it. */
@@ -32,7 +38,7 @@ final class HeapReserve {
 
     private HeapReserve() {}
 
-    /** Returns at once unless the heap is exhausted. It throws nothing. */
+    /** Waits, up to the timeout, while the heap is exhausted. Never throws. */
     static void await() {
         if (reserve.get() == null) {
             restore();

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The event loops of the I/O threads. A new connection goes to the first loop that has only a few,
- * or else to the one with the fewest.
+ * The event loops of the I/O threads. A new connection goes to the first loop that has fewer than
+ * {@link #FEW_CONNECTIONS} connections, or else to the loop with the fewest.
  *
  * <p>A few connections thus share one poll and one hand-off, and their requests keep {@linkplain
- * OrderedSelector their order of arrival}, which different threads cannot know.
+ * OrderedSelector their order of arrival}, which would be lost across threads.
  */
 final class IoLoops extends EventLoops.Group {
 

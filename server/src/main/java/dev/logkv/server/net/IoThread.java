@@ -6,10 +6,10 @@ import java.util.function.Consumer;
 /**
  * The two queues between an I/O thread and the server's event loop.
  *
- * <p>The limits for clients do not count queued input, and a slow I/O thread must not look like a
- * slow client. So each side blocks while the other is too far behind, as a single thread does no
- * I/O during a command, and runs no command during I/O. They cannot deadlock, because a blocked I/O
- * thread still takes output.
+ * <p>Each side blocks while its outgoing queue is too large. Otherwise queued input, which the
+ * client limits do not count, could grow without bound, and output behind a slow I/O thread would
+ * make clients look like slow readers. The two sides cannot deadlock, because a blocked I/O thread
+ * still takes output.
  */
 final class IoThread {
 
@@ -45,7 +45,7 @@ final class IoThread {
         toSockets.awaitAtMost(QUEUED_BYTES_MAX, () -> {});
     }
 
-    /** Wakes the I/O thread now, instead of after the next round. */
+    /** Wakes the I/O thread now, instead of after the server loop's current work. */
     void signal() {
         toSockets.signal();
     }

@@ -32,7 +32,8 @@ final class KeepAlive {
                     Math.max(1, idleSeconds / PROBES));
             config.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT), PROBES);
         } catch (ChannelException _) {
-            // Some systems refuse options once the peer has reset, which the first read reports.
+            // Ignore it. Some systems refuse options after a connection reset, and the first read
+            // will report that reset.
         }
     }
 }

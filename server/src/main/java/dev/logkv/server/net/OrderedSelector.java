@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A selector that keeps ready channels in the order in which the operating system reports them,
- * which on Linux is that of arrival. The JDK's own puts them into a hash set. A request could then
- * overtake one that was sent earlier on another connection, which clients of Redis do not expect.
+ * which on Linux is that of arrival. The JDK's selector puts them into a hash set. A request could
+ * then overtake one that was sent earlier on another connection, which clients of Redis do not
+ * expect.
  */
 final class OrderedSelector extends AbstractSelector {
     static final SelectorProvider PROVIDER = new Provider();
@@ -83,15 +84,16 @@ final class OrderedSelector extends AbstractSelector {
         delegate.close();
     }
 
-    /** The heap may have filled up while the loop was blocked. */
+    /** Adds a ready key. First waits for memory, in case the heap filled up during the select. */
     private void collect(SelectionKey key) {
         HeapReserve.await();
         hasRepeatedKey |= !selected.add(key);
     }
 
     /**
-     * On macOS, a key is reported once for each operation, and keeps only the last. A selection
-     * without a consumer gives it all of them.
+     * Repairs the ready sets if a key was reported twice. On macOS, selecting with a consumer
+     * reports a key once per operation, and its ready set keeps only the last. Selecting again
+     * without a consumer sets all ready operations.
      */
     private int mergeOperations(int keyCount) throws IOException {
         if (hasRepeatedKey) {

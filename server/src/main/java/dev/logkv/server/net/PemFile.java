@@ -32,7 +32,7 @@ public final class PemFile {
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
 
-    /** Several times the size of a system's whole bundle of authorities. */
+    /** The most bytes read from a file: several times the size of a system's CA bundle. */
     static final int FILE_BYTES_MAX = 4 << 20;
 
     private static final int DER_SEQUENCE = 0x30;
@@ -47,7 +47,7 @@ public final class PemFile {
     public PemFile(Path path) {
         this.path = path;
         try (InputStream in = Files.newInputStream(path)) {
-            // PEM is ASCII, which UTF-16 and UTF-32 only pad with zeros.
+            // Strip zero bytes, so that ASCII saved as UTF-16 or UTF-32 is accepted too.
             String text =
                     new String(in.readNBytes(FILE_BYTES_MAX), StandardCharsets.ISO_8859_1)
                             .replace("\0", "");
@@ -86,8 +86,8 @@ public final class PemFile {
     }
 
     /**
-     * Returns the first private key, which may be in PKCS #8, PKCS #1 or SEC 1, or null if it is no
-     * key for the algorithm of a public key.
+     * Returns the first private key, which may be in PKCS #8, PKCS #1 or SEC 1, or null if it is
+     * not valid for the given public key's algorithm.
      */
     @Nullable PrivateKey privateKey(PublicKey expected) {
         Block block =

@@ -10,18 +10,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Connects a client on the server's event loop to a {@link SocketTransport} on an I/O thread, by
- * passing the calls of each to the other in order. Its fields are confined to the server's loop
- * unless they are final, and those of its {@link SocketEnd} to the I/O thread.
+ * passing the calls of each to the other in order. Its non-final fields are confined to the
+ * server's loop. The fields of {@link SocketEnd} are confined to the I/O thread.
  *
- * <p>A call to stop reading would arrive too late. Instead, the I/O thread pauses the socket after
- * each window of input, and the server's loop resumes it if the client wants more.
+ * <p>For backpressure, a relayed call to stop reading would reach the I/O thread too late. Instead,
+ * the I/O thread pauses the socket after each window of input, and the server's loop resumes it if
+ * the client wants more.
  */
 final class RelayTransport implements Transport {
 
     /** A socket is paused once this much has been read since it was last resumed. */
     private static final int WINDOW_BYTES = 64 << 10;
 
-    /** Enough for the parts of a short message. */
+    /** The output buffer's minimum size, which fits a short message written in several parts. */
     private static final int PIECE_BYTES_MIN = 128;
 
     private static final byte[] EMPTY = {};
@@ -34,7 +35,7 @@ final class RelayTransport implements Transport {
     private final String localAddress;
     private final SocketEnd socketEnd = new SocketEnd();
 
-    /** Output that the socket has sent, and the client has not been told of. */
+    /** The bytes that the socket has sent, but that are not yet reported to the receiver. */
     private final AtomicLong sentBytes = new AtomicLong();
 
     private @Nullable Receiver client;
@@ -50,7 +51,9 @@ final class RelayTransport implements Transport {
         closeForFailure = channel.pipeline()::fireExceptionCaught;
         clientFailed =
                 cause -> {
-                    closing = true; // later input must not follow a gap
+                    // Ignore all further input, because the failure may have lost part of the
+                    // stream.
+                    closing = true;
                     closeForFailure.accept(cause);
                 };
         remoteAddress = socket.remoteAddress();
@@ -208,7 +211,8 @@ final class RelayTransport implements Transport {
 
         @Override
         public void received(byte[] bytes) {
-            // TLS may deliver further records after the pause.
+            // Only the read that crosses the limit ends the window, because TLS may deliver further
+            // records after the socket is paused.
             boolean endsWindow =
                     windowBytes < WINDOW_BYTES && windowBytes + bytes.length >= WINDOW_BYTES;
             windowBytes += bytes.length;

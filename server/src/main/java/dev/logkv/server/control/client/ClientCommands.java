@@ -16,7 +16,10 @@ import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Numbers;
 import dev.logkv.server.resp.Text;
 
-/** The subcommands of {@code CLIENT} that change the caller's connection or hold up others. */
+/**
+ * The subcommands of {@code CLIENT} that change the caller's connection or pause or unblock other
+ * clients.
+ */
 public final class ClientCommands {
     private final Clients clients;
     private final Pause pause;
@@ -89,7 +92,10 @@ public final class ClientCommands {
         return call.keyword(index).equals(first);
     }
 
-    /** Returns an argument that {@code CLIENT LIST} will show, if it is one printable word. */
+    /**
+     * Returns the argument, or fails unless it is printable ASCII without spaces, as the output of
+     * {@code CLIENT LIST} requires.
+     */
     static byte[] word(byte[] argument, String subject) {
         for (byte character : argument) {
             if (character < '!' || character > '~') {
@@ -144,7 +150,7 @@ public final class ClientCommands {
         call.reply().ok();
     }
 
-    /** A pause starts after the outermost command, so that it never splits a transaction. */
+    /** Handles {@code CLIENT PAUSE}. The pause starts only after any enclosing transaction. */
     private void pause(Call call) {
         if (call.count() > 4) {
             throw CommandException.subcommandSyntax(call.request());

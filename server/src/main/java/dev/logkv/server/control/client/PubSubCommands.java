@@ -153,7 +153,10 @@ public final class PubSubCommands {
         }
     }
 
-    /** Channels and patterns are counted together, and shard channels on their own. */
+    /**
+     * Writes the confirmation of a subscription change, with the client's subscription count.
+     * Channels and patterns share one count, and shard channels have their own.
+     */
     private void confirm(Call call, Subscriptions kind, byte @Nullable [] name) {
         Client client = Client.of(call);
         call.reply().push(3);

@@ -139,7 +139,10 @@ public final class TrackingCommands {
         return mode;
     }
 
-    /** Returns the prefixes to add, or fails if any overlap. Giving none means all keys. */
+    /**
+     * Returns the prefixes to add, or fails if any overlap. If no prefix is provided, the empty
+     * prefix is added, which matches all keys.
+     */
     private static Set<String> newPrefixes(NavigableSet<String> existing, List<String> provided) {
         var added = new TreeSet<String>();
         for (String prefix : provided) {
@@ -156,7 +159,10 @@ public final class TrackingCommands {
         return added.isEmpty() && !existing.contains("") ? Set.of("") : added;
     }
 
-    /** Among prefixes that do not overlap each other, only a neighbor can overlap a new one. */
+    /**
+     * Returns a member of the set that overlaps the given prefix, or null. The members do not
+     * overlap each other, so only the two neighbors in sort order need checking.
+     */
     private static @Nullable String overlapping(NavigableSet<String> prefixes, String prefix) {
         String before = prefixes.floor(prefix);
         if (before != null && prefix.startsWith(before)) {

@@ -70,7 +70,10 @@ public final class TransactionCommands {
         call.reply().ok();
     }
 
-    /** If the request parks, the keys stay watched, and the retry checks them again. */
+    /**
+     * Handles {@code EXEC}. If it must be retried, for example after a disk read, the transaction
+     * and the watched keys are restored, and the retry checks the keys again.
+     */
     private static void exec(Call call) {
         ClientSession session = ClientSession.of(call);
         Transaction transaction = transactionOf(session, "EXEC");

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The commands of Redis Cluster's clients, and those of a cluster's operator. */
+/** The cluster commands: topology queries for clients, and administration for operators. */
 public final class ClusterCommands {
     private final Cluster cluster;
 
@@ -34,7 +34,7 @@ public final class ClusterCommands {
         this.cluster = cluster;
     }
 
-    /** Declares the commands of a standalone server, which only refuse. */
+    /** Declares the cluster commands on a standalone server, where they only return an error. */
     public static void declareDisabled(CommandTable table) {
         Rows group = table.group(Group.SERVER);
         group.node("cluster", -2, "subcommand [argument ...]")
@@ -102,7 +102,7 @@ public final class ClusterCommands {
                 .noKeys()
                 .ordinary(IN_SCRIPTS)
                 .runs(call -> call.reply().integer(Slots.of(call.argument(2))));
-        // A slot changes its shard at once, so no node ever replies ASK.
+        // ASKING does nothing: slots move between shards atomically, so no node ever replies ASK.
         group.connection("asking", 1, "")
                 .noKeys()
                 .ordinary(FAST)
@@ -177,7 +177,10 @@ public final class ClusterCommands {
         call.reply().bulk(cluster.topology().self());
     }
 
-    /** A master and its replicas must agree, so this names the first shard of the node's master. */
+    /**
+     * Replies with the cluster id plus the index of the first shard of this node's master. A master
+     * and its replicas thus report the same shard id, as in Redis.
+     */
     private void myShardId(Call call) {
         Roles roles = roles();
         Member master = roles.nearestMaster(roles.self());

@@ -11,8 +11,9 @@ import java.util.Locale;
 import java.util.Objects;
 
 /**
- * The text of {@code CLUSTER STATUS}: lines of a kind and {@code key=value} fields. Programs parse
- * it, so lines and fields may be added, but not changed. A warning ends with its text.
+ * The text of {@code CLUSTER STATUS}: each line has a record type, followed by {@code key=value}
+ * fields. Programs parse it, so lines and fields may be added, but not changed. A warning line ends
+ * with free text.
  */
 final class ClusterStatus {
     private final StringBuilder text = new StringBuilder();

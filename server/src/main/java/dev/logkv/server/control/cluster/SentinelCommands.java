@@ -21,8 +21,8 @@ import java.util.Map;
 
 /**
  * The queries of Redis Sentinel, for a cluster with one shard. The leader is the master, and every
- * member is a sentinel. No replica is listed: a follower could not tell a client that wants its
- * stale data from one that takes it for the master, so it serves neither.
+ * member is a sentinel. No replicas are listed, because followers serve no reads: they could not
+ * distinguish clients that accept stale data from clients that mistake them for the master.
  */
 public final class SentinelCommands {
     private static final String NAME = "master-name";
@@ -69,7 +69,9 @@ public final class SentinelCommands {
                 .runs(self, SentinelCommands::checkQuorum);
     }
 
-    /** Without a leader the reply is null, which makes clients ask the next sentinel. */
+    /**
+     * Replies with the leader's address or, if unknown, nil, so that clients try another sentinel.
+     */
     private void address(Call call) {
         var roles = new Roles(cluster.topology());
         Member leader = roles.topology().member(shard(roles).leader());
@@ -126,7 +128,8 @@ public final class SentinelCommands {
     private Map<String, Object> describeMaster(Roles roles) {
         Shard shard = shard(roles);
         Map<String, Object> fields = describe(roles.master(shard), name, "master");
-        // Raft hears from a new leader before the reports show that it is reachable.
+        // Derive the flags from the leader's existence, not its reachability: Raft learns of a new
+        // leader before the status reports mark that node as reachable.
         fields.put("flags", shard.leader() == null ? "s_down,o_down,master" : "master");
         fields.put("role-reported", "master");
         fields.put("config-epoch", shard.term());
@@ -146,7 +149,7 @@ public final class SentinelCommands {
         return fields;
     }
 
-    /** Also notes that the client speaks to a sentinel. */
+    /** Marks the caller as a Sentinel client, and returns whether it gave the right master name. */
     private boolean isNamed(Call call) {
         ClientSession.of(call).setSentinelClient(true);
         return Text.of(call.argument(2)).equals(name);

@@ -32,7 +32,7 @@ final class SlotCommands {
         call.reply().countedArray(() -> visit(call, limit, call.reply()::bulk));
     }
 
-    /** Visits the slot's first keys, and returns their number. */
+    /** Visits up to {@code limit} keys of the requested slot, and returns the number visited. */
     private static long visit(Call call, long limit, Consumer<byte[]> visitor) {
         int slot = RequestSlots.parse(call.argument(2));
         long cursor = Database.cursorOf(slot);

@@ -122,7 +122,10 @@ final class TopologyReplies {
                         : member.isReachable() ? "loading" : "fail");
     }
 
-    /** As in Redis, a replica has the epoch of its master. */
+    /**
+     * Returns a node's config epoch: the sum of the Raft terms of the shards that it is master of.
+     * As in Redis, a replica reports its master's epoch.
+     */
     private static long epoch(Roles roles, Member member) {
         return epoch(roles.shardsOf(roles.nearestMaster(member)));
     }

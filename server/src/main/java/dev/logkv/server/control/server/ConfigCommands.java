@@ -43,7 +43,7 @@ public final class ConfigCommands {
                 .noKeys()
                 .admin(HANDSHAKE)
                 .runs(self, ConfigCommands::get);
-        // A client may try to set a password, although there is no such setting.
+        // Mark it SECRET: a client may try to set a password, although there is no such setting.
         group.node("config|set", -4, "parameter value [parameter value ...]")
                 .noKeys()
                 .admin(SECRET)
@@ -114,7 +114,10 @@ public final class ConfigCommands {
         call.reply().ok();
     }
 
-    /** A replicated change cannot be undone, so it cannot be atomic together with others. */
+    /**
+     * Sets {@code notify-keyspace-events} for the whole cluster. It must be the request's only
+     * parameter, because the change could not be undone if another parameter were refused.
+     */
     private void replicate(Call call, Cluster cluster, String value) {
         if (call.count() > 4) {
             throw new IllegalArgumentException(

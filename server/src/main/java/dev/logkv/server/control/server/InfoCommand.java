@@ -281,7 +281,10 @@ public final class InfoCommand {
                 .forEach((code, count) -> report.add("errorstat_" + code, "count=" + count));
     }
 
-    /** A node reports the sums over its replicas, except for the headroom: they share a disk. */
+    /**
+     * Writes the Store section. A cluster node sums the values of its replicas, but reports the
+     * minimum headroom (usable disk space), because the replicas share a disk.
+     */
     private void store(Report report) {
         List<LogKV> stores = deployment.stores().all();
         List<Stats> all = stores.stream().map(LogKV::stats).toList();
@@ -318,8 +321,8 @@ public final class InfoCommand {
     }
 
     /**
-     * Returns nothing if the directory has failed. Clients send INFO to connect, so it must still
-     * answer.
+     * Returns the disk space left for writes, or empty after an I/O error. The error is not thrown,
+     * because some clients cannot connect if {@code INFO} fails.
      */
     private OptionalLong headroomBytes() {
         try {
@@ -360,7 +363,7 @@ public final class InfoCommand {
                         .toList();
     }
 
-    /** The average time to live is not estimated, which Redis also reports as 0. */
+    /** Writes a non-empty database's line. {@code avg_ttl} is always 0, Redis's "no estimate". */
     private static void database(Report report, int index, List<Database.Counts> parts) {
         long keys = parts.stream().mapToLong(Database.Counts::keys).sum();
         long expiring = parts.stream().mapToLong(Database.Counts::expiring).sum();

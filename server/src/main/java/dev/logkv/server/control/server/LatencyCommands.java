@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 
 /** {@code LATENCY}: the spikes of some events, and the durations of each command. */
 public final class LatencyCommands {
-    /** The bound of a histogram's first bucket, which each further one doubles, as in Redis. */
+    /** The upper bound of a histogram's first bucket. Each further bound doubles, as in Redis. */
     private static final long FIRST_BOUND_NANOS = 1024;
 
     private final Statistics statistics;
@@ -113,7 +113,9 @@ public final class LatencyCommands {
         call.reply().integer(events.size());
     }
 
-    /** The name of a container stands for its subcommands. */
+    /**
+     * Handles {@code LATENCY HISTOGRAM}. A name such as {@code client} selects all its subcommands.
+     */
     private void histograms(Call call) {
         Set<String> names = names(call);
         var found = new LinkedHashMap<String, Histogram>();
@@ -135,7 +137,7 @@ public final class LatencyCommands {
                 });
     }
 
-    /** The counts are cumulative, and empty buckets are left out. */
+    /** Writes a histogram with cumulative counts, omitting empty buckets. */
     private static void writeHistogram(ReplyBuffer reply, long[] counts) {
         var buckets = new LinkedHashMap<Long, Long>();
         long calls = 0;

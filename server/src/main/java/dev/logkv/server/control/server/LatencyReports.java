@@ -14,7 +14,7 @@ final class LatencyReports {
 
     private LatencyReports() {}
 
-    /** Returns a bar for each sample of an event that has some. */
+    /** Returns a text chart with one bar per sample. The event must have samples. */
     static String graph(LatencySpikes spikes, Event event, long nowMillis) {
         var text = new StringBuilder(summary(spikes, event));
         long high = millisOf(spikes, event).getMax();

@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The subcommands of {@code MEMORY} on the whole process. Its memory does not hold the data. */
+/** The {@code MEMORY} subcommands that report on the process, not on the data, which is on disk. */
 public final class MemoryCommands {
     private final Clients clients;
     private final Stores stores;
@@ -30,7 +30,8 @@ public final class MemoryCommands {
         Rows group = table.group(Group.SERVER);
         group.node("memory|stats", 2, "").noKeys().ordinary().runs(self, MemoryCommands::stats);
         group.node("memory|doctor", 2, "").noKeys().ordinary().runs(self, MemoryCommands::doctor);
-        // These two concern jemalloc. The replies are those of a Redis that was built without it.
+        // PURGE and MALLOC-STATS concern jemalloc. The replies are those of a Redis that was built
+        // without it.
         group.node("memory|purge", 2, "").noKeys().ordinary().runs(call -> call.reply().ok());
         group.node("memory|malloc-stats", 2, "")
                 .noKeys()

@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The fields of {@code INFO} that the operating system knows. Those from Linux's {@code /proc} are
- * omitted elsewhere.
+ * The {@code INFO} fields for the process's CPU and memory use. Fields read from Linux's {@code
+ * /proc} are omitted on other systems.
  */
 final class ProcessUsage {
     /** Linux's {@code USER_HZ}. */
@@ -39,8 +39,8 @@ final class ProcessUsage {
     }
 
     /**
-     * Must be called on the event loop, which is the main thread. Java reports only a process's
-     * total time.
+     * Writes the user and system CPU times from {@code /proc}, since Java reports only their sum
+     * for a process. Must be called on the event loop, which is reported as the main thread.
      */
     static void cpu(Report report) {
         times(report, "", read("/proc/self/stat"));

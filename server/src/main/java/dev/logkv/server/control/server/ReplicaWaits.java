@@ -18,9 +18,13 @@ import java.util.function.BiConsumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The wait of {@code WAIT} and {@code WAITAOF} for replicas, which fsync all that they receive. */
+/**
+ * Implements waiting for replicas in {@code WAIT} and {@code WAITAOF}. Both commands can share it,
+ * because replicas fsync every write that they receive.
+ */
 public final class ReplicaWaits {
-    // A replica that keeps up needs some milliseconds. Any other is asked for less often.
+    // Replication progress is polled quickly at first, because a healthy replica needs only a few
+    // milliseconds. After QUICK_POLLS polls, the slow interval applies.
     private static final long QUICK_POLL_MILLIS = 1;
     private static final long QUICK_POLLS = 30;
     private static final long SLOW_POLL_MILLIS = 20;
@@ -35,7 +39,7 @@ public final class ReplicaWaits {
         stores = deployment.stores();
     }
 
-    /** Returns how many replicas besides the leader have any acknowledged write. */
+    /** Returns how many followers are guaranteed to have each acknowledged write. */
     private long guaranteed() {
         return cluster == null
                 ? 0
@@ -49,10 +53,10 @@ public final class ReplicaWaits {
     }
 
     /**
-     * Replies with the number of replicas that have the client's writes, once there are enough, all
-     * have them, or a time has passed.
+     * Replies with the number of replicas that have the client's writes, as soon as {@code wanted}
+     * replicas or all replicas have them, or the timeout expires.
      *
-     * @param millis 0 for no limit
+     * @param millis the timeout, or 0 to wait forever
      * @param isForReads whether a replica counts only once a read there returns the writes
      */
     void reply(
@@ -92,7 +96,10 @@ public final class ReplicaWaits {
             nanosMax = millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
         }
 
-        /** A client that has written nothing asks about the shards that this node leads. */
+        /**
+         * Starts polling the shards that the client has written to. If it has written nothing,
+         * polls the shards that this node leads.
+         */
         void begin(Topology topology, long wanted) {
             needed = wanted;
             for (Replica replica : stores.replicas()) {

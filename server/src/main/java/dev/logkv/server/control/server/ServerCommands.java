@@ -28,7 +28,7 @@ import dev.logkv.server.resp.ReplyBuffer;
 import java.util.Arrays;
 import java.util.List;
 
-/** The slow log and monitors, the time, the version and the role in replication. */
+/** Miscellaneous server commands, such as SLOWLOG, MONITOR, TIME, ROLE and WAIT. */
 public final class ServerCommands {
     private static final int DEFAULT_SLOW_ENTRIES = 10;
 
@@ -118,7 +118,7 @@ public final class ServerCommands {
         call.reply().ok();
     }
 
-    /** The lines begin after the commit, so that none precedes the reply. */
+    /** Handles {@code MONITOR}. Monitoring starts after the commit, so that OK is sent first. */
     private void monitor(Call call) {
         Client client = Client.of(call);
         Command command = call.command();

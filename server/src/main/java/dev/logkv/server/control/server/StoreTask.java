@@ -16,9 +16,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A blocking operation on all stores of a server, such as an fsync, which runs beside the event
- * loop. Requests that arrive during one run share the next. Confined to the event loop, on which
- * its results complete.
+ * A blocking operation on all stores of a server, such as an fsync, which runs on a background
+ * thread. All requests that arrive during a run are served by one further run. Must be used from
+ * the event loop, where its futures also complete.
  */
 final class StoreTask {
     private static final Executor THREADS =
@@ -41,7 +41,7 @@ final class StoreTask {
     }
 
     /**
-     * Requests a run after the round's commit, so that it covers the writes before a command.
+     * Requests a run that starts after the pending commit, and so covers all earlier writes.
      *
      * @throws CommandException inside a transaction
      */
@@ -89,7 +89,7 @@ final class StoreTask {
             try {
                 operation.accept(store);
             } catch (IllegalStateException closed) {
-                // A replica may leave the node at any time.
+                // Ignore a store that was closed because its replica has left the node.
                 if (stores.all().contains(store)) {
                     throw closed;
                 }

@@ -15,12 +15,12 @@ import java.util.stream.Collectors;
  * Command#syntax syntax}. In that notation a word in upper case is a keyword, {@code [a]} is
  * optional, {@code <a | b>} is a choice, and {@code [a b ...]} repeats.
  *
- * @param name for a keyword, the keyword
+ * @param name the argument's name, or the keyword itself
  * @param parts the alternatives of a choice, or the members of a block
  */
 record Argument(String name, Kind kind, boolean optional, boolean multiple, List<Argument> parts) {
 
-    /** Its name in lower case is the type in the reply. */
+    /** The argument's type, which the reply shows in lower case. */
     enum Kind {
         STRING,
         PURE_TOKEN,
@@ -104,7 +104,10 @@ record Argument(String name, Kind kind, boolean optional, boolean multiple, List
         return sequence;
     }
 
-    /** {@code a b [a b ...]} becomes one argument that is required and may repeat. */
+    /**
+     * Parses a bracketed group, and appends it to the sequence. The form {@code a b [a b ...]} is
+     * merged into one required, repeatable argument.
+     */
     private static void appendBracket(
             List<Argument> sequence, ArrayDeque<String> tokens, boolean optional) {
         List<Argument> content = choice(tokens);

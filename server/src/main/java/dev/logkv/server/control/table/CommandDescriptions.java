@@ -37,7 +37,10 @@ final class CommandDescriptions {
         }
     }
 
-    /** Writes a map from names to documentation. {@code redis-cli} requires a summary. */
+    /**
+     * Writes a map from names to documentation. The usage line serves as the summary, a field that
+     * {@code redis-cli} requires.
+     */
     static void writeDocs(ReplyBuffer reply, Collection<Command> commands) {
         reply.map(commands.size());
         for (Command command : commands) {
