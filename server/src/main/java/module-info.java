@@ -1,5 +1,6 @@
 /** A server that makes a LogKV store available to Redis clients. */
-// Micrometer only has automatic module names, and the command line is built later.
+// Suppress two warnings: Micrometer has only automatic module names, and dev.logkv.cli, to which
+// packages are exported, is built after this module.
 @SuppressWarnings({"requires-automatic", "module"})
 module dev.logkv.server {
     requires transitive dev.logkv;

@@ -20,10 +20,16 @@ public final class SocketThreads {
     /** Redis's limit for {@code io-threads}. */
     public static final int COUNT_MAX = 128;
 
-    /** Up to this many cores, a hand-off is taken to cost more than it saves. */
+    /**
+     * With at most this many cores, the default is no I/O threads, because passing data between
+     * threads is assumed to cost more than it saves.
+     */
     private static final int FEW_CORES = 4;
 
-    /** Commands run on one thread, which limits the use of further I/O threads. */
+    /**
+     * The highest default thread count. More I/O threads would help little, because commands run on
+     * one thread.
+     */
     private static final int DEFAULT_COUNT_MAX = 8;
 
     private final EventLoop server;
@@ -33,7 +39,8 @@ public final class SocketThreads {
     /**
      * Creates the I/O threads, without starting them.
      *
-     * @param count includes the server's loop, as in Redis; so 1 means no I/O threads
+     * @param count the number of threads, including the server's loop as in Redis, so 1 means no
+     *     I/O threads
      */
     public SocketThreads(EventLoop server, int count) {
         this.server = server;
@@ -43,35 +50,45 @@ public final class SocketThreads {
             group = new IoLoops(count - 1);
             for (var executor : group) {
                 var loop = (SupervisedLoop) executor;
-                // The server may have missed some event of a connection.
+                // If an I/O thread runs out of memory, make the server's loop recover too, because
+                // it may have missed a connection event.
                 loop.onShortage(((SupervisedLoop) server)::report);
                 ioThreads.put(loop, new IoThread(loop, server));
             }
         }
     }
 
-    /** Returns the count for a machine. Half of the cores remain for compactions and the JVM. */
+    /**
+     * Returns the default thread count for a number of cores. Half of the cores remain for
+     * compactions and the JVM.
+     */
     public static int defaultCount(int cores) {
         return cores <= FEW_CORES ? 1 : Math.min(cores / 2, DEFAULT_COUNT_MAX);
     }
 
-    /** Blocks until the sockets have been given all output so far. Only for the server's loop. */
+    /**
+     * Blocks until all pending output has been passed to the sockets. Must be called on the
+     * server's loop.
+     */
     public void passOutput() {
         ioThreads.values().forEach(IoThread::awaitOutput);
     }
 
-    /** Starts the threads, so that no connection depends on whether one can be started later. */
+    /** Starts the threads eagerly, because starting a thread for a later connection could fail. */
     public void start() {
         group.forEach(loop -> ((SupervisedLoop) loop).start());
     }
 
-    /** Calls an action, with the cause if there is one, whenever one of the loops ends. */
+    /** Sets the callback for the end of any event loop. It receives the loop's failure, or null. */
     public void onTermination(Consumer<@Nullable Throwable> action) {
         ((SupervisedLoop) server).onEnd(action);
         ioThreads.keySet().forEach(loop -> ((SupervisedLoop) loop).onEnd(action));
     }
 
-    /** Waits until the sockets have been given all output so far. Not for the server's loop. */
+    /**
+     * Blocks until all pending output has been passed to the sockets. Must not be called on the
+     * server's loop.
+     */
     public void awaitOutput() {
         server.submit(this::passOutput).awaitUninterruptibly();
     }

@@ -21,7 +21,10 @@ import java.util.function.Function;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Connects a socket to its client, or to the relay to it. Confined to the socket's thread. */
+/**
+ * Moves bytes between a socket and its {@link Receiver}: the server's client object, or on an I/O
+ * thread, a relay to that object. Confined to the socket's thread.
+ */
 public final class SocketTransport extends ChannelInboundHandlerAdapter implements Transport {
     private static final System.Logger LOG = System.getLogger(SocketTransport.class.getName());
 
@@ -32,14 +35,17 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
 
     /**
      * How long input is discarded after the last reply. Closing a socket with unread input resets
-     * the connection, and the client would then miss the error that explains it.
+     * the connection, and the client would then miss the error reply that explains the disconnect.
      */
     private static final long LINGER_SECONDS = 5;
 
     /** A stopping server closes a connection that has sent nothing for this long. */
     private static final long QUIET_MILLIS = 50;
 
-    /** The connections beyond the limit for clients that may be open, to be told why they close. */
+    /**
+     * The number of connections that are accepted beyond the client limit, only to be sent an error
+     * and closed.
+     */
     private static final int REFUSED_CONNECTIONS_MAX = 64;
 
     private final DuplexChannel channel;
@@ -59,7 +65,7 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
     /**
      * Binds an address.
      *
-     * @param clients has the current settings for new connections
+     * @param clients supplies the client limit and the keep-alive time for new connections
      * @param connector registers a connection, on the server's loop
      */
     public static Listener listen(
@@ -117,7 +123,7 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
         }
     }
 
-    /** The peer has half-closed the connection, with TCP's FIN or TLS's close_notify. */
+    /** Handles the peer's half-close, which is TCP's FIN or TLS's close_notify. */
     private void endInput() {
         inputEnded = true;
         if (channel.isOutputShutdown() || isHandshaking()) {
@@ -154,7 +160,8 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        closing = true; // also if the rest fails
+        // Set the flag first, in case the following calls throw.
+        closing = true;
         var _ = ((SupervisedLoop) channel.eventLoop()).reportIfShortage(cause);
         LOG.log(
                 cause instanceof IOException || cause.getCause() instanceof SSLException
@@ -180,8 +187,9 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
     }
 
     /**
-     * While the socket is full, output accumulates in the current piece. Otherwise each small
-     * message would retain a buffer and a promise, which the limits for output do not count.
+     * Sends the buffered output, unless an earlier write is still in progress. While the socket is
+     * full, output accumulates in the current piece. Otherwise each small message would retain a
+     * buffer and a promise, which the limits for output do not count.
      */
     @Override
     public void flush() {
@@ -206,7 +214,10 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
         }
     }
 
-    /** Netty would only log a listener's failure. */
+    /**
+     * Calls {@link #sent} from a listener, and passes any exception to the pipeline, because Netty
+     * would only log it.
+     */
     private void sentLater(ChannelFuture written, int bytes) {
         try {
             sent(written, bytes);
@@ -219,7 +230,8 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
         piecesInFlight--;
         if (!written.isSuccess()) {
             var _ = ((SupervisedLoop) channel.eventLoop()).reportIfShortage(written.cause());
-            abort(); // later output must not follow a gap
+            // Close the connection, because the peer would get later output with a part missing.
+            abort();
         } else if (client != null) {
             client.sent(bytes);
             flush();
@@ -236,7 +248,10 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
         finishOutput(this::linger);
     }
 
-    /** Sends all output and half-closes the connection. Unless the peer has too, runs an action. */
+    /**
+     * Sends all output, half-closes the connection and runs {@code then}. If the peer has already
+     * half-closed its side, closes the connection fully instead.
+     */
     private void finishOutput(Runnable then) {
         sendPiece();
         closing = true;
@@ -272,7 +287,10 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
         channel.closeFuture().addListener(_ -> timer.cancel(false));
     }
 
-    /** Does not wait for the peer to close: an idle client notices the end only on its next use. */
+    /**
+     * Closes the connection once no input has arrived for {@link #QUIET_MILLIS}. It does not wait
+     * for the peer to close, because an idle client may not be watching its socket.
+     */
     private void closeWhenQuiet() {
         hasRead = false;
         Runnable check =

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * repeats them until memory suffices. The {@link HeapReserve} makes this rare.
  *
  * <p>A periodic task continues after any failure, and another thread that submits a task waits for
- * memory instead of losing it.
+ * memory instead of losing the task.
  */
 public final class SupervisedLoop extends SingleThreadIoEventLoop {
     private static final System.Logger LOG = System.getLogger(SupervisedLoop.class.getName());
@@ -68,7 +68,8 @@ public final class SupervisedLoop extends SingleThreadIoEventLoop {
     /**
      * Polls the sockets and runs the due tasks, from within a long task of the loop.
      *
-     * @throws OutOfMemoryError if a repair is due, for which the calling task must end
+     * @throws OutOfMemoryError if a repair is due, which can run only after the calling task has
+     *     ended
      */
     public void runNested() {
         isNested = true;

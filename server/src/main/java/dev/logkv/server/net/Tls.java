@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class Tls {
     private static final System.Logger LOG = System.getLogger(Tls.class.getName());
 
-    /** A connection that has not completed its handshake by then is closed. */
+    /** A connection that has not completed its handshake within this time is closed. */
     private static final long HANDSHAKE_SECONDS = 10;
 
     /** Any peer can make a handshake fail, so at most one failure is logged in this time. */
@@ -69,7 +69,8 @@ public final class Tls {
     }
 
     /**
-     * A new context knows no sessions, so a client whose authority was removed cannot resume one.
+     * Returns the TLS context, which is recreated after the credentials change. That discards
+     * cached sessions, so a client whose CA is no longer trusted cannot resume its session.
      */
     @SuppressWarnings("ReferenceEquality") // a reload replaces the credentials
     private synchronized SslContext context() {
@@ -103,7 +104,7 @@ public final class Tls {
         long now = System.nanoTime();
         long next = nextLogNanos.get();
         if (now - next >= 0 && nextLogNanos.compareAndSet(next, now + LOG_INTERVAL_NANOS)) {
-            // Netty's message for plain text may quote it, and it may contain a password.
+            // Do not log Netty's message about unencrypted input: it may quote a password.
             String reason =
                     failure instanceof NotSslRecordException
                             ? "the client does not use TLS"

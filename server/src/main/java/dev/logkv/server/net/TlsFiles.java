@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The PEM files of a port, and their last usable content. Thread-safe.
  *
- * <p>A renewal writes several files, rarely atomically, and a file that is cut between two blocks
- * looks complete. So a change is taken only when two polls in a row have seen the same bytes. Times
- * of modification are not used: a copy may preserve them.
+ * <p>A renewal writes several files, rarely atomically, and a file that is truncated between two
+ * PEM blocks looks complete. So a change is loaded only when two polls in a row have seen the same
+ * bytes. Modification times are not used: a copy may preserve them.
  */
 public final class TlsFiles {
     private static final System.Logger LOG = System.getLogger(TlsFiles.class.getName());
@@ -29,7 +29,10 @@ public final class TlsFiles {
     private final Path key;
     private final @Nullable Path authorities;
 
-    /** A pipe cannot be read again. */
+    /**
+     * Whether all files are regular files. Otherwise they are never reloaded, because a pipe can be
+     * read only once.
+     */
     private final boolean areRegular;
 
     private volatile Credentials current;
@@ -56,13 +59,16 @@ public final class TlsFiles {
         return current;
     }
 
-    /** Returns the current credentials, with the means to get later ones. */
+    /**
+     * Returns the current credentials, with a supplier that returns the latest credentials after a
+     * reload.
+     */
     public Credentials renewable() {
         Credentials now = current;
         return new Credentials(now.key(), now.chain(), now.authorities(), this::current);
     }
 
-    /** Returns the paths by the names of Redis's settings. */
+    /** Returns the file paths, keyed by the names of Redis's settings. */
     public Map<String, String> settings() {
         return Map.of(
                 "tls-cert-file",
@@ -79,7 +85,7 @@ public final class TlsFiles {
     }
 
     /**
-     * Takes the files' content if it has changed and is usable. It blocks on the disk.
+     * Reloads the files' content if it has changed and is usable. It blocks on the disk.
      *
      * @param check refuses a new certificate with an {@link IllegalArgumentException}
      */

@@ -35,7 +35,7 @@ public record TlsIdentity(PrivateKey key, List<X509Certificate> chain) {
         return identity;
     }
 
-    /** Reads the files like {@link #read}, without regard to the dates. */
+    /** Reads the files like {@link #read}, but does not check the validity period. */
     static TlsIdentity parse(Path certificates, Path key) {
         List<X509Certificate> chain = new PemFile(certificates).certificates();
         PublicKey publicKey = chain.getFirst().getPublicKey();
@@ -78,13 +78,16 @@ public record TlsIdentity(PrivateKey key, List<X509Certificate> chain) {
                 .orElse(null);
     }
 
-    /** Omits the key. */
+    /** Returns the certificate's subject, and omits the private key. */
     @Override
     public String toString() {
         return "TlsIdentity[" + chain.getFirst().getSubjectX500Principal() + "]";
     }
 
-    /** Refuses a key that Java can read, but cannot sign with. It would look like a mismatch. */
+    /**
+     * Throws if Java cannot sign with this type of key. Without this check, the error would wrongly
+     * say that the key does not match the certificate.
+     */
     private static void checkSupported(PublicKey key, Path file) {
         try {
             signatureFor(key);
@@ -131,7 +134,10 @@ public record TlsIdentity(PrivateKey key, List<X509Certificate> chain) {
         }
     }
 
-    /** Only warns, so that a restart does not shut out the clients that accept the certificate. */
+    /**
+     * Logs a warning if the certificate is expired or not yet valid. It does not throw, so that the
+     * server can restart for clients that accept the certificate anyway.
+     */
     private static void warnUnlessValid(X509Certificate certificate, Path file) {
         try {
             certificate.checkValidity();

@@ -28,7 +28,10 @@ public record UnixSocket(Path file, int mode) {
     private static final int TYPE_MASK = 0170000;
     private static final int TYPE_SOCKET = 0140000;
 
-    /** Throws {@link IllegalArgumentException} for the mistakes that show without binding. */
+    /**
+     * Throws {@link IllegalArgumentException} if the mode or the path is invalid, as far as that
+     * can be checked before binding.
+     */
     public UnixSocket {
         if (mode < 0 || mode > MODE_MAX) {
             throw new IllegalArgumentException(
@@ -74,7 +77,8 @@ public record UnixSocket(Path file, int mode) {
     }
 
     /**
-     * A killed server leaves its file behind. Only a refused connection proves that none listens.
+     * Deletes a socket file that a killed server has left behind. The file counts as stale only if
+     * a connection attempt is refused.
      */
     private void deleteIfStale() throws IOException {
         if (!isSocket(file)) {
@@ -90,7 +94,9 @@ public record UnixSocket(Path file, int mode) {
     }
 
     /**
-     * Java binds and listens in one step, so connections that only the umask has let in are closed.
+     * Sets the socket file's permissions. Java binds and listens in one step, so clients may
+     * already have connected under the default permissions. If those were wider, the early
+     * connections are closed.
      */
     private void restrict(ServerSocketChannel socket) throws IOException {
         int writable = modeOf(file) & 0222;
@@ -106,7 +112,8 @@ public record UnixSocket(Path file, int mode) {
         try {
             return (modeOf(file) & TYPE_MASK) == TYPE_SOCKET;
         } catch (IOException _) {
-            return false; // it is absent, or binding reports the cause
+            // The file is absent, or has a problem that binding will report.
+            return false;
         }
     }
 

@@ -9,8 +9,8 @@ record Validity(Instant start, Instant end) {
     private static final Duration NOTICE_MAX = Duration.ofDays(14);
 
     /**
-     * Automatic renewals are usually due with a third of the period left, so the warning comes
-     * later.
+     * The expiry warning starts no earlier than the last fifth of the validity period, because
+     * automatic renewals are usually due when a third is left.
      */
     private static final int NOTICE_DIVISOR = 5;
 
@@ -32,7 +32,7 @@ record Validity(Instant start, Instant end) {
                                 < 0);
     }
 
-    /** Returns the predicate of a sentence about the certificate. */
+    /** Returns a phrase for messages about the certificate, such as "expires at ...". */
     String describe(Instant now) {
         if (now.isBefore(start)) {
             return "is not valid before " + start;

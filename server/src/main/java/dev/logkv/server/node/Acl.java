@@ -184,7 +184,8 @@ public final class Acl {
      * Gives each connection its new permissions. It disconnects clients whose user is gone, and
      * subscribers that have lost access to a channel.
      *
-     * @param requester is logged out instead of being disconnected, so that it gets its reply
+     * @param requester the client that changed the users; if affected, it is logged out instead of
+     *     being disconnected, so that it gets its reply
      * @param stays selects the users whose connections may stay
      */
     public void updateClients(Users next, Client requester, Predicate<User> stays) {

@@ -150,7 +150,8 @@ public final class BusyScripts {
     }
 
     /**
-     * Kills all busy functions, or else all busy {@code EVAL} scripts. Throws if there are none.
+     * Kills all busy functions, or if {@code isFunction} is false, all busy {@code EVAL} scripts.
+     * Throws if there are none.
      */
     public void kill(boolean isFunction) {
         String error = "NOTBUSY No scripts in execution right now.";

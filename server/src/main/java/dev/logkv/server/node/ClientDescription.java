@@ -12,7 +12,10 @@ import java.util.Locale;
 public final class ClientDescription {
     private ClientDescription() {}
 
-    /** Parsers expect all of Redis's fields, so those of buffers that do not exist here are 0. */
+    /**
+     * Returns the line for a client. Parsers expect all of Redis's fields, so the sizes of buffers
+     * that this server lacks are reported as 0.
+     */
     public static String of(Client client, PubSub pubSub, long now) {
         ClientSession session = client.session();
         Transaction transaction = session.transaction();

@@ -14,14 +14,20 @@ public final class DenialLog {
      */
     public record Event(Denial.Reason reason, String context, String object, String user) {}
 
-    /** An event, with the time in epoch milliseconds and the client of its last repetition. */
+    /**
+     * An event and its number of occurrences. {@code millis} (epoch time) and {@code client}
+     * describe the latest occurrence.
+     */
     public record Entry(
             long id, Event event, long count, long firstMillis, long millis, String client) {}
 
     private static final int ENTRIES_MAX = 128;
     private static final long REPETITION_MILLIS_MAX = 60_000;
 
-    /** A client's description includes names of any length. */
+    /**
+     * The maximum length of a stored client description, which could otherwise contain arbitrarily
+     * long names.
+     */
     private static final int CLIENT_CHARS_MAX = 1 << 10;
 
     private final LinkedHashMap<Event, Entry> entries = new LinkedHashMap<>();
@@ -38,7 +44,7 @@ public final class DenialLog {
         entries.clear();
     }
 
-    /** Returns as much of a client's description as an entry keeps. */
+    /** Truncates a client description to {@link #CLIENT_CHARS_MAX} characters. */
     static String abbreviate(String client) {
         return client.substring(0, Math.min(client.length(), CLIENT_CHARS_MAX));
     }

@@ -9,13 +9,13 @@ public final class DiskBound {
     private final AtomicLong liveBytes = new AtomicLong();
     private volatile EvictionPolicy policy = EvictionPolicy.NOEVICTION;
 
-    /** Takes 0 for no limit. */
+    /** Creates a limit of {@code bytesMax} bytes; 0 means unlimited. */
     public DiskBound(long bytesMax, EvictionPolicy policy) {
         this.bytesMax = bytesMax;
         setPolicy(policy);
     }
 
-    /** Returns 0 if there is no limit. */
+    /** Returns the limit in bytes, or 0 if there is none. */
     public long bytesMax() {
         return bytesMax;
     }
@@ -24,7 +24,11 @@ public final class DiskBound {
         return policy;
     }
 
-    /** Throws {@link IllegalArgumentException} for a policy that could have no effect. */
+    /**
+     * Sets the eviction policy.
+     *
+     * @throws IllegalArgumentException if the policy evicts keys, but there is no disk limit
+     */
     public void setPolicy(EvictionPolicy newPolicy) {
         if (bytesMax == 0 && newPolicy != EvictionPolicy.NOEVICTION) {
             throw new IllegalArgumentException(
@@ -33,7 +37,9 @@ public final class DiskBound {
         policy = newPolicy;
     }
 
-    /** Returns the live data of the stores that this server writes to, as last measured. */
+    /**
+     * Returns the size of the live data in the stores that this server writes to, as last measured.
+     */
     public long liveBytes() {
         return liveBytes.get();
     }

@@ -75,7 +75,7 @@ public final class Failures {
         }
     }
 
-    /** Returns what a future has failed with. */
+    /** Returns the cause of a {@link CompletionException}, or any other failure unchanged. */
     public static Throwable unwrap(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null
                 ? failure.getCause()
@@ -93,7 +93,10 @@ public final class Failures {
         return Text.utf8(reply);
     }
 
-    /** Returns whether a failure is to be logged now, and if so, records that. */
+    /**
+     * Returns whether the rate limit for this class of failure allows a log message now. If so,
+     * starts a new interval.
+     */
     private synchronized boolean isDue(Throwable failure) {
         long now = System.nanoTime();
         Long last = loggedNanos.get(failure.getClass());

@@ -15,13 +15,14 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /**
- * The clients that have sent {@code MONITOR}, and the lines for them. All lanes append to one
- * buffer, which keeps the order of execution, and which is sent between rounds. A line says that a
- * command has run, not that its round has committed.
+ * Sends a line for each executed command to the clients that have sent {@code MONITOR}. The lines
+ * of all shards are collected in one buffer, in execution order, and sent between batches of
+ * commands. A line means that a command has run, not that its writes were committed.
  */
 public final class Monitors {
     /**
-     * The rest of a longer request is only counted. This bounds the lines that a lane holds back.
+     * The length at which a line is truncated, to bound the memory of unsent lines. The line then
+     * states how many bytes or arguments were omitted.
      */
     private static final int LINE_CHARS_MAX = 32 << 10;
 
@@ -30,7 +31,10 @@ public final class Monitors {
     private final Clients clients;
     private final Executor loop;
 
-    /** For each monitor, the test of whether a user may be one. The users may be reloaded. */
+    /**
+     * The monitoring clients, each with its permission check. The check is repeated before every
+     * send, because users can change.
+     */
     private final Map<Client, Predicate<User>> monitors = new LinkedHashMap<>();
 
     private StringBuilder unsent = new StringBuilder();
@@ -52,12 +56,15 @@ public final class Monitors {
         return monitors.isEmpty();
     }
 
-    /** Returns whether a command is to be shown. As in Redis, those for operators are not. */
+    /** Returns whether a command is to be shown. As in Redis, admin commands are not. */
     public boolean shows(Call call) {
         return !monitors.isEmpty() && !call.command().has(Flag.ADMIN) && !call.isResumed();
     }
 
-    /** Returns the action that shows a command. It retains only the line. */
+    /**
+     * Formats a command's line, and returns an action that queues it for the monitors. The action
+     * does not retain the request.
+     */
     public Runnable prepare(Call call) {
         String line = lineOf(call);
         return () -> append(line);
@@ -67,7 +74,8 @@ public final class Monitors {
         client.session().setMonitoring(false);
         monitors.remove(client);
         if (monitors.isEmpty()) {
-            unsent.setLength(0); // the task that sends them may have failed
+            // Clear the buffer, in case the task that should have sent it has failed.
+            unsent.setLength(0);
         }
     }
 
@@ -75,8 +83,8 @@ public final class Monitors {
         if (unsent.isEmpty()) {
             loop.execute(this::send);
         }
-        // With its spare capacity and the copies for sending, the buffer takes four times its
-        // length.
+        // Allow a quarter of the memory limit: spare capacity and the copies for sending make the
+        // buffer use four times its length.
         hasOverflowed = unsent.length() > clients.limits().commandBytesMax() / 4;
         if (!hasOverflowed) {
             unsent.append(line);

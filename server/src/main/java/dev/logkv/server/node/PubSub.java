@@ -19,11 +19,19 @@ import org.jspecify.annotations.Nullable;
 /** The subscribers of a node, and the encoding of their messages. */
 public final class PubSub {
 
-    /** The subscribers that get the same bytes; the pattern is null for a channel's own. */
+    /**
+     * A group of subscribers that receive the same encoded message.
+     *
+     * @param pattern the pattern that they subscribed to, or null if they subscribed to the channel
+     *     by name
+     */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Audience(String kind, byte @Nullable [] pattern, List<Client> clients) {}
 
-    /** The pattern with which a client may listen to a sentinel. */
+    /**
+     * The pattern that matches all channels. Some Sentinel clients subscribe to it for failover
+     * events.
+     */
     public static final String EVERYTHING = "*";
 
     private static final byte[] LINE_END = Text.bytes("\r\n");
@@ -36,7 +44,7 @@ public final class PubSub {
     private final Subscriptions shardChannels = new Subscriptions(true);
     private volatile NotificationClasses notifications = NotificationClasses.NONE;
 
-    /** The topology from whose settings the classes were taken. */
+    /** The cluster topology from which {@link #notifications} was last read. */
     private volatile @Nullable Topology topology;
 
     PubSub(@Nullable Cluster cluster, boolean isSentinel) {
@@ -44,7 +52,10 @@ public final class PubSub {
         this.isSentinel = isSentinel;
     }
 
-    /** Fails if a client could redirect other clients, and their passwords, with a message. */
+    /**
+     * Throws if a channel is reserved for Sentinel events. A forged event could make other clients
+     * connect, and send their passwords, to another server.
+     */
     public void checkChannel(byte[] channel) {
         if (isOfSentinel(channel)) {
             throw new CommandException("ERR only the server may publish to " + Text.of(channel));
@@ -55,7 +66,10 @@ public final class PubSub {
         return isSentinel && SentinelChannels.contains(channel);
     }
 
-    /** Finds out whether a client that subscribes to a pattern means a sentinel's channels. */
+    /**
+     * Marks a client as a Sentinel client if it subscribes to {@code *} on a follower; see {@link
+     * SentinelChannels}.
+     */
     public void beforePattern(Client client, byte[] pattern) {
         if (isSentinel && cluster != null && Arrays.equals(pattern, Text.bytes(EVERYTHING))) {
             Topology current = cluster.topology();
@@ -88,8 +102,8 @@ public final class PubSub {
     }
 
     /**
-     * Returns the classes of keyspace notifications, which a cluster may have in its settings. Any
-     * thread may call this.
+     * Returns the enabled classes of keyspace notifications. In a cluster, they follow the
+     * cluster-wide setting if there is one. Any thread may call this.
      */
     @SuppressWarnings("ReferenceEquality") // equals would compare all members and shards
     public NotificationClasses notifications() {

@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Keeps Sentinel's channels apart from the application's, although both share a port. The names of
- * channels tell them apart, but not a pattern that starts with a wildcard, as Lettuce's {@code *}
- * does. Such a pattern matches only Sentinel's channels for a client that has sent {@code SENTINEL}
- * or has subscribed on a follower, and only the application's for any other.
+ * Separates Sentinel's pub/sub channels from the application's, which share one port. A pattern
+ * that starts with a wildcard, such as Lettuce's {@code *}, could match both kinds. For a Sentinel
+ * client, such a pattern matches only Sentinel's channels, and for any other client only the
+ * application's. A Sentinel client is one that has sent {@code SENTINEL}, or has subscribed to
+ * {@code *} on a follower.
  */
 public final class SentinelChannels {
     /** The channel on which Sentinel clients learn of a new primary. */
@@ -30,7 +31,10 @@ public final class SentinelChannels {
                 && NAMES.matcher(Text.excerpt(channel)).matches();
     }
 
-    /** Returns those subscribers of a pattern who get a message on a channel that it matches. */
+    /**
+     * Filters a matching pattern's subscribers to those who should receive a message on the
+     * channel.
+     */
     static List<Client> receivers(byte[] pattern, byte[] channel, List<Client> subscribers) {
         if (pattern.length == 0 || (pattern[0] != '*' && pattern[0] != '?')) {
             return subscribers;

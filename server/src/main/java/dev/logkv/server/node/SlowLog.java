@@ -58,7 +58,7 @@ public final class SlowLog {
         bytes = 0;
     }
 
-    /** Returns the time from which a command is recorded; if negative, none is. */
+    /** Returns the minimum duration of a logged command. A negative value disables the log. */
     public long thresholdMicros() {
         return thresholdMicros;
     }
@@ -77,7 +77,8 @@ public final class SlowLog {
     }
 
     /**
-     * Returns whether a command is to be recorded. A transaction is represented by its commands.
+     * Returns whether a command is to be recorded. {@code EXEC} never is, because its commands are
+     * recorded individually.
      */
     public boolean isSlow(Call call, long nanos) {
         return nanos / 1000 >= thresholdMicros
@@ -85,7 +86,10 @@ public final class SlowLog {
                 && !call.command().has(Flag.RUNS_TRANSACTION);
     }
 
-    /** Returns the action that records a command. It retains only what the entry has. */
+    /**
+     * Returns the action that records a command. The action retains only the abbreviated arguments,
+     * not the request.
+     */
     public Runnable prepare(Call call, long nanos) {
         Client client = Client.of(call);
         long epochSeconds = call.now() / 1000;

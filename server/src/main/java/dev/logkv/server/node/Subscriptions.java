@@ -28,12 +28,17 @@ public final class Subscriptions {
 
     private final boolean areChannels;
 
-    /** Channels and patterns put a client into subscribed mode; key prefixes do not. */
+    /**
+     * Creates an empty registry.
+     *
+     * @param areChannels true for channels and patterns, which put a client into subscribed mode;
+     *     false for key prefixes
+     */
     Subscriptions(boolean areChannels) {
         this.areChannels = areChannels;
     }
 
-    /** Returns whether the subscription is new. */
+    /** Subscribes a client, and returns whether the subscription is new. */
     public boolean subscribe(Client client, byte[] name) {
         var key = new Bytes(name);
         if (!byClient.computeIfAbsent(client, _ -> new LinkedHashSet<>(2)).add(key)) {
@@ -46,7 +51,7 @@ public final class Subscriptions {
         return true;
     }
 
-    /** Returns whether there was such a subscription. */
+    /** Unsubscribes a client, and returns whether it was subscribed. */
     public boolean unsubscribe(Client client, byte[] name) {
         var key = new Bytes(name);
         Set<Bytes> own = byClient.get(client);

@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Tracking {
 
-    /** A key that the current command has changed, and the client that did, if any. */
+    /**
+     * A key that the current command has changed, and the client that changed it (null for an
+     * expiry).
+     */
     private record Change(Bytes name, @Nullable Client origin) {}
 
     // The starts of the messages, without their first byte.
@@ -106,9 +109,10 @@ public final class Tracking {
     }
 
     /**
-     * Tracks the keys of a read-only command, in order with the changes around it.
+     * Records that a client may cache the keys of a read-only command. The keys are registered in
+     * execution order with the writes of other commands.
      *
-     * @param isStale whether it has run on a follower
+     * @param isStale whether the command ran on a follower
      */
     public void afterCommand(Client client, Call call, boolean isStale, Outbox outbox) {
         Tracker tracker = client.session().tracker();
@@ -118,7 +122,8 @@ public final class Tracking {
         if (!tracker.tracksCurrentReads() && !(isStale && tracker.mode() == Tracker.Mode.BCAST)) {
             return;
         }
-        // The host program may change an ordinary bucket without the server's knowledge.
+        // Refuse to track buckets. The host program may change an ordinary bucket without the
+        // server's knowledge.
         if (call.command().usesBuckets() && tracker.isOverridden()) {
             throw new CommandException(
                     "ERR the replies of KV.* commands are not tracked, and must not be cached");
@@ -128,7 +133,7 @@ public final class Tracking {
         if (!isStale) {
             call.defer(() -> names.forEach(name -> table.add(name, client.id())));
         } else if (!names.isEmpty()) {
-            // A follower does not see keys change, so what it has read is invalid at once.
+            // Invalidate the keys at once, because a follower gets no event when they change later.
             call.defer(
                     () -> {
                         if (client.session().tracker() != null) {
@@ -160,7 +165,10 @@ public final class Tracking {
         }
     }
 
-    /** Handles a flush or a swap, which invalidates everything. */
+    /**
+     * Notes that a database was flushed or swapped, so that {@link #afterEvents} invalidates all
+     * keys.
+     */
     public void replaced() {
         databaseReplaced = !tracked.isEmpty();
     }
@@ -171,7 +179,10 @@ public final class Tracking {
         afterEvents(outbox);
     }
 
-    /** Sends what has been collected for an outermost command, and enforces the table's limits. */
+    /**
+     * Sends the invalidations collected during a top-level command, and enforces the table's
+     * limits.
+     */
     public void afterEvents(Outbox outbox) {
         if (tracked.isEmpty()) {
             if (table.keys() > 0) {
@@ -191,7 +202,10 @@ public final class Tracking {
         }
     }
 
-    /** A message about another lane's keys must follow the replies that the client has there. */
+    /**
+     * Returns the outbox that holds the client's unsent replies, or {@code current} if there is
+     * none. The replies may belong to another shard, and an invalidation must not overtake them.
+     */
     private static Outbox afterReplies(Client client, Outbox current) {
         return Objects.requireNonNullElse(client.output().outbox(), current);
     }
@@ -225,7 +239,10 @@ public final class Tracking {
         }
     }
 
-    /** A prefix may cover keys whose names the client's user must not learn. */
+    /**
+     * Returns whether to tell a client of a change. Excludes its own changes under {@code NOLOOP},
+     * and keys that its user may not see.
+     */
     private static boolean wants(Client client, Change change) {
         User user = client.session().user();
         return !ignores(client, change.origin())

@@ -7,7 +7,8 @@ import java.util.Set;
 
 /**
  * The key names that clients may have cached, with the ids of those clients. As in Redis, a name
- * stands for its key in every database. The ids of closed connections stay until the name goes.
+ * stands for its key in every database. The ids of closed connections stay until the name is
+ * removed.
  */
 public final class TrackingTable {
 

@@ -40,7 +40,7 @@ public final class Division {
         public void load() {}
     }
 
-    /** The number of keys that a step scans, which takes about as long as a round. */
+    /** The number of keys that a step scans, which takes about as long as one batch of commands. */
     static final int STEP_KEYS = 4096;
 
     private final RankIndex index;
@@ -74,7 +74,10 @@ public final class Division {
         return !index.mayBegin(tree);
     }
 
-    /** Takes one step on the lane's overlay. After a {@link CacheMiss}, it can be repeated. */
+    /**
+     * Scans keys at one end of the large leaf, and splits them off as small leaves. After a {@link
+     * CacheMiss}, it can be repeated.
+     */
     public void step(Overlay overlay) {
         Span leaf = largeLeaf();
         if (leaf == null) {
@@ -117,7 +120,8 @@ public final class Division {
     /**
      * Completes the division, and returns the target's leaf, or null if the tree has no leaves.
      *
-     * @throws Pending if the request may park and the leaf has more keys than one step scans
+     * @throws Pending if the request may be suspended ({@code mayPark}) and the leaf has more keys
+     *     than one step scans
      */
     @Nullable Span runOrPark(Overlay overlay, boolean mayPark) {
         Span leaf = largeLeaf();

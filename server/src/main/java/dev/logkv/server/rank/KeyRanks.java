@@ -27,7 +27,7 @@ public record KeyRanks(
     public static final int STEPS_MAX = 32;
 
     /**
-     * Counts and offsets of up to this many keys are scanned without building a tree, so a set that
+     * A query that passes at most this many keys scans them without building a tree, so a set that
      * is used as a queue never needs one.
      */
     private static final int TREELESS_STEPS_MAX = 512;
@@ -76,8 +76,8 @@ public record KeyRanks(
     }
 
     /**
-     * Builds the tree of a large set ahead of its queries. It looks up the middle rank, because a
-     * {@link Division} works from both ends and so covers the whole leaf.
+     * Builds the tree of a large set ahead of its queries. It looks up the middle rank: a {@link
+     * Division} works from both ends toward that rank, and so splits the whole set into leaves.
      */
     public void prepare() {
         if (size > Division.STEP_KEYS) {

@@ -43,14 +43,14 @@ public final class RankIndex extends RankView implements Overlay.Journal {
     private long journalBytes;
 
     /**
-     * The sets that the current request has created, or has changed beyond the journal's limit. A
-     * rollback drops their trees.
+     * The ids of sets whose changes are missing from the journal, because the current request
+     * created the set or the journal was full. A rollback drops their trees.
      */
     private final Set<Long> unjournaled = new TreeSet<>();
 
     /**
      * The results of the current request's rank queries since its last change, or null. {@link
-     * #frozen} passes them on.
+     * #frozen} includes them in its view.
      */
     private @Nullable List<Result> results;
 
@@ -224,9 +224,8 @@ public final class RankIndex extends RankView implements Overlay.Journal {
         }
         Span span = tree.find(target, version);
         if (span == null || span.isLarge()) {
-            // A request that waits (parks) for a division is rolled back first, which drops the
-            // tree of an unjournaled set. Such a request would never finish, so it divides the leaf
-            // at once.
+            // For an unjournaled set, divide the leaf now instead of suspending (parking) the
+            // request. Parking rolls the request back, which would drop the tree on every attempt.
             boolean mayPark = CacheOnly.isActive() && !unjournaled.contains(set.id());
             span = new Division(this, set, tree, target).runOrPark(overlay, mayPark);
         }
@@ -241,8 +240,9 @@ public final class RankIndex extends RankView implements Overlay.Journal {
     }
 
     /**
-     * Returns whether a tree may be initialized from this round's data. That requires that every
-     * commit missing from the round's snapshot will be reported to the tree.
+     * Returns whether a tree may be initialized from this round's snapshot. The snapshot must
+     * contain all commits that began before the tree was created, because the tree is not told of
+     * them.
      */
     boolean mayBegin(RankTree tree) {
         return sequence > tree.unseenSequence;

@@ -44,8 +44,8 @@ final class RankTree {
     private long leaves;
 
     /**
-     * Whether a query other than the first has used the tree since the last call of {@link
-     * #shrink}.
+     * Whether a query has used the tree since the last {@link #shrink}. The query that initialized
+     * the tree does not count.
      */
     private boolean isReused;
 
@@ -53,9 +53,9 @@ final class RankTree {
     private volatile boolean isDropped;
 
     /**
-     * The store's sequence number just before the last replicated commit that began before this
-     * tree existed. That commit is not reported to the tree, so a follower may initialize the tree
-     * only from a snapshot with a higher number. Confined to the lane.
+     * A follower may initialize the tree only from a snapshot with a higher sequence number than
+     * this. An older snapshot lacks a commit that is never reported to the tree, because it began
+     * before the tree was created. Confined to the lane.
      */
     long unseenSequence;
 
@@ -91,7 +91,10 @@ final class RankTree {
         return leafKeys;
     }
 
-    /** Returns whether about half of the set or more is in small leaves. */
+    /**
+     * Returns whether about half of the set or more has been split into leaves of {@link #leafKeys}
+     * keys. A new tree has a single leaf for the whole set.
+     */
     boolean isMostlyBuilt() {
         synchronized (cache) {
             return 2 * leaves * leafKeys > size;
@@ -175,9 +178,9 @@ final class RankTree {
     }
 
     /**
-     * Frees memory by doubling the size of the leaves. A tree that would then have fewer leaves
-     * than keys in a leaf is dropped instead. A recently used tree is skipped once. The caller
-     * holds the cache's monitor.
+     * Frees memory by doubling the size of the leaves. Drops the tree instead if the new leaf size
+     * would exceed the number of leaves. A recently used tree is skipped once. The caller holds the
+     * cache's monitor.
      */
     void shrink() {
         if (isReused) {

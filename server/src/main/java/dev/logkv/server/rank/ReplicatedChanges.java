@@ -53,8 +53,8 @@ final class ReplicatedChanges implements Replica.Observer {
     }
 
     /**
-     * Returns the sequence number before the latest commit. Every later commit queues its changes
-     * for the trees that exist now.
+     * Returns the store's sequence number at the start of the latest commit. Every later commit
+     * queues its changes for the trees that exist now.
      */
     long lastSequence() {
         return lastSequence.get();
@@ -84,7 +84,8 @@ final class ReplicatedChanges implements Replica.Observer {
                 }
             }
         } catch (RuntimeException _) {
-            trees.drop(Range.all()); // the next query meets the same failure, and reports it
+            // Drop all trees. The next query will hit the same read failure, and report it.
+            trees.drop(Range.all());
         }
         if (queuedBytes.get() > BACKLOG_BYTES) {
             onBacklog.run();

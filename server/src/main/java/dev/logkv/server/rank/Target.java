@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a query seeks in a score index: the rank of a key, or the key at a rank.
  *
- * @param key has at least the eight bytes of a score, and need not exist; null if a rank is given
+ * @param key the key whose rank is sought, or null to search by rank. It starts with an eight-byte
+ *     score, and need not exist
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by isSameAs
 record Target(byte @Nullable [] key, long rank) {

@@ -5,9 +5,9 @@
  *
  * <p>A {@code RankTree} divides one score index into leaves, and knows how many keys each has. A
  * tree starts as a single leaf. Writers only keep the counts exact, and a query that lands in a
- * large leaf divides that leaf ({@code KeyRanks}). A lane's {@code RankIndex} keeps its trees
+ * large leaf divides that leaf ({@code KeyRanks}). Each store's {@code RankIndex} keeps its trees
  * consistent with the data that its commands see, including their pending writes. The {@code
- * RankCache} bounds the memory of all lanes' trees, and its monitor guards them.
+ * RankCache} bounds the memory of all stores' trees, and its monitor guards them.
  */
 @NullMarked
 package dev.logkv.server.rank;

@@ -37,7 +37,7 @@ final class ListpackWriter {
         endEntry(start);
     }
 
-    /** Writes it as a string. */
+    /** Writes the listpack as an RDB string. */
     void writeTo(PayloadWriter out) {
         long bytes = HEADER_BYTES + 1L + entries.size();
         out.length(bytes);

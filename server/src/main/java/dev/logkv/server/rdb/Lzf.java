@@ -6,7 +6,9 @@ import static dev.logkv.server.rdb.RdbException.require;
 final class Lzf {
     private static final int WINDOW_BYTES = 8 << 10;
 
-    /** The longest match yields 264 bytes from 3. */
+    /**
+     * The highest possible compression ratio: a 3-byte back-reference expands to at most 264 bytes.
+     */
     private static final int RATIO_MAX = 88;
 
     private static final String MALFORMED = "a compressed string is malformed";
@@ -16,7 +18,7 @@ final class Lzf {
     private final byte[] window;
     private long produced;
 
-    // The rest of the current run, whose distance is 0 if it is literal.
+    // The bytes left in the current run, and its back-reference distance (0 for a literal run).
     private int runBytes;
     private int distance;
 

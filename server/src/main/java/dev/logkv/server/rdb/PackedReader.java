@@ -8,7 +8,7 @@ import dev.logkv.server.resp.Numbers;
 final class PackedReader {
     static final int END = 0xff;
 
-    /** The count in the header if it does not fit. */
+    /** The header's entry count if the real count is too large for its 16 bits. */
     static final int UNCOUNTED = 0xffff;
 
     private static final String MALFORMED = "a listpack or ziplist is malformed";
@@ -18,7 +18,7 @@ final class PackedReader {
     private final long declaredCount;
     private long count;
 
-    /** Consumes the next string of an input. */
+    /** Reads the next RDB string from {@code outer}, and opens it as a listpack or ziplist. */
     PackedReader(RdbInput outer, boolean isZiplist) {
         this.isZiplist = isZiplist;
         input = outer.nested();
@@ -28,8 +28,8 @@ final class PackedReader {
     }
 
     /**
-     * Returns the size of the field that ends a listpack's entry and repeats its size. It has seven
-     * bits per byte, but from two bytes on, the highest number already takes one more.
+     * Returns the size of a listpack entry's trailer, which stores the entry's length in seven bits
+     * per byte. The boundary lengths 16383, 2097151 and so on take one byte more than they need.
      */
     static int trailerBytes(long entryBytes) {
         return entryBytes < 128
@@ -47,7 +47,7 @@ final class PackedReader {
         return false;
     }
 
-    /** Returns the next entry; an integer in decimal. */
+    /** Returns the next entry. An integer is returned as decimal digits. */
     byte[] next() {
         require(hasNext(), MALFORMED);
         count++;
@@ -67,7 +67,10 @@ final class PackedReader {
         return Numbers.parseInteger(digits, MALFORMED);
     }
 
-    /** Also accepts the shortest form, which Redis 8 and Valkey write. */
+    /**
+     * Checks and skips an entry's trailer. Also accepts a trailer without the extra byte described
+     * at {@link #trailerBytes}, as Redis 8 and Valkey write it.
+     */
     private void skipTrailer(long entryBytes) {
         long size = input.next();
         for (int left = trailerBytes(entryBytes) - 1; left > 0 && size != entryBytes; left--) {

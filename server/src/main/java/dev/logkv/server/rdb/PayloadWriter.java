@@ -41,7 +41,11 @@ public final class PayloadWriter {
         fixed(code, 1);
     }
 
-    /** Starts a hash in which a field has a deadline, given the earliest one. */
+    /**
+     * Starts a hash with expiring fields.
+     *
+     * @param earliest the earliest expiry time of any field
+     */
     public void beginExpiringHash(long size, long earliest) {
         earliestDeadline = Math.min(earliest, RdbElements.FIELD_DEADLINE_MAX);
         begin(Codes.HASH_DEADLINES, Codes.REDIS_7_4);

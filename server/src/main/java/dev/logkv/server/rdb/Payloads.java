@@ -9,13 +9,17 @@ import java.util.function.LongConsumer;
 
 /**
  * The payloads of {@code DUMP} and {@code FUNCTION DUMP}: records, a version and a checksum. The
- * readers expect an {@linkplain #isIntact intact} payload, and throw {@link RdbException}. They
- * tell a guard the size of each string before they allocate it, so that it can throw.
+ * readers expect an {@linkplain #isIntact intact} payload, and throw {@link RdbException}. Before
+ * they allocate a string, they pass its size to the {@code guard} callback, which can throw to
+ * enforce a memory limit.
  */
 public final class Payloads {
     private static final int FOOTER_BYTES = Short.BYTES + Long.BYTES;
 
-    /** A new version adds types and changes none, so every plausible version is read. */
+    /**
+     * The highest accepted RDB version. It includes future versions, because a new version adds
+     * types without changing existing ones.
+     */
     private static final int VERSION_MAX = 255;
 
     private Payloads() {}

@@ -8,9 +8,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** A value that is a flat sequence, in any encoding. Members are not checked for duplicates. */
+/**
+ * An RDB string, list, set, sorted set or hash in any encoding, read as a sequence of elements.
+ * Members are not checked for duplicates.
+ */
 public final class RdbElements implements RdbValue {
-    /** The size of the parts of a string. */
+    /** The size of the parts in which {@link #forEach} delivers a string. */
     public static final int PART_BYTES = 64 << 10;
 
     /** The latest deadline that Redis allows for a field. */
@@ -28,10 +31,11 @@ public final class RdbElements implements RdbValue {
     }
 
     /**
-     * One element. The components that its type lacks are empty.
+     * One element. Components that do not apply to the value's type are empty.
      *
      * @param member a part of a string, an element of a list, a member or a field
-     * @param deadline of a field, in epoch milliseconds, or {@link RdbValue#NO_DEADLINE}
+     * @param deadline a hash field's expiry time in epoch milliseconds, or {@link
+     *     RdbValue#NO_DEADLINE}
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Element(byte[] member, byte[] value, double score, long deadline) {}
@@ -43,7 +47,7 @@ public final class RdbElements implements RdbValue {
     private long bytes;
     private boolean hasDeadlines;
 
-    /** Checks and consumes a value. */
+    /** Validates the next value of the input, and advances past it. */
     RdbElements(RdbInput input, int code) {
         this.code = code;
         start = input.fork();
@@ -64,7 +68,7 @@ public final class RdbElements implements RdbValue {
         return bytes;
     }
 
-    /** Returns whether it is a collection without elements, which no key can hold. */
+    /** Returns whether the value is an empty collection, which cannot be stored under a key. */
     public boolean isVoid() {
         return size == 0;
     }
@@ -157,7 +161,10 @@ public final class RdbElements implements RdbValue {
         }
     }
 
-    /** A node is either one large element (1) or packed (2). */
+    /**
+     * Decodes the nodes of a list. Each is either one large element (tag 1), or a listpack or
+     * ziplist (tag 2).
+     */
     private void listNodes(RdbInput in, Consumer<Element> out) {
         for (long left = in.count(); left > 0; left--) {
             switch (code == Codes.LIST_ZIPLISTS ? 2 : in.next()) {

@@ -8,7 +8,7 @@ public final class RdbException extends RuntimeException {
         super(message, null, false, false);
     }
 
-    /** Throws one unless a condition holds. */
+    /** Throws an {@code RdbException} if the condition is false. */
     public static void require(boolean holds, String problem) {
         if (!holds) {
             throw new RdbException(problem);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A consumer group. Its pending entries are stored without their owners, and each consumer lists
- * the ids that it owns. All lists are sorted, so a merge joins them.
+ * the ids that it owns. All lists are sorted, so the owners are found by merging the lists.
  */
 public final class RdbGroup {
     /** A counter or time that is not known. */
@@ -29,7 +29,7 @@ public final class RdbGroup {
      * A consumer.
      *
      * @param seenMillis when it last tried to read or claim
-     * @param activeMillis when that last succeeded, or {@link #UNKNOWN}
+     * @param activeMillis when it last read or claimed successfully, or {@link #UNKNOWN}
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Member(byte[] name, long seenMillis, long activeMillis) {}
@@ -42,7 +42,7 @@ public final class RdbGroup {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Delivery(EntryId id, byte[] consumer, long millis, long count) {}
 
-    /** One of a consumer's ids, and a cursor over those after it. */
+    /** The next pending entry id of a consumer, and a cursor over its remaining ids. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Owned(byte[] consumer, EntryId id, RdbInput rest) {}
 
@@ -55,9 +55,9 @@ public final class RdbGroup {
     private final List<Owned> firstOwned = new ArrayList<>();
 
     /**
-     * Checks and consumes a group.
+     * Validates the next group of the input, and advances past it.
      *
-     * @param held is told each further amount of memory that the group retains
+     * @param held a callback that receives the size of each allocation that the group retains
      */
     RdbGroup(RdbInput input, int code, LongConsumer held) {
         name = input.string();
@@ -95,7 +95,7 @@ public final class RdbGroup {
         return lastId;
     }
 
-    /** Returns that entry's position in the stream, or {@link #UNKNOWN}. */
+    /** Returns the last delivered entry's position in the stream, or {@link #UNKNOWN}. */
     public long entriesRead() {
         return entriesRead;
     }

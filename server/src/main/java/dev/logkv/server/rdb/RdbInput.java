@@ -10,7 +10,7 @@ import java.util.function.LongConsumer;
 
 /** A cursor that reads the format's numbers and strings. */
 final class RdbInput {
-    // The first byte of a length or a string, unless it is a short length itself.
+    // The tags in the first byte of a length or string. A byte below 0x40 is itself the length.
     static final int LENGTH_14 = 0x40;
     static final int LENGTH_32 = 0x80;
     static final int LENGTH_64 = 0x81;
@@ -26,7 +26,8 @@ final class RdbInput {
     /**
      * Starts at the first byte.
      *
-     * @param guard is told the size of what is about to be held in memory, and may throw
+     * @param guard a callback that receives the size of each allocation in advance, and may throw
+     *     to refuse it
      */
     RdbInput(MemorySegment segment, LongConsumer guard) {
         this.segment = segment;
@@ -129,7 +130,10 @@ final class RdbInput {
         return whole[0];
     }
 
-    /** Reads a string in at least one part. All but the last have the given size. */
+    /**
+     * Reads a string, and passes it to {@code parts} in one or more pieces. All but the last have
+     * {@code partBytes} bytes.
+     */
     void string(long partBytes, Consumer<byte[]> parts) {
         int first = peek();
         if (first >= INTEGER_8 && first < COMPRESSED) {
@@ -153,7 +157,10 @@ final class RdbInput {
         } while (left > 0);
     }
 
-    /** Announces that this many bytes are held in memory at once. */
+    /**
+     * Checks that this many bytes may be held in memory at once. Throws if the guard refuses, or
+     * above 1 GiB.
+     */
     void hold(long bytes) {
         guard.accept(bytes);
         require(bytes <= ARRAY_BYTES_MAX, "an element is larger than 1 GiB");

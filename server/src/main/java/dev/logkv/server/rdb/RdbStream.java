@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A stream. Only its groups and their consumers are held in memory. */
 public final class RdbStream implements RdbValue {
-    /** An entry, with its fields and values in turn. */
+    /** An entry, whose strings alternate between field names and values. */
     public record Entry(EntryId id, List<byte[]> strings) {}
 
     /** What a stream records besides its entries and groups. */
@@ -22,7 +22,7 @@ public final class RdbStream implements RdbValue {
     private final boolean hasProducers;
     private long heldBytes;
 
-    /** Checks and consumes a stream. */
+    /** Validates the next stream of the input, and advances past it. */
     RdbStream(RdbInput input, int code) {
         this.code = code;
         start = input.fork();
@@ -50,12 +50,18 @@ public final class RdbStream implements RdbValue {
         return counters;
     }
 
-    /** Returns false before Redis 7.0, where only the length and the last id are stored. */
+    /**
+     * Returns whether all {@link Counters} were stored. Formats before Redis 7.0 store only the
+     * length and the last id.
+     */
     public boolean hasAllCounters() {
         return code >= Codes.STREAM_COUNTERS;
     }
 
-    /** Returns whether it has ids of {@code XADD IDMP}, which are skipped. */
+    /**
+     * Returns whether the stream has idempotency ids from {@code XADD IDMP}, which this reader
+     * skips.
+     */
     public boolean hasProducers() {
         return hasProducers;
     }

@@ -27,7 +27,7 @@ final class StreamEntries {
         nodesLeft = input.count();
     }
 
-    /** Returns null at the end. */
+    /** Returns the next entry that is not deleted, or null at the end. */
     RdbStream.@Nullable Entry next() {
         while (true) {
             if (node != null && node.hasNext()) {
@@ -77,7 +77,10 @@ final class StreamEntries {
         return new RdbStream.Entry(id, strings);
     }
 
-    /** Returns the number that ends an entry: how many items of the listpack precede it. */
+    /**
+     * Returns the number of listpack items in an entry, excluding the final item that stores this
+     * number.
+     */
     static long itemCount(long storedStrings, boolean sharesFields) {
         return storedStrings + (sharesFields ? 3 : 4);
     }

@@ -5,7 +5,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Writes a stream in the encoding of Redis 7.0. Call the methods in the order of this file. */
+/**
+ * Writes a stream in the encoding of Redis 7.0. Call the methods in the order in which they are
+ * declared.
+ */
 public final class StreamWriter {
     // Redis's default limits for a node.
     private static final int NODE_ENTRIES_MAX = 100;
@@ -21,8 +24,8 @@ public final class StreamWriter {
     /**
      * Starts the stream.
      *
-     * @param entries passes each entry to its argument. It is called twice, because the number of
-     *     nodes precedes them
+     * @param entries a function that passes each entry to a visitor. It is called twice: first to
+     *     count the nodes, and then to write them
      */
     public void entries(Consumer<Consumer<RdbStream.Entry>> entries) {
         long[] nodes = {0};
@@ -32,7 +35,7 @@ public final class StreamWriter {
         inNodes(entries, this::node);
     }
 
-    /** Writes the counters. That many groups follow. */
+    /** Writes the counters. The caller must then write {@code groupCount} groups. */
     public void counters(RdbStream.Counters counters, long groupCount) {
         out.length(counters.length());
         id(counters.lastId());
@@ -42,7 +45,10 @@ public final class StreamWriter {
         out.length(groupCount);
     }
 
-    /** Starts a group. That many pending entries follow, in the order of their ids. */
+    /**
+     * Starts a group. The caller must then write {@code pendingCount} pending entries, in the order
+     * of their ids.
+     */
     public void group(byte[] name, EntryId lastId, long entriesRead, long pendingCount) {
         out.string(name);
         id(lastId);

@@ -7,7 +7,10 @@ final class ValueReader {
 
     private ValueReader() {}
 
-    /** Fails for a type whose encoding is unknown, so that not even its end can be found. */
+    /**
+     * Throws if a type code is unknown. Such a value cannot be skipped, because its length is
+     * unknown too.
+     */
     static void checkType(int code, int version) {
         boolean isKnown =
                 version >= Codes.VALKEY_9_0
@@ -22,7 +25,7 @@ final class ValueReader {
         return new RdbException("the record type " + code + " is not supported");
     }
 
-    /** Checks and consumes a value of a checked type. */
+    /** Validates and reads the next value. Its type code must have passed {@link #checkType}. */
     static RdbValue read(RdbInput input, int code) {
         return switch (code) {
             case Codes.STREAM,
@@ -44,7 +47,10 @@ final class ValueReader {
         };
     }
 
-    /** Reads an id of nine characters of six bits each, and a version of ten bits. */
+    /**
+     * Reads a module's 64-bit type id, and returns the type name. The id consists of nine six-bit
+     * characters and a ten-bit version.
+     */
     static String moduleType(RdbInput input) {
         long id = input.length();
         var name = new StringBuilder();

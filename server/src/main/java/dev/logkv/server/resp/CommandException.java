@@ -29,7 +29,7 @@ public final class CommandException extends RuntimeException {
         return new CommandException(reply, true);
     }
 
-    /** Returns the abort for something that exceeds its size limit. */
+    /** Returns an {@link #abort} error that says that {@code subject} exceeds its size limit. */
     public static CommandException tooLarge(String subject, long bytesMax) {
         return abort(
                 String.format(

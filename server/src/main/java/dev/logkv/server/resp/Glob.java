@@ -2,7 +2,7 @@ package dev.logkv.server.resp;
 
 /**
  * Redis's patterns: {@code *}, {@code ?}, {@code [a-z]}, {@code [^a]} and backslash escapes. Only
- * the last star is ever retried, so a match takes at most the product of the two lengths.
+ * the last star is ever retried, so the matching time is bounded by the product of the two lengths.
  */
 public final class Glob {
     private static final int NO_MATCH = -1;
@@ -51,7 +51,10 @@ public final class Glob {
         return pattern[literal] == actual ? literal + 1 : NO_MATCH;
     }
 
-    /** A class without a closing bracket ends with the pattern. */
+    /**
+     * Matches a byte against a character class such as {@code [a-z]}, and returns the position
+     * after the class, or {@link #NO_MATCH}. An unclosed class extends to the end of the pattern.
+     */
     private static int matchClass(byte[] pattern, int from, byte actual) {
         boolean negated = from < pattern.length && pattern[from] == '^';
         boolean found = false;

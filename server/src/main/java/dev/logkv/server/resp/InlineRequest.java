@@ -37,7 +37,10 @@ public final class InlineRequest {
         return arguments.toArray(byte[][]::new);
     }
 
-    /** Spares most requests the regular expression. */
+    /**
+     * Returns whether a line could be HTTP. This cheap test avoids the regular expression for most
+     * requests.
+     */
     private static boolean mayBeHttp(String line) {
         return line.indexOf('/') >= 0
                 || line.indexOf(':') >= 0

@@ -14,7 +14,7 @@ public final class LongDouble {
     private static final BigDecimal MAX = new BigDecimal("1.18973149535723176502e4932");
     private static final BigDecimal MIN = new BigDecimal("3.6e-4951");
 
-    /** Null for an infinity. */
+    /** The number, or null if it is infinite. */
     private final @Nullable BigDecimal value;
 
     private LongDouble(@Nullable BigDecimal value) {

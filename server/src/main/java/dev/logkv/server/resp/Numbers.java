@@ -128,7 +128,8 @@ public final class Numbers {
         }
         BigDecimal shortest = BigDecimal.valueOf(value).stripTrailingZeros();
         int exponent = shortest.precision() - shortest.scale() - 1;
-        // Redis omits the exponent for up to 7 appended zeros or 6 decimals, and if it is small.
+        // Like Redis, use plain notation if that needs at most 7 trailing zeros or 6 decimal
+        // places, or if the exponent is between -3 and 3.
         if ((shortest.scale() >= -7 && shortest.scale() <= 6) || Math.abs(exponent) < 4) {
             return shortest.toPlainString();
         }

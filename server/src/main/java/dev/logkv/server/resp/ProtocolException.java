@@ -11,7 +11,7 @@ public final class ProtocolException extends Exception {
         this.reply = "ERR Protocol error: " + problem;
     }
 
-    /** Returns the last reply of the connection. */
+    /** Returns the error reply to send before the connection is closed. */
     public String reply() {
         return reply;
     }

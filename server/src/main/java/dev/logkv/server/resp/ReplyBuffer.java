@@ -21,7 +21,10 @@ public final class ReplyBuffer {
         void fill(int from, int count, byte[] target, int offset);
     }
 
-    /** Ends a handler whose reply has passed the size that was set with {@link #deferAbove}. */
+    /**
+     * Thrown when a reply exceeds the size set with {@link #deferAbove}. The command then runs
+     * again later, and its reply is streamed instead of buffered.
+     */
     public static final class Deferral extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -32,10 +35,10 @@ public final class ReplyBuffer {
 
     private static final int FIRST_CAPACITY = 1 << 8;
 
-    /** A type byte, a 64-bit integer and a line end. */
+    /** The longest header: a type byte, a 64-bit integer in decimal, and CRLF. */
     private static final int HEADER_BYTES_MAX = 23;
 
-    /** What a short element of an aggregate takes. */
+    /** The assumed size of one element, for estimating an aggregate's size from its count. */
     private static final int ELEMENT_BYTES = 8;
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -53,13 +56,19 @@ public final class ReplyBuffer {
 
     private BooleanSupplier prefersBuffering = () -> false;
 
-    /** Null unless the buffer passes its content on whenever it has a piece. */
+    /**
+     * The receiver of a streamed reply, to which the buffer is flushed when it fills. Null if
+     * replies are buffered whole.
+     */
     private @Nullable ReplyPieces pieces;
 
     private long passedBytes;
     private int openMarks;
 
-    /** While arrays are joined, the number of open marks outside them; otherwise -1. */
+    /**
+     * During {@link #joinArrays}, the value of {@link #openMarks} at which array headers are
+     * counted instead of written; otherwise -1.
+     */
     private int joinDepth = -1;
 
     private long joinedCount;
@@ -71,7 +80,7 @@ public final class ReplyBuffer {
     /**
      * Creates a buffer for repeated use.
      *
-     * @param retainedCapacityMax a larger array is released by {@link #clear}
+     * @param retainedCapacityMax the size of the largest backing array that {@link #clear} keeps
      */
     public ReplyBuffer(int replyBytesMax, int retainedCapacityMax) {
         this.replyBytesMax = replyBytesMax;
@@ -79,7 +88,7 @@ public final class ReplyBuffer {
         this.retainedCapacityMax = retainedCapacityMax;
     }
 
-    /** Returns a buffer for one reply of any size. */
+    /** Returns a buffer that streams one reply of any size to {@code pieces}. */
     static ReplyBuffer inPieces(ReplyPieces pieces, boolean resp3) {
         var buffer = new ReplyBuffer(Integer.MAX_VALUE - HEADER_BYTES_MAX);
         buffer.pieces = pieces;
@@ -96,12 +105,18 @@ public final class ReplyBuffer {
         return length;
     }
 
-    /** Makes replies past a size throw {@link Postponed}, if that size is below the limit. */
+    /**
+     * Makes the buffer throw {@link Postponed} when a reply exceeds {@code size} bytes. This
+     * applies only if {@code size} is below the reply size limit.
+     */
     public void postponeAbove(long size) {
         allowedBytes = Math.clamp(size, 0, replyBytesMax);
     }
 
-    /** Throws {@link Deferral} once this much more is written, until {@link #stopDeferring}. */
+    /**
+     * Makes the buffer throw {@link Deferral} once {@code size} more bytes are written. Applies
+     * until {@link #stopDeferring}.
+     */
     public void deferAbove(long size) {
         overflowPosition = length + size;
     }
@@ -110,7 +125,10 @@ public final class ReplyBuffer {
         overflowPosition = NEVER;
     }
 
-    /** Sets the condition under which a reply is deferred only if it exceeds the limit. */
+    /**
+     * Sets a condition that overrides {@link #deferAbove}: while it holds, a reply is buffered up
+     * to the reply size limit.
+     */
     public void preferBufferingIf(BooleanSupplier condition) {
         prefersBuffering = condition;
     }
@@ -278,7 +296,10 @@ public final class ReplyBuffer {
         length += reply.length;
     }
 
-    /** Returns the place for an {@link #insert}, which must precede those of earlier marks. */
+    /**
+     * Returns the current position for a later {@link #insert}. Marks nest: the most recent mark
+     * must be used first.
+     */
     public long mark() {
         openMarks++;
         return passedBytes + length;
@@ -309,8 +330,8 @@ public final class ReplyBuffer {
     /**
      * Writes bulk strings whose number is not known in advance.
      *
-     * @param source passes each string to its argument
-     * @param header then gets their number, and writes what precedes them
+     * @param source a function that passes each string to a visitor
+     * @param header a callback that receives the number of strings, and writes their header
      */
     public void countedBulks(Consumer<Consumer<byte[]>> source, LongConsumer header) {
         long start = mark();
@@ -330,7 +351,10 @@ public final class ReplyBuffer {
         insert(start, () -> array(count));
     }
 
-    /** Writes one array with the elements of all arrays that a writer writes. They must be flat. */
+    /**
+     * Runs a writer, and concatenates the arrays that it writes into one array. They must not
+     * contain nested arrays.
+     */
     public void joinArrays(Runnable writer) {
         countedArray(
                 () -> {
@@ -371,14 +395,17 @@ public final class ReplyBuffer {
         }
     }
 
-    /** Passes the rest of a reply in pieces on. */
+    /** Flushes the buffered bytes of a streamed reply to {@link #pieces}. */
     void passOn() {
         Objects.requireNonNull(pieces).take(passedBytes, bytes, length, openMarks > 0);
         passedBytes += length;
         length = 0;
     }
 
-    /** A count may show at once that the reply is large. */
+    /**
+     * Writes an aggregate's header. If the count alone shows that the reply will be large, calls
+     * {@link #overflow} before any element is written.
+     */
     private void aggregate(char type, long count) {
         long expected = length + Math.min(count, Integer.MAX_VALUE) * ELEMENT_BYTES;
         if (expected > overflowPosition && pieces == null) {

@@ -9,14 +9,17 @@ import java.util.function.Consumer;
  * Runs a handler, and passes its reply on in pieces, so that a reply of any size takes bounded
  * memory. Not thread-safe.
  *
- * <p>Some handlers insert a count before elements that they have already written. From the first
- * piece that awaits such a count, the run only collects the counts, and the handler then runs
- * again. It must write the same bytes each time.
+ * <p>Some handlers insert a count before elements that they have already written. Output cannot be
+ * sent while such a count is missing, so the rest of that run discards its output and only collects
+ * the counts. A second run then sends the remaining output with the counts in place. The handler
+ * must write the same bytes each time.
  */
 public final class ReplyPieces {
     /** Receives the reply. */
     public interface Sink {
-        /** Takes the next bytes. It is also called without any while counts are collected. */
+        /**
+         * Receives the next bytes of the reply. {@code count} is 0 for a piece that is discarded.
+         */
         void write(byte[] bytes, int from, int count);
     }
 
@@ -24,7 +27,7 @@ public final class ReplyPieces {
 
     private final Sink sink;
 
-    /** What belongs before the bytes at each offset of the handler's output. */
+    /** The collected count headers, keyed by the output offset at which each must be inserted. */
     private final TreeMap<Long, byte[]> insertions = new TreeMap<>();
 
     private long sentBytes;
@@ -40,7 +43,7 @@ public final class ReplyPieces {
      * Writes a handler's reply. An error of the handler becomes the reply, if nothing has been
      * sent.
      *
-     * @throws CommandException if the handler fails after that
+     * @throws CommandException if the handler fails after a part of the reply was sent
      */
     public static void write(Consumer<ReplyBuffer> handler, boolean resp3, Sink sink) {
         var pieces = new ReplyPieces(sink);
@@ -54,7 +57,13 @@ public final class ReplyPieces {
         }
     }
 
-    /** Takes the handler's output from an offset on, before which a count may still be missing. */
+    /**
+     * Sends a piece of the handler's output, unless counts are being collected or the first run has
+     * sent it.
+     *
+     * @param offset the piece's position in the output
+     * @param awaitsCount whether a count must still be inserted in or before this piece
+     */
     void take(long offset, byte[] bytes, int count, boolean awaitsCount) {
         writtenBytes = offset + count;
         isCounting |= awaitsCount && !isRepeating;
@@ -74,7 +83,10 @@ public final class ReplyPieces {
         sink.write(bytes, from, count - from);
     }
 
-    /** Takes what belongs before output that was taken earlier. An outer count comes later. */
+    /**
+     * Records a count header for the second run to insert at an offset. At equal offsets, a later
+     * header goes first, because it belongs to an enclosing aggregate.
+     */
     void insert(long offset, byte[] bytes) {
         if (!isRepeating) {
             insertions.merge(offset, bytes, ReplyPieces::prepend);

@@ -53,7 +53,7 @@ public final class RequestParser {
         this.bulkBytesMax = bulkBytesMax;
     }
 
-    /** Changes the limit for the arguments that have not started yet. */
+    /** Sets the maximum argument length. An argument that is partly parsed is not affected. */
     public void setBulkBytesMax(int bulkBytesMax) {
         this.bulkBytesMax = bulkBytesMax;
     }

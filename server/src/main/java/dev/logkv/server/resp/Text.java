@@ -28,7 +28,10 @@ public final class Text {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Returns the form of arbitrary text, such as a path, that is sent as UTF-8. */
+    /**
+     * Encodes text, such as a path, as UTF-8, and returns a string with one character per encoded
+     * byte.
+     */
     public static String utf8(String text) {
         return of(text.getBytes(StandardCharsets.UTF_8));
     }

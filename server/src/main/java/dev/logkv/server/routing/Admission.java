@@ -147,7 +147,8 @@ public final class Admission implements Intake {
         Gather gather = run.gather();
         if (busy != null && gather != null) {
             client.input().turn().refuseReceived(busy);
-            // Fail through the gather, whose reply says whether some shards were already changed.
+            // Report the error through the multi-shard request's Gather, whose reply says whether
+            // some shards were already changed.
             gather.fail(busy);
             return new Pending(new Request.Gathered(gather), current == null ? home() : current);
         }

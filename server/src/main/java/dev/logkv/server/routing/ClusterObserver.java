@@ -43,7 +43,10 @@ public final class ClusterObserver implements Cluster.Observer {
         onLoop(() -> lanes.attach(replica));
     }
 
-    /** Rounds keep nothing of a store open, so this waits at most for a shard thread. */
+    /**
+     * Stops using a replica. The result waits only for a shard thread that is running the replica's
+     * commands, because no cursor stays open between batches of commands.
+     */
     @Override
     public CompletableFuture<@Nullable Void> detach(Replica replica) {
         var detached = new CompletableFuture<@Nullable Void>();
@@ -89,7 +92,7 @@ public final class ClusterObserver implements Cluster.Observer {
         ended.completeExceptionally(cause);
     }
 
-    /** Returns false if the event loop has stopped. */
+    /** Submits a task to the event loop. Returns false if the event loop has stopped. */
     private boolean onLoop(Runnable task) {
         try {
             loop.execute(task);

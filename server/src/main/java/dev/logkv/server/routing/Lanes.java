@@ -129,7 +129,7 @@ public final class Lanes {
      * Replaces the home lane of a loading server with one that has the store. All connections stay
      * open. Any thread may call this.
      *
-     * @param backend its store must have the layout marker
+     * @param backend the new backend, whose store must already have the layout marker
      * @param announce runs on the event loop, before any further request
      */
     public CompletableFuture<?> endLoading(Backend backend, Runnable announce) {
@@ -159,7 +159,7 @@ public final class Lanes {
     }
 
     /**
-     * Runs no further requests. The result completes when the last round has been committed and its
+     * Stops running requests. The result completes when the last round has been committed and its
      * replies have been passed to the transports. A node of a cluster first redirects its clients
      * for a moment. Any thread may call this.
      */
@@ -269,12 +269,15 @@ public final class Lanes {
         return readers;
     }
 
-    /** See {@link dev.logkv.server.node.BusyScripts#error}. */
+    /**
+     * Returns the {@code BUSY} error if a long-running script occupies the event loop, or else
+     * null.
+     */
     @Nullable String busyError() {
         return node.busyScripts().error();
     }
 
-    /** Returns whether a lane is the one that stands in for the occupied home lane. */
+    /** Returns whether a lane is the read-only lane, {@link #readers}. */
     boolean standsIn(@Nullable Owner lane) {
         return readers != null && readers.equals(lane);
     }

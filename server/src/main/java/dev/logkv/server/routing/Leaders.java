@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Which nodes lead the shards, as far as this one knows, and what waits for an election. */
+/**
+ * Looks up the shards' leaders, as far as this node knows them, and holds the requests and actions
+ * that wait for an election.
+ */
 final class Leaders {
 
     /** For how long the requests of a shard without a leader wait before they fail. */
@@ -34,7 +37,7 @@ final class Leaders {
 
     private final List<Election> elections = new ArrayList<>();
 
-    /** Since when a leader has been awaited, by shard, in epoch milliseconds. */
+    /** The time at which the wait for each leaderless shard began, in epoch milliseconds. */
     private final Map<Integer, Long> leaderlessSince = new HashMap<>();
 
     private boolean isStopped;
@@ -58,7 +61,7 @@ final class Leaders {
         return cluster.topology().shards().get(shard).slots();
     }
 
-    /** Learns that this node leads a shard. */
+    /** Resets a shard's election wait, because this node now leads the shard. */
     void served(int shard) {
         leaderlessSince.remove(shard);
     }
@@ -75,7 +78,9 @@ final class Leaders {
         hold(client, request);
     }
 
-    /** Makes a request wait until the next {@link #retry}, in any case. */
+    /**
+     * Makes a request wait until the next {@link #retry}, without checking the election timeout.
+     */
     void hold(Client client, Run request) {
         waiting.add(client);
         client.input().hold(new Pending(request, null));
@@ -102,7 +107,10 @@ final class Leaders {
         return !waiting.isEmpty() || !elections.isEmpty();
     }
 
-    /** Makes rounds stop waiting for elections, from the next {@link #retry} on. */
+    /**
+     * Stops waiting for elections. Pending {@link #afterElection} actions run at the next {@link
+     * #retry}.
+     */
     void stop() {
         isStopped = true;
     }
@@ -120,7 +128,10 @@ final class Leaders {
         }
     }
 
-    /** The time counts per shard, so that the requests of a pipeline do not wait one by one. */
+    /**
+     * Returns whether a request may still wait for a shard's election. The timeout is per shard, so
+     * pipelined requests do not each wait for the full time.
+     */
     private boolean mayWaitFor(int shard) {
         long now = clock.read(System.nanoTime());
         return Math.abs(now - leaderlessSince.computeIfAbsent(shard, _ -> now))

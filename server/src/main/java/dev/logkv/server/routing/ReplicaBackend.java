@@ -18,7 +18,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The backend of a replica's lane: whether its rounds lead the shard, and what failures mean. */
+/**
+ * Connects a replica to its <i>lane</i>, which runs the shard's commands in batches called
+ * <i>rounds</i>. It determines for each round whether the replica leads, and maps failed commits to
+ * error replies.
+ */
 final class ReplicaBackend implements Backend {
     private final Replica replica;
     private final Cluster cluster;
@@ -34,7 +38,7 @@ final class ReplicaBackend implements Backend {
         this.reads = reads;
     }
 
-    /** Makes all later rounds those of a follower, which do not call the replica. */
+    /** Detaches the replica. Later rounds run as a follower, without calling it. */
     void detach() {
         attached = false;
         lead = null;
@@ -65,9 +69,9 @@ final class ReplicaBackend implements Backend {
         if (lead == null) {
             return attached ? Math.max(clockMillis, replica.appliedMillis()) : clockMillis;
         }
-        if (slots().equals(
-                        leaders.slotsOf(
-                                replica.shard()))) { // or its requests wait for the placement
+        // Reset the timeout for waiting requests only if the topology has this replica's slots.
+        // After a split, requests keep waiting until it does.
+        if (slots().equals(leaders.slotsOf(replica.shard()))) {
             leaders.served(replica.shard());
         }
         return lead.millis();
@@ -107,7 +111,10 @@ final class ReplicaBackend implements Backend {
         return replica.splitting();
     }
 
-    /** A round on which nothing depends needs no confirmation. */
+    /**
+     * Commits a round through the replica. A round that neither wrote nor used stored data succeeds
+     * at once.
+     */
     @Override
     public CompletableFuture<@Nullable Void> commit(Effects effects, boolean usedData) {
         if (effects.buckets().isEmpty() && !usedData) {
@@ -120,8 +127,9 @@ final class ReplicaBackend implements Backend {
     }
 
     /**
-     * If the round may simply be repeated, this first waits for an election to end, because all
-     * cluster clients follow {@code MOVED}, but few {@code TRYAGAIN}.
+     * Ends a round whose commit has failed. If the round was certainly not applied, this first
+     * waits for any election, so that clients get {@code MOVED} to the new leader. All cluster
+     * clients retry on {@code MOVED}, but few on {@code TRYAGAIN}.
      */
     @Override
     public void afterFailure(Throwable failure, Runnable distrust, Runnable endRound) {

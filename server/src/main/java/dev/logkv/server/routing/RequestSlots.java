@@ -13,7 +13,10 @@ import dev.logkv.server.resp.Numbers;
 import dev.logkv.server.spi.Topology;
 import java.util.List;
 
-/** Finds the slot by which a request is routed. With one shard, any of its slots will do. */
+/**
+ * Finds the slot by which a request is routed. With one shard, the request's keys may be in
+ * different slots, and the first is used.
+ */
 public final class RequestSlots {
     private final Parsed parsed;
     private final int shards;
@@ -25,10 +28,10 @@ public final class RequestSlots {
     }
 
     /**
-     * Returns the slot of a request, or {@link Slots#NONE}. That of {@code EXEC} is the slot of the
-     * transaction and of the watched keys.
+     * Returns the slot of a request, or {@link Slots#NONE}. For {@code EXEC}, this is the slot of
+     * the queued commands and of the watched keys.
      *
-     * @throws CommandException if there are several
+     * @throws CommandException if the keys are in different slots and there are several shards
      */
     static int of(ClientSession session, Run request, int shards) {
         Command command = request.command();
@@ -38,7 +41,8 @@ public final class RequestSlots {
             slots.add(command, request.arguments());
         } else if (!transaction.hasFailed()) {
             if (shards > 1 && request.runs(session, queued -> queued.route().spansShards())) {
-                throw CommandException.notInTransaction(); // it was queued before the first split
+                // A multi-shard command was queued while the cluster had only one shard.
+                throw CommandException.notInTransaction();
             }
             transaction.forEach(queued -> slots.add(queued.command(), queued.request()));
             session.watched().keys().forEach(key -> slots.addKey(key.name()));
@@ -46,7 +50,7 @@ public final class RequestSlots {
         return slots.slot;
     }
 
-    /** Returns the slot of a single command, as above. */
+    /** Returns the slot of a single command, or {@link Slots#NONE}. */
     public static int of(Command command, Parsed request, int shards) {
         var slots = new RequestSlots(request, shards);
         slots.add(command, request.arguments());
@@ -79,7 +83,8 @@ public final class RequestSlots {
         if ((command.has(Flag.RUNS_SCRIPT) || command.has(Flag.WRITE))
                 && shards == 1
                 && slot == Slots.NONE) {
-            slot = 0; // it may use keys that it has not declared
+            // Route to the only shard, because the command may use undeclared keys.
+            slot = 0;
         }
     }
 

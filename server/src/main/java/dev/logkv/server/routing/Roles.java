@@ -132,7 +132,8 @@ public final class Roles {
     /**
      * Chooses the node to present as the master of a shard without a known leader. If a majority is
      * reachable, an election is under way, so this picks a reachable follower, which holds commands
-     * until the election ends. Otherwise it picks an unreachable node, since only those can lead.
+     * until the election ends. Otherwise it picks an unreachable node, since any leader must be
+     * among the unreachable majority.
      *
      * <p>This node picks itself last. It may have lost only its own link to the leader, in which
      * case another follower can redirect clients to that leader.

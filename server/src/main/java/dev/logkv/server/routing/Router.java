@@ -100,8 +100,8 @@ final class Router {
     }
 
     /**
-     * Fails unless a transaction may queue a request. Only {@code EXEC} waits for a leader, and
-     * compares the slots of different commands.
+     * Throws if a request may not be queued in a transaction. Waiting for a leader and comparing
+     * the slots of different commands are left to {@code EXEC}.
      */
     void checkQueued(Client client, Run request) {
         int shards = cluster.topology().shards().size();
@@ -120,8 +120,9 @@ final class Router {
 
     /**
      * Returns the lane for a command without keys. Subscriptions change only in the {@linkplain
-     * Lanes home lane}, which confirms them at once, so that messages from any lane can rely on
-     * them. Other commands may stay in the current lane, to avoid waiting for its commit.
+     * Lanes home lane}, which replies without waiting for a commit, so that no message can overtake
+     * the confirmation. Other commands may stay in the current lane, to avoid waiting for its
+     * commit.
      */
     private Owner laneWithoutKeys(Client client, Command command, @Nullable Owner current) {
         boolean stays =

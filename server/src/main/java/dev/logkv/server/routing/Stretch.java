@@ -16,13 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The next requests of a pipeline whose order matters only within each shard: {@linkplain
- * Command#isShardLocal local} commands, and complete transactions of them. Any other request is a
- * barrier. One topology divides the whole stretch, so the requests for a key stay together, and in
- * order, if its shard splits.
+ * A run of pipelined requests that can be divided among shards, because their order matters only
+ * within each shard. It consists of {@linkplain Command#isShardLocal shard-local} commands and
+ * complete transactions of them, and ends at any other request. All requests are assigned with the
+ * same topology, so a key's requests stay in order even if its shard splits.
  */
 final class Stretch {
-    /** As many as a round runs. */
+    /** The most requests in a stretch, which equals the most that a shard runs in one batch. */
     private static final int REQUESTS_MAX = 1024;
 
     private static final int NO_SHARD = -1;
@@ -37,7 +37,7 @@ final class Stretch {
     private Command lastCommand;
     private boolean cachesScript;
 
-    // The requests of a transaction whose end has not been seen, and their shard.
+    // The number of requests in the transaction that still awaits its EXEC, and their shard.
     private int openRequests;
     private int openShard = NO_SHARD;
 
@@ -51,7 +51,7 @@ final class Stretch {
 
     /**
      * Starts a {@link Fanout} if an admitted request begins a stretch with several shards, and
-     * returns whether it does. No lane may own the client.
+     * returns whether it does. Must not be called while the client is queued or running on a shard.
      */
     static boolean fanOut(Client client, Pending first, CommandTable commands, Topology topology) {
         if (topology.shards().size() == 1
@@ -74,7 +74,7 @@ final class Stretch {
         return true;
     }
 
-    /** Returns false for a barrier. */
+    /** Adds a request to the stretch. Returns false if the stretch must end before it. */
     private boolean add(Parsed request) {
         try {
             Command command = request.command(commands);
@@ -95,12 +95,14 @@ final class Stretch {
             }
             return true;
         } catch (CommandException _) {
-            return false; // its admission will refuse it
+            // Admission reports the error later.
+            return false;
         }
     }
 
     private boolean addLocal(Command command, Parsed request) {
-        // Clients send a script's source once, and its digest in the rest of the same pipeline.
+        // End the stretch at an EVALSHA that follows an EVAL. On another shard, it could run before
+        // the EVAL has cached the script.
         boolean needsScript = command.has(Flag.RUNS_SCRIPT) && !command.has(Flag.CACHES_SCRIPT);
         if (!command.isShardLocal() || (needsScript && cachesScript)) {
             return false;

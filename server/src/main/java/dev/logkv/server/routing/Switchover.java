@@ -57,8 +57,9 @@ final class Switchover {
             home.deliver(announcement(Text.bytes(message)), () -> {});
         }
         if (!wasLeading && leads(topology)) {
-            // One of them may be an application that has heard of the election before this node.
-            // The job follows the announcement.
+            // Disconnect the "*" subscribers that were classified as Sentinel clients. Some may be
+            // applications that subscribed before this node knew that it leads. Each disconnect is
+            // queued, so that the announcement is sent first.
             pubSub.patterns().subscribers(Text.bytes(PubSub.EVERYTHING)).stream()
                     .filter(client -> client.session().isSentinelClient())
                     .forEach(client -> client.submit(_ -> client.disconnect(null)));
@@ -66,12 +67,16 @@ final class Switchover {
         boolean hasResigned = wasLeading && !leads(topology);
         wasLeading = leads(topology);
         if (hasResigned) {
-            // Clients that reconnect during the election would find no primary, and many give up.
+            // Disconnect only after the election. Clients that reconnect during the election would
+            // find no primary, and many give up.
             leaders.afterElection(0, this::disconnectClients);
         }
     }
 
-    /** Subscribers go too, because this node may be cut off from the publishers. */
+    /**
+     * Disconnects the clients that used this node as the primary. That includes the application's
+     * subscribers, because this node may be cut off from the publishers.
+     */
     private void disconnectClients() {
         if (leads(cluster.topology())) {
             return;

@@ -1,21 +1,22 @@
 /**
- * Routing: how a request gets from a connection into a lane, and which lanes there are. It is
- * confined to the event loop; {@link dev.logkv.server.routing.ClusterObserver} moves the cluster's
- * calls there.
+ * Routing: how a request gets from a connection into a <i>lane</i>, which runs one store's commands
+ * in batches called <i>rounds</i>, and which lanes there are. It is confined to the event loop;
+ * {@link dev.logkv.server.routing.ClusterObserver} moves the cluster's calls there.
  *
  * <p><b>Admission comes before the lane.</b> A request is parsed, looked up, authorized and routed,
  * normally once, by {@link dev.logkv.server.routing.Admission}. A lane receives a command to run or
  * a finished reply, and knows nothing of slots' owners. The checks precede routing, so a client
  * that may not run a command learns nothing of the topology, and enters no shard's lane. Only a
- * client's next request is admitted, after the previous one has run, because that one may change
- * the user, the database or the transaction. For a pipeline, this happens during the client's turn.
- * The exception is a {@code Stretch} of requests that change none of these, which fans out to its
- * shards. Such requests are also admitted early for a shard thread.
+ * client's next request is admitted, after the previous one has run, because the previous request
+ * may change the user, the database or the transaction. For a pipeline, this happens during the
+ * client's turn. The exception is a {@code Stretch} of requests that change none of these, which
+ * fans out to its shards. Such requests are also admitted early for a shard thread.
  *
  * <p><b>Three things can change while an admitted request waits for its round,</b> and each repeats
  * its own step. A reload of the users repeats the checks. A pause that has begun holds the request.
- * A lane that turns out not to lead has it routed again, which now redirects it or makes it wait.
- * So does waiting for the replies of the previous lane.
+ * If the lane turns out not to lead its shard, the request is routed again, and is redirected or
+ * waits. A request is also routed again after it has waited for the client's replies from another
+ * lane.
  *
  * <p><b>The topology is only a hint.</b> It may be stale, so it merely chooses between a lane,
  * {@code MOVED} and waiting. Safety depends on the commit: if a deposed leader runs a request, its

@@ -32,7 +32,9 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** {@code FUNCTION} and {@code FCALL}. Only those that run code need scripts to be enabled. */
+/**
+ * {@code FUNCTION} and {@code FCALL}. Only the commands that run code need scripts to be enabled.
+ */
 public final class FunctionCommands {
     private static final String ENGINE = "LUA";
 

@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
  * invalidation.
  */
 public final class Functions {
-    /** The functions are by their names in lower case. */
+    /** A compiled library. Its functions are keyed by their lower-case names. */
     private record Compiled(Version version, int headerLength, Map<String, Function> functions) {}
 
     private final Interpreter interpreter;
     private final Scripts scripts;
 
-    /** By the names of the libraries. The interpreter's memory limit bounds it. */
+    /** The compiled libraries, by name. The interpreter's memory limit bounds this cache. */
     private final Map<String, Compiled> cache = new HashMap<>();
 
     public Functions(Scripts scripts) {
@@ -46,7 +46,10 @@ public final class Functions {
         return add(call, stored, code, replaces);
     }
 
-    /** Stores several libraries. A function may move between those that they replace. */
+    /**
+     * Stores several libraries. All replaced libraries are deleted first, so that a function can
+     * move from one library to another.
+     */
     public void restore(Call call, List<byte[]> codes, boolean replaces) {
         var stored = new StoredLibraries(call.keyspace());
         dropDeleted(stored);
@@ -59,7 +62,7 @@ public final class Functions {
         codes.forEach(code -> add(call, stored, code, false));
     }
 
-    /** Frees the compiled libraries with some names, unless the command is undone. */
+    /** Frees the compiled libraries whose names match, unless the command is undone. */
     public void release(Call call, Predicate<String> names) {
         cache.keySet().stream().filter(names).toList().forEach(name -> replace(call, name, null));
     }
@@ -67,7 +70,8 @@ public final class Functions {
     /**
      * Runs the function that a command names, like {@link Scripts#run}.
      *
-     * @param endOfKeys returns the index after the last key. An unknown function fails before it
+     * @param endOfKeys supplies the argument index after the last key. It is called after the
+     *     function is looked up, so that an unknown function is reported first
      */
     public void run(Call call, IntSupplier endOfKeys) {
         var stored = new StoredLibraries(call.keyspace());
@@ -84,7 +88,8 @@ public final class Functions {
                 new ScriptHeader(library.headerLength(), function.declaration().flags())
                         .begin(call);
         if (function.hasState()) {
-            // No savepoint undoes the library's variables, so the request can only park before.
+            // Load the keys now, and then forbid parking (undoing the request and retrying it after
+            // a disk read), because changes to the library's variables cannot be undone.
             keys.forEach(call.database()::load);
             Execution.of(call).forbidParking();
         }
@@ -98,7 +103,9 @@ public final class Functions {
                     call.arguments(end));
         } catch (RuntimeException | Error e) {
             if (function.hasState()) {
-                clear(); // its variables may be half changed, and any library's may fill the memory
+                // Drop all compiled libraries. This library's variables may be half updated, and
+                // the variables of any library may have exhausted the memory.
+                clear();
             }
             throw e;
         }
@@ -140,7 +147,8 @@ public final class Functions {
             try {
                 compiled = compile(code);
             } catch (ScriptException e) {
-                clear(); // the next attempt has all the memory
+                // Drop all compiled libraries, to free memory for the next attempt.
+                clear();
                 throw CommandException.abort(String.valueOf(e.getMessage()));
             }
             cache.put(version.library(), compiled);
@@ -161,7 +169,10 @@ public final class Functions {
         return new Compiled(Version.of(header.name(), code), header.length(), functions);
     }
 
-    /** The previous version, with its variables, comes back if the command is undone. */
+    /**
+     * Replaces a cached library, or removes it if {@code next} is null. If the command is undone,
+     * the previous version is restored with its variables.
+     */
     private void replace(Call call, String name, @Nullable Compiled next) {
         Compiled previous = swap(name, next);
         Execution.of(call).onUndo(() -> close(swap(name, previous)));

@@ -13,17 +13,19 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * The interpreters of the shard threads, as many as have run scripts at once. Each compiles a
+ * A pool of interpreters for the shard threads, which grows on demand. Each interpreter compiles a
  * script when it first runs it. Scripts keep no state between runs, so any interpreter will do.
  * Thread-safe.
  */
 final class InterpreterPool {
-    /** An interpreter, which one thread at a time has borrowed. */
+    /**
+     * A pooled interpreter, used by one thread at a time. Closing the loan returns it to the pool.
+     */
     final class Loan implements AutoCloseable {
         private final Interpreter interpreter = factory.get();
         private final ReplyBuffer replies = new ReplyBuffer(replyBytesMax, 64 << 10);
 
-        /** By SHA-1. */
+        /** The scripts that this interpreter has compiled, by SHA-1. */
         private final Map<String, Interpreter.Script> compiled = new HashMap<>();
 
         private long compiledBytes;
@@ -31,9 +33,10 @@ final class InterpreterPool {
         private long countedBytes;
 
         /**
-         * Returns this interpreter's form of a script that the node's own has compiled.
+         * Returns a script, and compiles it in this interpreter on first use. The event loop's
+         * interpreter must already have compiled it successfully.
          *
-         * @param bytes its estimated memory
+         * @param bytes the compiled script's estimated memory
          */
         Interpreter.Script script(String sha, byte[] code, long bytes) {
             Interpreter.Script script = compiled.get(sha);
@@ -44,7 +47,8 @@ final class InterpreterPool {
                 try {
                     script = interpreter.compile(sha, code);
                 } catch (ScriptException _) {
-                    throw new Postponed(); // it has met a limit this time
+                    // Retry on the event loop. The script is valid, so compiling it hit a limit.
+                    throw new Postponed();
                 }
                 compiled.put(sha, script);
                 compiledBytes += bytes;
@@ -104,7 +108,7 @@ final class InterpreterPool {
         return usedBytes.get();
     }
 
-    /** No interpreter may be borrowed. */
+    /** Closes all interpreters. Must be called only after all loans have been returned. */
     void close() {
         idle.forEach(loan -> loan.interpreter.close());
         idle.clear();

@@ -18,7 +18,7 @@ record LibraryHeader(String name, int length) {
     private static final String NAME = "name=";
     private static final String INVALID = "ERR Invalid library metadata";
 
-    /** A longer line is refused, which bounds the memory of its words. */
+    /** The maximum length of the header line, which bounds the memory for parsing it. */
     private static final int LINE_BYTES_MAX = 64 << 10;
 
     static LibraryHeader of(byte[] source) {

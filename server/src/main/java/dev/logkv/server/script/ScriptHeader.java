@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What the optional first line of a script declares, as in {@code #!lua flags=no-writes}. A
- * function has the line of its library, and flags of its own.
+ * What the optional first line of a script declares, as in {@code #!lua flags=no-writes}. For a
+ * function, the length is that of its library's first line, and the flags are the function's own.
  *
  * @param length the length of that line without its line break; 0 if the script has none
  */
@@ -49,15 +49,17 @@ record ScriptHeader(int length, Collection<String> flags) {
         return new ScriptHeader(length, flags);
     }
 
-    /** Returns the source without this line. Its line break stays, and so do line numbers. */
+    /**
+     * Returns the source without the header line. The line break is kept, to preserve line numbers.
+     */
     byte[] code(byte[] source) {
         return length == 0 ? source : Arrays.copyOfRange(source, length, source.length);
     }
 
     /**
-     * Fails unless a command may run the script, and returns whether the script must not write. One
-     * with this line and without {@code no-writes} has declared that it writes. Of the flags that
-     * lift Redis's restrictions, only {@code allow-oom} has an effect.
+     * Fails unless a command may run the script, and returns whether the script must not write. A
+     * script whose header line lacks {@code no-writes} counts as writing. Of the flags that lift
+     * Redis's restrictions, only {@code allow-oom} has an effect.
      */
     boolean begin(Call call) {
         boolean readOnly = call.command().has(Flag.READONLY);

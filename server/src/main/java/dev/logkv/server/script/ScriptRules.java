@@ -22,7 +22,7 @@ public final class ScriptRules {
     private final UnsupportedCommands unsupported;
     private final @Nullable Cluster cluster;
 
-    /** The cluster is null for a standalone server. */
+    /** Creates the rules. The cluster is null for a standalone server. */
     public ScriptRules(
             CommandTable commands, @Nullable Cluster cluster, UnsupportedCommands unsupported) {
         this.unsupported = unsupported;
@@ -77,7 +77,10 @@ public final class ScriptRules {
         }
     }
 
-    /** Another shard's key would read as missing here, so the script must not even continue. */
+    /**
+     * Aborts the script if a command needs data outside the script's shard. The script cannot catch
+     * the error and continue, because another shard's keys would appear to be missing.
+     */
     private static void checkShard(
             Topology topology, Command command, byte[][] request, int scriptSlot) {
         int shards = topology.shards().size();

@@ -69,7 +69,8 @@ public final class Scripts {
      * Creates an empty cache. {@link Limits#commandBytesMax} separately limits the loaded scripts,
      * the evictable scripts, and the reply to a nested command.
      *
-     * @param factory creates an interpreter with the memory limit divided by its argument
+     * @param factory a function that, given {@code n}, creates an interpreter with {@code 1/n} of
+     *     the configured memory limit for a script run
      */
     public Scripts(
             IntFunction<Interpreter> factory,

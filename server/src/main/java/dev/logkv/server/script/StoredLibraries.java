@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoredLibraries {
     /**
-     * The version of a library that has a function.
+     * Identifies one version of a library by its name and code.
      *
      * @param digest the SHA-256 of its code
      */
@@ -54,7 +54,7 @@ public final class StoredLibraries {
         }
     }
 
-    /** Returns the code of a library that exists, with its first line. */
+    /** Returns the code of a library that exists, including its {@code #!} header line. */
     public byte[] code(String library) {
         byte[] code = state().get(key(CODE, library));
         if (code == null) { // a repair of the store can lose single entries
@@ -95,7 +95,7 @@ public final class StoredLibraries {
         return state().contains(key(DECLARATIONS, library));
     }
 
-    /** Returns the library of a function, whose name may be in any case; or null. */
+    /** Returns the library that defines a function, or null. The name is case-insensitive. */
     @Nullable Version find(String function) {
         byte[] stored = state().get(functionKey(function));
         return stored == null
@@ -105,7 +105,7 @@ public final class StoredLibraries {
                         new Bytes(Arrays.copyOf(stored, DIGEST_BYTES)));
     }
 
-    /** Adds a new library, or fails if another has one of its functions. */
+    /** Adds a new library, or fails if one of its function names is already in use. */
     void add(Version version, List<Declaration> functions, byte[] code) {
         keyspace.raiseLayout();
         String name = version.library();

@@ -3,26 +3,26 @@ package dev.logkv.server.spi;
 import java.util.stream.Stream;
 
 /**
- * What a replica reports about the backup of its shard, in ascending order of its claim to that
- * duty. The names are on the wire: never rename.
+ * A replica's role in backing up its shard. A replica in a later state has priority for making the
+ * backups. The names are sent between nodes: never rename them.
  */
 public enum BackupState {
-    /** Its release does not report this. */
+    /** The replica's node runs a release that reports no backup state. */
     UNKNOWN,
-    /** Its node makes no backups. */
+    /** The replica's node makes no backups. */
     OFF,
-    /** Its backup fails, or has not started. */
+    /** The replica's backup is failing, or has not started. */
     UNABLE,
-    /** It stands by, and its repository has no recent backup. */
+    /** The replica is on standby, and its repository has no recent backup. */
     WAITING,
-    /** It stands by, and its repository has a recent backup. */
+    /** The replica is on standby, and its repository has a recent backup. */
     STANDBY,
-    /** It backs the shard up, but has not caught up. */
+    /** The replica is backing up the shard, but the backup has not caught up. */
     BEHIND,
-    /** It backs the shard up. */
+    /** The replica is backing up the shard, and the backup is current. */
     ACTIVE;
 
-    /** Returns the state with a name, in any case, or {@link #UNKNOWN}. */
+    /** Returns the state with a name, ignoring case, or {@link #UNKNOWN}. */
     public static BackupState of(String name) {
         return Stream.of(values())
                 .filter(state -> state.name().equalsIgnoreCase(name))

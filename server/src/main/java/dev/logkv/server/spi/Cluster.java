@@ -18,7 +18,10 @@ public interface Cluster extends AutoCloseable {
     /** Returns what this node currently knows, which may be stale. This is cheap. */
     Topology topology();
 
-    /** Sets the source of this node's {@link Topology.Copy#backup}, by shard. It must not block. */
+    /**
+     * Sets the function that returns this node's {@link BackupState} for a shard index. The
+     * function must not block.
+     */
     default void reportBackups(IntFunction<BackupState> states) {}
 
     /** Sends a message to the observers of all other nodes, at most once and in order. */
@@ -33,7 +36,10 @@ public interface Cluster extends AutoCloseable {
      */
     CompletableFuture<@Nullable Void> remove(String memberId);
 
-    /** Keeps a member that is being removed, with the replicas that no other has taken over. */
+    /**
+     * Cancels a member's removal. The member keeps the replicas that no other member has taken over
+     * yet.
+     */
     default CompletableFuture<@Nullable Void> cancelRemoval(String memberId) {
         return CompletableFuture.failedFuture(new IllegalStateException("not supported"));
     }
@@ -52,9 +58,9 @@ public interface Cluster extends AutoCloseable {
     CompletableFuture<Optional<String>> rebalance();
 
     /**
-     * Begins to split the largest shard, if there are fewer than wanted. The split continues in the
-     * background, unless that shard's leader changes first. Call it again when all shards are
-     * settled.
+     * Begins to split the largest shard, if there are fewer than {@code shards} shards. The split
+     * continues in the background, unless that shard's leader changes first. Call it again when all
+     * shards are settled.
      *
      * @return describes the split; empty if there are enough shards
      */
@@ -67,7 +73,10 @@ public interface Cluster extends AutoCloseable {
         return CompletableFuture.failedFuture(new IllegalStateException("not supported"));
     }
 
-    /** Reads all data of this node's replicas, and returns their digests. The time is unbounded. */
+    /**
+     * Reads all data of this node's replicas, and returns their digests. Unlike the other futures,
+     * the result has no time limit.
+     */
     CompletableFuture<List<Digest>> digests();
 
     /** Passes the leadership of all shards to other nodes if possible, and does not lead again. */
@@ -77,15 +86,21 @@ public interface Cluster extends AutoCloseable {
     @Override
     void close();
 
-    /** The server's side. Calls come from any thread and must not block. */
+    /**
+     * The callbacks through which the cluster notifies the server. Calls come from any thread and
+     * must not block.
+     */
     interface Observer {
-        /** Learns of a replica. A shard has at most one attached at a time. */
+        /**
+         * Called when a local replica becomes available. At most one replica per shard is attached
+         * at a time.
+         */
         void attach(Replica replica);
 
-        /** Gives up a replica. The result completes when its store is no longer read. */
+        /** Stops using a replica. The result completes when its store is no longer read. */
         CompletableFuture<@Nullable Void> detach(Replica replica);
 
-        /** Learns that a leader, the members or a setting may have changed. */
+        /** Called when a leader, the members or a setting may have changed. */
         void topologyChanged();
 
         /**
@@ -98,10 +113,10 @@ public interface Cluster extends AutoCloseable {
         /** Receives a message that another node has published. */
         void received(Publication publication);
 
-        /** Learns that the node was removed from the cluster. The server must stop. */
+        /** Called when the node was removed from the cluster. The server must stop. */
         void removed();
 
-        /** Learns that the node cannot continue. The server must stop. */
+        /** Called when the node cannot continue. The server must stop. */
         void failed(RuntimeException cause);
     }
 

@@ -24,7 +24,10 @@ public interface ClusterProvider {
      */
     default void warmUp(Path scratch) throws IOException {}
 
-    /** Returns the address of the member that a directory belongs to, if it belongs to one. */
+    /**
+     * Returns the address recorded in a member's directory, or empty if the directory is not a
+     * member's.
+     */
     Optional<NodeAddress> recordedAddress(Path directory);
 
     /**

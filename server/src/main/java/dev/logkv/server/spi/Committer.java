@@ -12,7 +12,7 @@ public interface Committer {
     /** Returns the limit for {@link Effects#bytes}. */
     long bytesMax();
 
-    /** Returns whether the disk has room for growing effects of this size. */
+    /** Returns whether the disk has room for a commit of this size that adds data. */
     boolean hasRoomFor(long bytes);
 
     /** Returns whether a commit may wait for an fsync. */
@@ -26,8 +26,9 @@ public interface Committer {
     }
 
     /**
-     * Applies the effects of a round atomically, after creating any missing buckets. This is called
-     * for every round, also for one without changes, and never while a commit is in progress.
+     * Applies the writes of a round (a batch of commands) atomically, after creating any missing
+     * buckets. This is called for every round, also for one without changes, and never while a
+     * commit is in progress.
      *
      * @return completes, on any thread, when the effects are visible in the store and may be
      *     acknowledged
@@ -35,8 +36,8 @@ public interface Committer {
     CompletableFuture<@Nullable Void> commit(Effects effects);
 
     /**
-     * Commits effects in the middle of a round, and waits for that. They may exceed {@link
-     * #bytesMax} by one large value. After a failure, the round is not committed.
+     * Commits effects in the middle of a round, and blocks until that commit completes. The effects
+     * may exceed {@link #bytesMax} by one large value. After a failure, the round is not committed.
      */
     default void commitPart(Effects effects) {
         commit(effects).join();

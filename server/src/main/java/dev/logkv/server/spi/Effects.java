@@ -8,18 +8,18 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The changes of one round, to be applied atomically. They depend on neither a clock nor the
- * store's bucket ids.
+ * The changes of one round (a batch of commands), to be applied atomically. They depend on neither
+ * a clock nor the store's bucket ids.
  *
  * @param buckets the changed buckets; empty if the round only read
  * @param bytes an upper bound of the encoded size
  * @param grows whether a command that can add data contributed. If not, the changes may use the
  *     disk space that is reserved for deletions
- * @param sawExpiry whether the round may have found something expired, so that no later round may
- *     have an earlier time
+ * @param sawExpiry whether the round may have treated data as expired. If so, later rounds must not
+ *     use an earlier time, at which that data would reappear
  */
 public record Effects(List<Changes> buckets, long bytes, boolean grows, boolean sawExpiry) {
-    /** Creates the effects of a round that may have found something expired. */
+    /** Creates effects with {@code sawExpiry} set to true. */
     public Effects(List<Changes> buckets, long bytes, boolean grows) {
         this(buckets, bytes, grows, true);
     }

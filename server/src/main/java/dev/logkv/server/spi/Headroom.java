@@ -10,7 +10,7 @@ public final class Headroom {
 
     private static final long MEASURE_AFTER_BYTES = 1 << 20;
 
-    /** A measurement that has found too little room is repeated sooner. */
+    /** The shorter interval between measurements while there is too little room. */
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final LongSupplier source;
@@ -18,7 +18,10 @@ public final class Headroom {
     private long writtenBytes;
     private long measuredNanos;
 
-    /** Updated by every round, which saves reading the clock for every command. */
+    /**
+     * Whether the free space must be measured again. {@link #count} sets this once per commit, so
+     * that commands need not read the clock.
+     */
     private boolean stale;
 
     public Headroom(LongSupplier source) {
@@ -36,7 +39,7 @@ public final class Headroom {
         return needed <= headroomBytes - writtenBytes;
     }
 
-    /** Accounts for a round's effects before they are written. */
+    /** Deducts a commit's size from the free space, before the commit is written. */
     public void count(Effects effects) {
         stale |=
                 writtenBytes >= MEASURE_AFTER_BYTES

@@ -77,10 +77,10 @@ public interface Interpreter extends AutoCloseable {
         }
 
         /**
-         * Runs a command, and returns its encoded reply, which may be an error. The buffer has an
-         * array, and is valid until the next call.
+         * Runs a command, and returns its encoded reply, which may be an error. The buffer is
+         * backed by an array, and is valid until the next call.
          *
-         * @param request at least the name; the server may retain the arrays
+         * @param request the command's name and arguments; the server may retain the arrays
          */
         ByteBuffer call(byte[][] request, boolean resp3);
 
@@ -103,7 +103,7 @@ public interface Interpreter extends AutoCloseable {
     /**
      * Compiles a script.
      *
-     * @param sha the SHA-1 of the source in lower case, which error replies name
+     * @param sha the SHA-1 of the source in lower case, for use in error replies
      * @param source Lua text, in which the server has blanked a leading {@code #!} line
      * @throws ScriptException if it does not compile
      */

@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  * What a node of a cluster starts with.
  *
  * @param bind the address on which the Raft port listens
- * @param address as advertised
+ * @param address the address advertised to clients and other nodes
  * @param credentials for mutual TLS between nodes; null only if the bind address is loopback
  * @param storeOptions returns new options for the shard's store in a directory
  * @param memoryBytes the budget for the memtables of all shards together
  * @param preparer makes a store ready to be served as a shard, before a cluster is founded with it;
  *     throws {@link IllegalStateException} if it cannot be
- * @param raftPort the Raft port that is bound
+ * @param raftPort the local Raft port, which may differ from the advertised port
  */
 public record NodeSettings(
         Path directory,
@@ -66,8 +66,9 @@ public record NodeSettings(
     /**
      * How the node guards against failures.
      *
-     * @param zone empty to keep the recorded one, if there is one
-     * @param electionTimeout how long a follower waits for its leader, at least
+     * @param zone the node's availability zone; empty to keep any previously recorded zone
+     * @param electionTimeout the minimum time that a follower waits for its leader before it starts
+     *     an election
      * @param repairAfter how long a member may be silent before it loses its replicas
      */
     public record Policy(String zone, Duration electionTimeout, Duration repairAfter) {
@@ -84,7 +85,8 @@ public record NodeSettings(
     /**
      * Founds a cluster, from the stores in the directory if it has any.
      *
-     * @param shards 0 for as many as the directory has, and at least one
+     * @param shards the number of shards; 0 for the number already in the directory, or 1 if it has
+     *     none
      */
     public record Found(int shards) implements Start {}
 
@@ -98,11 +100,13 @@ public record NodeSettings(
 
     /**
      * Joins the cluster of some peers, or founds one with all of them, unless the directory already
-     * belongs to a member. The node's address is that of the peer that turns out to be itself.
+     * belongs to a member. If the node finds itself among the peers, it uses that entry as its
+     * address.
      *
-     * @param shards those of a new cluster
-     * @param fallback the address of a node that is not among the peers; null if it has none
-     * @param isFallbackGiven whether it may be used before all peers are known to be other nodes
+     * @param shards the number of shards if a new cluster is founded
+     * @param fallback this node's address if it is not among the peers, or null
+     * @param isFallbackGiven whether the fallback may be used while an unidentified peer could
+     *     still be this node
      */
     public record Bootstrap(
             List<NodeAddress> peers,
@@ -121,7 +125,7 @@ public record NodeSettings(
     /**
      * A node's key and certificate chain, and the issuers of the other nodes' certificates.
      *
-     * @param renewal returns their latest version without blocking; null if they never change
+     * @param renewal supplies the latest credentials without blocking; null if they never change
      */
     public record Credentials(
             PrivateKey key,

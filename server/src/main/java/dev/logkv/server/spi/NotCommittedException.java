@@ -1,6 +1,9 @@
 package dev.logkv.server.spi;
 
-/** The cluster has not confirmed a round, so none of its replies may be sent. */
+/**
+ * Thrown if the cluster has not confirmed the commit of a batch of commands. None of the batch's
+ * replies may be sent.
+ */
 public final class NotCommittedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

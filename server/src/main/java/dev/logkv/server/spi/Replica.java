@@ -62,8 +62,9 @@ public interface Replica extends Committer {
     }
 
     /**
-     * Returns a live count of the other replicas that are known to have fsynced and applied every
-     * entry that this replica had applied at this call. The count is cheap to read.
+     * Notes this replica's applied log position, and returns a supplier of the number of other
+     * replicas known to have fsynced and applied the log up to there. The supplier is cheap to
+     * call.
      */
     default IntSupplier trackReplication() {
         return () -> 0;
@@ -85,8 +86,8 @@ public interface Replica extends Committer {
     /**
      * The leadership under which a round runs.
      *
-     * @param epoch changes whenever the data may have changed other than by commits that this
-     *     object has reported as successful
+     * @param epoch a number that stays the same only while all changes to the data come from this
+     *     object's successful commits
      * @param millis the time of the round, which is not before that of any earlier one, unless the
      *     clocks of most nodes were set back
      */

@@ -13,7 +13,8 @@ public interface ReplicaReader {
     /**
      * A store's place in its cluster.
      *
-     * @param split when the shard gave away the slots after its last; null if it has not
+     * @param split the time at which a split moved the slots just above {@code slots} to a new
+     *     shard, or null if there was no such split
      */
     record Shard(UUID cluster, int number, SlotRange slots, @Nullable Instant split) {}
 
@@ -27,7 +28,10 @@ public interface ReplicaReader {
                                         "a cluster's files need dev.logkv:logkv-cluster on the class path"));
     }
 
-    /** Reads a store. One that was never a replica counts as the only shard. */
+    /**
+     * Returns the shard that a store belongs to. A store that was never a replica is reported as
+     * the only shard.
+     */
     Shard shard(Path store);
 
     /**

@@ -41,7 +41,7 @@ public final class ReplyReader {
         SET
     }
 
-    /** The limit for a line from a stream, whose peer may speak another protocol. */
+    /** The maximum length of a line from a stream, in case the peer does not speak RESP. */
     private static final int LINE_BYTES_MAX = 64 << 10;
 
     /** The limit for a string's bytes or an aggregate's elements: the server's largest reply. */
@@ -59,7 +59,10 @@ public final class ReplyReader {
     private int to;
     private long number;
 
-    /** Reads the remaining bytes of a buffer that has an array, without copying or moving it. */
+    /**
+     * Reads the remaining bytes of an array-backed buffer, without copying them or changing its
+     * position.
+     */
     public ReplyReader(ByteBuffer replies) {
         stream = null;
         buffer = replies.array();
@@ -109,7 +112,10 @@ public final class ReplyReader {
         return number;
     }
 
-    /** Returns a view of the content of a string or a line, which is valid until the next move. */
+    /**
+     * Returns a view of the content of a string or a line, which is valid until the next call of
+     * {@link #next}.
+     */
     public ByteBuffer content() {
         return ByteBuffer.wrap(buffer, from, to - from);
     }
@@ -155,7 +161,8 @@ public final class ReplyReader {
     private long parse(long min, long max) {
         boolean isNegative = from + 1 < to && buffer[from + 1] == '-';
         int first = from + (isNegative ? 2 : 1);
-        long negated = 0; // because Long.MIN_VALUE has no positive counterpart
+        // Accumulate the negative value, because Long.MIN_VALUE has no positive counterpart.
+        long negated = 0;
         for (int i = first; i < to; i++) {
             int digit = buffer[i] - '0';
             if (digit < 0 || digit > 9 || negated < (Long.MIN_VALUE + digit) / 10) {
@@ -190,9 +197,10 @@ public final class ReplyReader {
     }
 
     /**
-     * Reads at least one more byte, and may move the unread ones.
+     * Reads at least one more byte, and may move the unread bytes to the start of the buffer.
      *
-     * @param neededMax how many unread bytes the caller may need, which is more than there are
+     * @param neededMax the size to which the buffer may grow; must exceed the number of unread
+     *     bytes
      */
     private void fill(int neededMax) {
         if (stream == null) {

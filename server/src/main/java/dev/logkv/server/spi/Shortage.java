@@ -7,28 +7,32 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets tasks outlive an exhausted heap or a limit on threads, both of which are an {@link
- * OutOfMemoryError}. A handler that allocates fails like the work that it reports on, so these
- * methods repeat it until memory has returned. The lambdas must exist before the failure.
+ * Helps tasks survive an {@link OutOfMemoryError}, caused by a full heap or by a limit on threads.
+ * A failure handler may itself run out of memory, so these methods retry it until memory is
+ * available. Callers must create their lambdas before the failure, because that allocates too.
  */
 public final class Shortage {
     private static final System.Logger LOG = System.getLogger(Shortage.class.getName());
 
-    /** The time between two attempts, each of which may cost a full collection. */
+    /** The time between two attempts, each of which may cost a full garbage collection. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** A chain of causes may be cyclic. */
+    /** The most causes of an exception that are inspected, because the chain may be cyclic. */
     private static final int CAUSES_MAX = 16;
 
-    /** Enough to link a few lambdas. */
+    /**
+     * The size of the test allocation in {@link #awaitMemory}: enough for the JVM to link a few
+     * lambdas.
+     */
     private static final int PROBE_BYTES = 256 << 10;
 
-    /** Keeps the compiler from removing the probe. */
+    /** Holds the test allocation, so that the JIT compiler cannot optimize it away. */
     @SuppressWarnings("unused")
     private static volatile byte @Nullable [] probe;
 
     static {
-        LockSupport.parkNanos(0); // resolving a class allocates
+        // Resolve LockSupport now, because that allocates and could fail on a full heap.
+        LockSupport.parkNanos(0);
     }
 
     private Shortage() {}
@@ -36,7 +40,7 @@ public final class Shortage {
     /**
      * Returns a task that passes any failure of some work to a handler.
      *
-     * @param onFailure is called again for as long as it runs out of memory
+     * @param onFailure the handler, which is retried for as long as it runs out of memory
      */
     public static Runnable guard(Runnable work, Consumer<Throwable> onFailure) {
         return () -> {
@@ -49,7 +53,10 @@ public final class Shortage {
         };
     }
 
-    /** Starts {@linkplain #guard guarded} work. The handler also learns that it cannot start. */
+    /**
+     * Starts {@linkplain #guard guarded} work. The handler is also called if no thread or memory is
+     * available to start the work.
+     */
     public static void start(Executor threads, Runnable work, Consumer<Throwable> onFailure) {
         try {
             threads.execute(guard(work, onFailure));
@@ -59,10 +66,10 @@ public final class Shortage {
     }
 
     /**
-     * Returns a periodic task that never throws, for which an executor would silently cancel it. Of
-     * several failures in a row, the first is logged.
+     * Wraps a periodic task so that it never throws, because an executor silently cancels a task
+     * that throws. Only the first of consecutive failures is logged.
      *
-     * @param action completes "cannot"
+     * @param action a verb phrase for the log message "cannot ..."
      */
     public static Runnable periodic(String action, Runnable work) {
         boolean[] isFailing = {false};
@@ -119,7 +126,10 @@ public final class Shortage {
         LockSupport.parkNanos(PAUSE_NANOS);
     }
 
-    /** Returns the shortage that is or has caused a failure, or null. It does not allocate. */
+    /**
+     * Returns the {@code OutOfMemoryError} among a failure and its causes, or null. It does not
+     * allocate.
+     */
     public static @Nullable OutOfMemoryError of(Throwable failure) {
         Throwable cause = failure;
         for (int i = 0; i < CAUSES_MAX && cause != null; i++, cause = cause.getCause()) {
@@ -130,7 +140,10 @@ public final class Shortage {
         return null;
     }
 
-    /** Throws the shortage {@linkplain #of of} a failure, for a handler that cannot mend one. */
+    /**
+     * Throws the {@code OutOfMemoryError} among a failure and its causes, if there is one. This is
+     * for handlers that cannot recover from it.
+     */
     public static void rethrow(Throwable failure) {
         OutOfMemoryError shortage = of(failure);
         if (shortage != null) {

@@ -4,7 +4,7 @@ package dev.logkv.server.spi;
 public record SlotRange(int first, int last) {
     public static final SlotRange ALL = new SlotRange(0, Topology.SLOTS - 1);
 
-    /** Returns the slots of a shard in a cluster that has never split one. */
+    /** Returns the slots of a shard in a cluster that has never had a split. */
     public static SlotRange even(int shard, int shards) {
         return new SlotRange(
                 Topology.firstSlot(shard, shards), Topology.firstSlot(shard + 1, shards) - 1);
@@ -18,7 +18,10 @@ public record SlotRange(int first, int last) {
         return last - first + 1;
     }
 
-    /** Returns the slots that a split gives to the new shard. There must be at least two. */
+    /**
+     * Returns the slots that a split gives to the new shard. This range must have at least two
+     * slots.
+     */
     public SlotRange upperHalf() {
         return new SlotRange(first + count() / 2, last);
     }

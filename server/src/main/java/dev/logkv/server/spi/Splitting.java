@@ -3,17 +3,29 @@ package dev.logkv.server.spi;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a leading {@link Replica} needs from the server to split its shard. Rounds call it. */
+/**
+ * The interface through which the server helps a leading {@link Replica} to split its shard. The
+ * server calls it during a <i>round</i>, a batch of commands that commit together.
+ */
 public interface Splitting {
-    /** What a store still has of the slots that its shard has lost. On disk: never reorder. */
+    /**
+     * The data that remains in a store for slots that a split has moved to another shard. On disk:
+     * never reorder.
+     */
     enum Leftovers {
         NONE,
-        /** Their keys and buckets, which the counts of keys exclude. */
+        /** Keys and buckets of the moved slots remain, but the store's key counts exclude them. */
         DATA,
-        /** The same, and the counts include them. */
+        /**
+         * Keys and buckets of the moved slots remain, and the store's key counts still include
+         * them.
+         */
         COUNTED_DATA;
 
-        /** The key in {@link Replica#STATE_BUCKET}, which rounds update. On disk: never change. */
+        /**
+         * The key in {@link Replica#STATE_BUCKET} under which this state is stored. On disk: never
+         * change.
+         */
         public static final String KEY = "leftovers";
 
         @SuppressWarnings("EnumOrdinal") // the order is part of the format
@@ -32,7 +44,7 @@ public interface Splitting {
     /** Returns the slots that should become a new shard, or null. */
     @Nullable SlotRange wanted();
 
-    /** Gives up the wanted split. */
+    /** Cancels the split that {@link #wanted} requests. */
     void abandon(String reason);
 
     /** Notes that more keys have been counted or deleted, which shows the operator progress. */
@@ -40,7 +52,8 @@ public interface Splitting {
 
     /**
      * Makes the commit of the current round a split. Both shards start from the data before the
-     * round. This one gets the round's effects, and the new one the given changes.
+     * round. The existing shard then applies the round's writes, and the new shard applies {@code
+     * changes}.
      */
     void splitWithRound(SlotRange slots, List<Effects.Changes> changes);
 }

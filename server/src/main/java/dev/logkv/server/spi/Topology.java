@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param version increases with each change of the members, assignments or settings
  * @param self this node's id
  * @param members in the order in which they joined
- * @param shards by index. After a split, that is not the order of their slots
+ * @param shards the shards, ordered by index. After a split, that is not the order of their slots
  * @param settings the replicated parameters of {@code CONFIG}, and the cluster's internal settings
  */
 public record Topology(
@@ -60,7 +60,8 @@ public record Topology(
      * A node of the cluster.
      *
      * @param id 40 hexadecimal digits
-     * @param isReachable whether it answers this node; if not, the numbers are old or zero
+     * @param isReachable whether it answers this node; if not, its disk and clock measurements are
+     *     stale or zero
      * @param isLeaving whether it is being removed
      * @param headroomBytes how much more data fits on its disk
      * @param clockOffsetMillis how far its clock is ahead of this node's

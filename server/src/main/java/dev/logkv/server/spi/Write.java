@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param value null for a delete
  * @param deadline when the store expires the value, in epoch milliseconds; or {@link #NO_DEADLINE}
- * @param serial the position among the writes of the round
+ * @param serial a number that orders this write among the writes of its commit
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record Write(byte[] key, byte @Nullable [] value, long deadline, long serial) {

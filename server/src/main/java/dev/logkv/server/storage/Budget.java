@@ -9,8 +9,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a command on an {@link Overlay} may use: memory, writes and reads. One that exceeds a limit
- * fails, or is {@link Postponed} if another thread would allow it more. Not thread-safe.
+ * Limits the memory, writes and reads of a command on an {@link Overlay}. A command that exceeds a
+ * limit fails, or is {@link Postponed} if a retry would get a higher limit. An <i>outermost
+ * savepoint</i> spans one top-level request, such as a whole transaction. Not thread-safe.
  */
 public final class Budget {
     private static final long METER_STEP_BYTES = 64 << 10;
@@ -21,7 +22,10 @@ public final class Budget {
     private long undoCountMax = Long.MAX_VALUE;
     private long readsLeft = Long.MAX_VALUE;
 
-    /** Null if a command that needs more than it is allowed is postponed. */
+    /**
+     * The callback for memory use beyond {@link #allowedBytes}. If it is null, such a command is
+     * postponed instead.
+     */
     private @Nullable LongConsumer memoryMeter;
 
     private long workingBytes;
@@ -34,7 +38,10 @@ public final class Budget {
         this.commitBytesMax = commitBytesMax;
     }
 
-    /** Reports the memory of a command to a meter, in steps, before the command takes it. */
+    /**
+     * Sets a callback that receives a command's total memory need before the command allocates, in
+     * steps of at least 64 KiB.
+     */
     public void meterMemory(LongConsumer meter) {
         memoryMeter = meter;
         allowedBytes = METER_STEP_BYTES;
@@ -45,7 +52,7 @@ public final class Budget {
         readsLeft = count;
     }
 
-    /** Sets what a commit takes of the writes of an outermost savepoint. */
+    /** Sets the most bytes that one top-level request may add to a commit. */
     public void limitCommits(long bytesMax) {
         commitBytesMax = bytesMax;
     }
@@ -55,7 +62,10 @@ public final class Budget {
         allowedBytes = size;
     }
 
-    /** Returns whether a command that lacks something here could be postponed to get it. */
+    /**
+     * Returns whether the command runs with a reduced limit, so that postponing it would give it
+     * more memory.
+     */
     public boolean mayPostpone() {
         return allowedBytes < commandBytesMax;
     }
@@ -92,7 +102,10 @@ public final class Budget {
         reserve(moreBytes);
     }
 
-    /** Counts an event of the outermost savepoint. Events become output, and have that limit. */
+    /**
+     * Counts the memory of a keyspace notification or invalidation. These events become client
+     * output, so their total is limited like output, to twice the command limit.
+     */
     public void retainEvent(long moreBytes) {
         eventBytes += moreBytes;
         if (eventBytes / 2 > allowedBytes && memoryMeter == null) {
@@ -104,7 +117,7 @@ public final class Budget {
         }
     }
 
-    /** Learns that a savepoint opens. */
+    /** Resets the per-command counters when a savepoint opens. */
     void begin(boolean isOutermost) {
         if (isOutermost) {
             retainedBytes = 0;
@@ -115,7 +128,10 @@ public final class Budget {
         workingBytes = retainedBytes;
     }
 
-    /** Makes the writes overflow when the undo log has more entries, until a savepoint opens. */
+    /**
+     * Limits the undo log to {@code count} entries until the next savepoint opens. Exceeding that
+     * sets {@link #hasOverflowed()} and throws {@link Postponed}.
+     */
     void limitUndoCount(long count) {
         undoCountMax = count;
     }
@@ -144,7 +160,10 @@ public final class Budget {
         return Math.min(allowedBytes, loopWriteBytesMax());
     }
 
-    /** Returns the same for the event loop, where it is highest. */
+    /**
+     * Returns the write limit of an outermost savepoint on the event loop. No other thread has a
+     * higher limit.
+     */
     long loopWriteBytesMax() {
         return Math.min(commitBytesMax, commandBytesMax);
     }

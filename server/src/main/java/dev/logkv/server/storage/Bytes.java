@@ -58,7 +58,10 @@ public final class Bytes implements Comparable<Bytes> {
         return hash;
     }
 
-    /** With {@link Arrays#hashCode}, most keys that end in a binary counter would collide. */
+    /**
+     * Hashes an array. With {@link Arrays#hashCode}, most keys that end in a binary counter would
+     * collide.
+     */
     static int hash(byte[] array) {
         long hash = array.length;
         int i = 0;

@@ -41,7 +41,7 @@ final class DeletedRanges {
     /**
      * Adds a non-empty range, merging it with those that it overlaps.
      *
-     * @param before receives the reversal before anything changes
+     * @param before a callback that receives the undo action before anything changes
      */
     void add(Range range, Consumer<Overlay.Undo> before) {
         Range preceding = covering(startOf(range));

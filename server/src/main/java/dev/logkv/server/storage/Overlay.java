@@ -29,8 +29,9 @@ public final class Overlay {
         void apply();
 
         /**
-         * Returns whether this record restores a write with the given serial number or a later one.
-         * A savepoint that began at that number does not need the record.
+         * Returns whether this undo record restores a write numbered {@code serial} or later. A
+         * savepoint opened at {@code serial} can drop such a record, because its rollback discards
+         * that write anyway.
          */
         default boolean restoresStateSince(long serial) {
             return false;
@@ -94,7 +95,7 @@ public final class Overlay {
     private long generation;
 
     /**
-     * The {@link #generation} of the last store change that did more than move pending writes, such
+     * The {@link #generation} of the last change after which all open scans must seek again, such
      * as the rollback of a spill.
      */
     private long resetGeneration;
@@ -452,7 +453,9 @@ public final class Overlay {
         }
     }
 
-    /** Runs a step that spills, for each bucket with changes that the target accepts. */
+    /**
+     * Calls {@code step} to spill each bucket that has changes, if the target accepts the bucket.
+     */
     void spillEach(Spill target, BiConsumer<String, BucketView> step) {
         buckets.forEach(
                 (name, view) -> {

@@ -38,11 +38,15 @@ public final class Scan implements AutoCloseable {
     private boolean started;
     private boolean ended;
 
-    /** That of the overlay when the cursor was opened. */
+    /**
+     * The {@link Overlay#generation()} at which the cursor was opened. If it differs now, the store
+     * has changed since.
+     */
     private long generation;
 
     /**
-     * Whether it has passed a pending tombstone, which makes its start worth recording as a gap.
+     * Whether the scan has skipped a pending tombstone. If so, the range before its first result is
+     * recorded as empty, for later scans to skip.
      */
     private boolean skipped;
 
@@ -61,7 +65,8 @@ public final class Scan implements AutoCloseable {
 
     /** Advances to the next entry. Returns false if there is none. */
     public boolean next() {
-        // A spill changes nothing ahead of a scan that has no pending write ahead.
+        // Seek again if the store has changed. That is unnecessary if pending writes were only
+        // moved to the store (spilled), and none of them was ahead of this scan.
         if (generation != overlay.generation()
                 && (pending != null || generation < overlay.resetGeneration())
                 && !ended) {
@@ -89,7 +94,7 @@ public final class Scan implements AutoCloseable {
                 : overlay.budget().copy(Objects.requireNonNull(cursor).value());
     }
 
-    /** Like {@link #value}, but the result may lack the bytes beyond a length. */
+    /** Like {@link #value}, but may truncate the result to {@code length} bytes. */
     public byte[] valueStart(long length) {
         return value != null
                 ? value
@@ -202,7 +207,8 @@ public final class Scan implements AutoCloseable {
         if (range.isReversed()) {
             return range.after(DeletedRanges.startOf(passed));
         }
-        // In reverse, nothing precedes the empty key, not even a pending write.
+        // If nothing is left, return an empty range: the keys before the empty key. It is reversed
+        // so that seek() finds no pending write either.
         return to == null ? Range.to(Bytes.EMPTY).reversed() : Range.of(to, range.to());
     }
 

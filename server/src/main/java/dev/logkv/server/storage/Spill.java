@@ -4,17 +4,19 @@ import dev.logkv.server.spi.Write;
 import java.util.List;
 
 /**
- * Takes the writes of a command that exceed an {@link Overlay}'s limit, before the round's commit.
+ * Writes a command's changes to the store early, if they are too large to buffer in an {@link
+ * Overlay} until its <i>round</i> (batch of commands) commits.
  */
 public interface Spill {
 
-    /** Returns whether it takes a bucket's writes. */
+    /** Returns whether a bucket's writes can be stored early. */
     boolean accepts(String bucket);
 
     /**
      * Makes writes visible in the store. They are undone unless the round commits.
      *
-     * @param firstNewId no value from this id on existed when the savepoint was opened
+     * @param firstNewId the lowest id of a value created in the current savepoint. Entries with
+     *     this id or a higher id have no old content to restore
      * @throws CommandException if they cannot be stored
      */
     void write(String bucket, List<Write> writes, long firstNewId);

@@ -5,10 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Moves the writes of an {@link Overlay}'s innermost savepoint to the store. Those that must follow
- * something pending stay: writes to a key that was written before the savepoint, and those inside a
- * deleted range. So do range deletions, unless too much would stay; they then become deletions of
- * the stored keys, which can be undone.
+ * Moves (spills) the writes of an {@link Overlay}'s innermost savepoint to the store. A write stays
+ * in memory if it must be applied after another pending change: a write to the same key from before
+ * the savepoint, or a range deletion that covers it. Range deletions also stay, unless too much
+ * memory would remain in use. They are then spilled as deletions of single keys, which can be
+ * undone.
  */
 final class Spiller {
     /** A savepoint spills whenever it has written this much more. */
@@ -18,7 +19,7 @@ final class Spiller {
     private final List<Overlay.Undo> undoLog;
     private final Spill target;
 
-    // What the last spill has left pending.
+    // The undo log's length and the overlay's size after the last spill.
     private int keptUndoCount;
     private long keptBytes;
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The committer of a standalone server: writes each round as one batch, on the calling thread. */
+/** The committer of a standalone server: writes each commit as one batch, on the calling thread. */
 public final class StoreCommitter implements Committer {
     private final LogKV store;
     private final Durability durability;

@@ -8,8 +8,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cursor of the store that a later scan of the same round can take over, if that scan would start
- * at the same entry. Consecutive pops of a queue then share one seek. Not thread-safe.
+ * A cursor of the store that a later scan in the same batch of commands can reuse, if that scan
+ * would start at the same entry. Consecutive pops of a queue then share one seek. Not thread-safe.
  */
 final class StoredCursor {
     private final Cursor cursor;
@@ -29,7 +29,8 @@ final class StoredCursor {
     byte @Nullable [] next() {
         if (!repeats) {
             previous = current;
-            current = null; // a cursor that has thrown cannot be taken over
+            // Clear the key first, so that restart() rejects this cursor if the read throws.
+            current = null;
             current = cursor.next() ? cursor.key() : null;
         }
         repeats = false;
@@ -38,7 +39,8 @@ final class StoredCursor {
 
     MemorySegment value() {
         byte[] key = current;
-        current = null; // as above
+        // Clear the key during the read, so that restart() rejects this cursor if the read throws.
+        current = null;
         MemorySegment value = cursor.valueSegment();
         current = key;
         return value;
@@ -48,7 +50,10 @@ final class StoredCursor {
         return cursor.expiry();
     }
 
-    /** Becomes a new cursor over a range, if the range starts at the current entry or its end. */
+    /**
+     * Tries to reuse this cursor for a new range, and returns whether it can. The range must start
+     * at or just after the current entry, with the same direction and end.
+     */
     boolean restart(Range wanted) {
         if (current != null && wanted.equals(range.after(current))) {
             repeats = false;

@@ -1,14 +1,14 @@
 /**
- * The uncommitted writes of a round, as an overlay over the store, and their commit. An overlay
- * belongs to one lane.
+ * The uncommitted writes of a <i>round</i> (a batch of commands), as an overlay over the store, and
+ * their commit. An overlay belongs to one <i>lane</i>, which runs a store's rounds serially.
  *
- * <p>Commands never write to the store. That makes undoing one cheap, since a savepoint only
+ * <p>Commands never write to the store. That makes undoing a command cheap, since a savepoint only
  * reverses changes in memory, and it gives a round one list of effects, which can be written as a
  * batch or replicated as it is. Draining the overlay empties it, whether or not the commit then
  * succeeds. The next round thus starts from the store alone, and a failed commit leaves nothing to
  * clean up.
  *
  * <p>A leader's lane is the only writer of its reserved buckets, so its reads need no snapshot. A
- * follower's store changes while a round runs, and that round reads from one.
+ * follower's store changes while a round runs, and that round reads from a snapshot.
  */
 package dev.logkv.server.storage;

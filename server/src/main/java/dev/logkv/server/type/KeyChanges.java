@@ -15,7 +15,10 @@ public final class KeyChanges {
         return existed;
     }
 
-    /** Sets the deadline of an existing key. One that is not in the future deletes the key. */
+    /**
+     * Sets the expiry time of an existing key, or deletes the key if that time is not in the
+     * future.
+     */
     public static void expire(Item item, long deadline) {
         if (deadline <= item.keyspace().now()) {
             delete(item);
@@ -37,7 +40,10 @@ public final class KeyChanges {
         return true;
     }
 
-    /** Gives a key the value of a {@linkplain Item#draft draft}, or deletes it if that is empty. */
+    /**
+     * Replaces a key's value with a {@linkplain Item#draft draft}, a value built separately from
+     * the key. Deletes the key if the draft is empty.
+     */
     public static void replace(Item destination, Item draft, String event) {
         if (draft.exists()) {
             destination.install(draft);

@@ -9,14 +9,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code LMPOP}, {@code ZMPOP} or one of their blocking forms is to pop.
+ * The parsed arguments of {@code LMPOP}, {@code ZMPOP} or their blocking forms.
  *
  * @param item the first key that exists, or null
- * @param secondEnd whether the request names the second of the two ends
+ * @param secondEnd whether the request pops from {@code RIGHT} or {@code MAX}, rather than {@code
+ *     LEFT} or {@code MIN}
  */
 public record MultiPop(@Nullable Item item, boolean secondEnd, long count) {
 
-    /** Parses a request and looks up its keys; see {@link Call#awaitFirst} for a blocking one. */
+    /**
+     * Parses a request and looks up its keys; see {@link Call#awaitFirst} for a blocking request.
+     */
     public static MultiPop parse(Call call, Type type, String firstEnd, String secondEnd) {
         boolean blocks = call.command().has(Flag.BLOCKING);
         int firstKey = blocks ? 3 : 2;

@@ -22,7 +22,8 @@ public record SetOptions(
     /**
      * Parses the arguments from an index on.
      *
-     * @param allowed the options that the command accepts, apart from times
+     * @param allowed the options that the command accepts, besides the expiry options such as
+     *     {@code EX}
      */
     public static SetOptions parse(Call call, int from, Set<String> allowed) {
         if (from >= call.count()) {

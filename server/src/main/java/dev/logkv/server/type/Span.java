@@ -1,7 +1,8 @@
 package dev.logkv.server.type;
 
 /**
- * A run of positions, resolved from inclusive indexes of which negative ones count from the end.
+ * A range of positions, resolved from Redis's inclusive start and end indexes. A negative index
+ * counts from the end.
  */
 public record Span(long from, long count) {
     private static final Span EMPTY = new Span(0, 0);
@@ -13,7 +14,10 @@ public record Span(long from, long count) {
         return from > last ? EMPTY : new Span(from, last - from + 1);
     }
 
-    /** Resolves indexes into a string, where Redis moves an end before the start to position 0. */
+    /**
+     * Resolves indexes into a string. As in Redis, an end index before the string's beginning is
+     * clamped to 0.
+     */
     public static Span ofString(long start, long end, long size) {
         return start < 0 && end < 0 && start > end ? EMPTY : of(start, end < -size ? 0 : end, size);
     }

@@ -27,7 +27,7 @@ public enum ValueCondition {
         return this == IFDEQ || this == IFDNE;
     }
 
-    /** Returns whether it holds if the two sides differ, as they do for an absent key. */
+    /** Returns whether the condition tests for inequality. An absent key counts as unequal. */
     public boolean isNegated() {
         return this == IFNE || this == IFDNE;
     }

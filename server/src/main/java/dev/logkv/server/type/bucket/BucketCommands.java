@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code KV.*} commands, which work on the store's ordinary buckets. They check the store's
- * limits themselves, because a batch that the store rejects would fail the whole round.
+ * limits themselves, because a batch that the store rejects would fail all commands that commit
+ * with it.
  */
 public final class BucketCommands {
     /** The syntax that {@link #bounds} parses. */
@@ -132,7 +133,10 @@ public final class BucketCommands {
         call.reply().integer(count);
     }
 
-    /** Without a new value, the key is deleted. */
+    /**
+     * Replaces a key's value if it equals the expected value. If no new value is given, deletes the
+     * key instead.
+     */
     private static void compareAndSet(Call call) {
         long deadline = SetOptions.parse(call, 5, Set.of()).deadline();
         BucketView bucket = bucket(call);
@@ -203,7 +207,7 @@ public final class BucketCommands {
                     case "TO" -> Range.to(key(call, index + 1));
                     default -> throw CommandException.syntax();
                 };
-        // A null array sorts first, which suits the lower bound only.
+        // Null means unbounded and compares lowest, so the upper bound needs explicit null checks.
         boolean keepsFrom = Arrays.compareUnsigned(range.from(), bound.from()) >= 0;
         boolean keepsTo =
                 bound.to() == null
@@ -212,7 +216,10 @@ public final class BucketCommands {
         return Range.of((keepsFrom ? range : bound).from(), (keepsTo ? range : bound).to());
     }
 
-    /** The default bucket, whose name is empty, is listed only if it has an entry. */
+    /**
+     * Lists the bucket names. The default bucket, whose name is empty, is listed only if it has an
+     * entry.
+     */
     private static void buckets(Call call) {
         Overlay overlay = call.keyspace().overlay();
         Set<String> names = overlay.bucketNames();

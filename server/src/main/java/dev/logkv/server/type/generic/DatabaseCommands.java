@@ -72,7 +72,10 @@ final class DatabaseCommands {
         ScanOptions.replyPage(call.reply(), page -> scan(call, cursor, options, page));
     }
 
-    /** Passes the names of a page on, and returns the next cursor, which may be another shard's. */
+    /**
+     * Passes one page of key names to {@code page}, and returns the next cursor, which may point
+     * into another shard.
+     */
     private static long scan(Call call, long cursor, ScanOptions options, Consumer<byte[]> page) {
         Database database = call.database();
         String type = options.type();

@@ -93,7 +93,8 @@ public final class DumpCommands {
         if (!Payloads.isIntact(payload)) {
             throw new CommandException("ERR DUMP payload version or checksum are wrong");
         }
-        // Elements are decoded one at a time, and only a compressed one can outgrow the request.
+        // Reserve memory only for an element that is larger than the payload, which requires
+        // compression. Elements are decoded one at a time, so only the largest counts.
         long[] reserved = {payload.byteSize()};
         LongConsumer guard =
                 bytes -> {
@@ -115,7 +116,10 @@ public final class DumpCommands {
         }
     }
 
-    /** Keys have neither an idle time nor a frequency, so those options are only checked. */
+    /**
+     * The options of {@code RESTORE}. {@code IDLETIME} and {@code FREQ} are validated and then
+     * ignored, because keys store neither.
+     */
     private record Options(boolean replaces, boolean isAbsolute) {
         static Options parse(Call call) {
             boolean replaces = false;

@@ -16,7 +16,7 @@ import dev.logkv.server.type.TimeForm;
 import java.util.HashSet;
 import java.util.Set;
 
-/** The commands that set and report the deadline of a key. */
+/** The commands that set and report the expiry time of a key. */
 final class ExpiryCommands {
     private static final Set<String> CONDITIONS = Set.of("NX", "XX", "GT", "LT");
 

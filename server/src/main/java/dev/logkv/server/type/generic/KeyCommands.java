@@ -64,7 +64,7 @@ public final class KeyCommands {
                 .key(ANY)
                 .ordinary(FAST)
                 .runs(call -> call.reply().status(call.header(1).type().label()));
-        // These grow because the new name can be as long as a value.
+        // The renames count as adding data, because the new name can be as long as a value.
         group.grow("rename", 3, "key newkey")
                 .keys(KeyPositions.FIRST_TWO, READ_WRITE, WRITE)
                 .ordinary(Flag.MOVES)

@@ -53,7 +53,10 @@ final class MemoryCommand {
         }
     }
 
-    /** Returns the mean length of the units that the item's size counts. */
+    /**
+     * Estimates the mean size of a collection's elements in bytes. Returns 1 for a string, whose
+     * size is already in bytes.
+     */
     private static double unitBytes(Item item, long samples) {
         return switch (item.type()) {
             case NONE, STRING -> 1;

@@ -28,7 +28,10 @@ final class RowSorter {
     @SuppressWarnings("ArrayRecordComponent") // never tested for equality
     record Row(byte[] element, double score, byte @Nullable [] text) {}
 
-    /** The next row of a stored run, which has the numbers up to an exclusive end. */
+    /**
+     * The next row of a sorted run in the scratch space. Stored rows are numbered consecutively:
+     * this row has {@code number}, and its run stops before {@code end}.
+     */
     private record NextRow(Row row, long number, long end) {}
 
     /** The heap that a row takes, apart from its content. */
@@ -49,7 +52,8 @@ final class RowSorter {
     /**
      * Creates an empty sorter.
      *
-     * @param scratch a draft whose elements take the runs, or null if the command must not write
+     * @param scratch a temporary value in which sorted runs are stored, or null if the command must
+     *     not write
      */
     RowSorter(Overlay overlay, boolean descending, @Nullable Item scratch) {
         this.overlay = overlay;

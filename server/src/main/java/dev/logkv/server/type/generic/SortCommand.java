@@ -70,7 +70,10 @@ final class SortCommand {
                 .runs(call -> new SortCommand(call).run());
     }
 
-    /** Returns the position of the last {@code STORE} key in any request, or 0. */
+    /**
+     * Returns the argument index of the last {@code STORE} key, or 0 if there is none. The request
+     * may be malformed.
+     */
     private static int destinationIndex(byte[][] request) {
         int index = 0;
         for (int i = 2; i < request.length - 1; i++) {
@@ -92,7 +95,10 @@ final class SortCommand {
         return pattern;
     }
 
-    /** The keys that a pattern names depend on the data, so the user must be able to read all. */
+    /**
+     * Throws unless the user may read all keys. This is required because the keys that a pattern
+     * refers to depend on the data.
+     */
     private void checkAllKeys(String option) {
         if (!call.caller().mayReadAllKeys(call.command(), call.request())) {
             throw new CommandException(
@@ -143,7 +149,8 @@ final class SortCommand {
         if (!sorts
                 && item.type() == Type.SET
                 && (destination != null || call.caller().isInScript())) {
-            // A set has no order of its own, and a stored list or a script must be deterministic.
+            // Sort anyway. A set has no order of its own, and a stored list or a script must be
+            // deterministic.
             sorts = true;
             alpha = true;
             by = SortPattern.ELEMENT;
@@ -182,7 +189,10 @@ final class SortCommand {
                 : new Row(element, weight == null ? 0 : score(weight), element);
     }
 
-    /** Reads a span of a collection in its own order, or in reverse if it has an order. */
+    /**
+     * Visits a range of a collection in its stored order, or in reverse. A set ignores {@code
+     * reversed}.
+     */
     private void read(Item item, Span span, boolean reversed, Consumer<byte[]> visitor) {
         switch (item.type()) {
             case NONE, LIST -> {
@@ -229,7 +239,10 @@ final class SortCommand {
         call.reply().integer(draft.size());
     }
 
-    /** Parses like C's strtod: space may lead, a zero byte ends the text, and empty text is 0. */
+    /**
+     * Parses like C's strtod: leading whitespace is skipped, a zero byte ends the text, and empty
+     * text is 0.
+     */
     private static double score(byte[] text) {
         int end = 0;
         while (end < text.length && text[end] != 0) {
@@ -243,7 +256,8 @@ final class SortCommand {
         double score =
                 end == 0 ? 0 : Numbers.parseDouble(Arrays.copyOfRange(text, start, end), error);
         if (score != 0 && Math.abs(score) < Double.MIN_NORMAL) {
-            throw new CommandException(error); // an underflow for strtod
+            // Reject subnormal numbers, which strtod reports as an underflow.
+            throw new CommandException(error);
         }
         return score + 0; // turns -0 into 0
     }

@@ -11,8 +11,9 @@ import dev.logkv.server.type.string.StringValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@code BY} or {@code GET} pattern of {@code SORT}. An element replaces the first {@code *} to
- * name a string, or with a following {@code ->field} a hash's field. {@code #} is the element.
+ * A {@code BY} or {@code GET} pattern of {@code SORT}. Replacing the first {@code *} with an
+ * element gives a key name: {@code weight_*} reads a string, and {@code user_*->age} reads a hash
+ * field. The pattern {@code #} stands for the element itself.
  */
 final class SortPattern {
     static final SortPattern ELEMENT = new SortPattern(Text.bytes("#"));
@@ -40,7 +41,10 @@ final class SortPattern {
         return prefix != null;
     }
 
-    /** Returns whether the keys that it names are certain to be in the slot of a key. */
+    /**
+     * Returns whether every key that this pattern can produce is in the same hash slot as {@code
+     * key}.
+     */
     boolean staysInSlotOf(byte[] key) {
         return prefix == null || (Slots.hasTag(prefix) && Slots.of(prefix) == Slots.of(key));
     }
@@ -55,7 +59,7 @@ final class SortPattern {
             return null;
         }
         if (field == null) {
-            // Refuses a string that the memory cannot hold.
+            // Check that the string fits the command's memory limit before reading it.
             call.reserve(item.size());
             call.keyspace().overlay().budget().unreserve(item.size());
             return new StringValue(item).bytes();

@@ -55,7 +55,10 @@ public final class ValuePayloads {
         }
     }
 
-    /** Fills an absent key, which stays absent if all fields have expired. The caller saves it. */
+    /**
+     * Restores a value into an absent key, which the caller then saves. The key stays absent if the
+     * value is a hash whose fields have all expired.
+     */
     public static void restore(Item item, RdbElements value) {
         require(!value.isVoid(), "a collection is empty");
         value.forEach(adder(item, value.shape()));

@@ -8,15 +8,18 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Finds ranges of scores that contain all of a shape: the center's cell, and those of its neighbors
- * that the shape's bounds touch. The cells' size and order follow Redis's, so that an unsorted
- * result usually has the same order.
+ * Finds the score ranges that cover a search area. Each range is a cell of the {@link Geohash}
+ * grid: the cell with the center, or a neighbor that the area's bounding box touches. The cells'
+ * size and order follow Redis's, so that an unsorted result usually has the same order.
  */
 final class Cover {
     /** A half-open range of scores. */
     record Scores(long from, long to) {}
 
-    /** The columns or rows of a shape's bounds and center. Columns wrap around. */
+    /**
+     * The grid columns (or rows) of a bounding box's two edges and its center. Columns wrap around
+     * at longitude 180.
+     */
     private record Extent(long first, long center, long last) {
         boolean isAdjacent() {
             return first >= center - 1 && last <= center + 1;
@@ -27,15 +30,18 @@ final class Cover {
         }
     }
 
-    /** Steps to the east and the north. */
+    /** The (east, north) offsets of the center cell and its eight neighbors, in scan order. */
     private static final int[][] NEIGHBORS = {
         {0, 0}, {0, 1}, {0, -1}, {1, 0}, {-1, 0}, {1, 1}, {-1, 1}, {1, -1}, {-1, -1}
     };
 
-    /** Points at exactly the highest longitude or latitude have a 27th bit, and are in no cell. */
+    /**
+     * The scores of points at exactly the maximum longitude or latitude. Their coordinate overflows
+     * the grid's 26 bits, so no regular cell contains them.
+     */
     private static final Scores BORDER = new Scores(1L << (2 * LEVEL_MAX), 4L << (2 * LEVEL_MAX));
 
-    /** Added to the bounds against rounding errors: about a meter. */
+    /** The margin around the bounding box that absorbs rounding errors: about a meter. */
     private static final double MARGIN_DEGREES = 1e-5;
 
     private static final double HALF_EQUATOR_METERS = 20037726.37;
@@ -55,7 +61,10 @@ final class Cover {
         }
     }
 
-    /** Cells get narrower towards the poles. */
+    /**
+     * Estimates the finest grid level whose cells are large enough for a shape. The level is
+     * coarser near the poles, where cells are narrower.
+     */
     private static int finestLevel(Point center, Shape shape) {
         double latitude = Math.abs(center.latitude());
         int coarser = (latitude > 66 ? 1 : 0) + (latitude > 80 ? 1 : 0);

@@ -16,7 +16,10 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** The geospatial commands. Those on single members are here. */
+/**
+ * The geospatial commands. This class implements the commands on single members, and {@link
+ * SearchCommands} the searches.
+ */
 public final class GeoCommands {
     private static final Set<String> ADD_WORDS = Set.of("NX", "XX", "CH");
 

@@ -9,7 +9,7 @@ import static dev.logkv.server.type.geo.Point.LONGITUDE_MAX;
  * is thus a range of scores.
  */
 final class Geohash {
-    /** The level of scores. On disk: never change. */
+    /** The finest grid level, at which scores are encoded. On disk: never change. */
     static final int LEVEL_MAX = 26;
 
     private static final long ROW_BITS = 0x5555555555555555L;
@@ -44,7 +44,10 @@ final class Geohash {
         return text.append('0').toString();
     }
 
-    /** Returns the column or row of a coordinate. From the limit on, it is outside the grid. */
+    /**
+     * Returns the column or row of a coordinate. The result is outside the grid if {@code degrees}
+     * is {@code limit} or more.
+     */
     static long index(double degrees, double limit, int level) {
         return (long) Math.floor(Math.scalb((degrees + limit) / (2 * limit), level));
     }

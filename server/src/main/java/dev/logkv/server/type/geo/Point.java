@@ -13,7 +13,7 @@ record Point(double longitude, double latitude) {
     /** The limit of the Web Mercator projection. On disk: never change. */
     static final double LATITUDE_MAX = 85.05112878;
 
-    /** Redis's value, on which all distances depend. */
+    /** The Earth's radius as Redis defines it, so that distances match. */
     static final double EARTH_RADIUS_METERS = 6372797.560856;
 
     private static final int REPLY_DECIMALS = 17;

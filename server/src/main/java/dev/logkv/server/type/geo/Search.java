@@ -21,7 +21,7 @@ final class Search {
         NEAREST,
         FARTHEST;
 
-        /** Returns a non-negative number by which hits are in this order. */
+        /** Returns a hit's non-negative sort key. Ascending keys give this order. */
         long key(Hit hit) {
             long bits = Double.doubleToLongBits(hit.meters());
             return this == NEAREST ? bits : Long.MAX_VALUE - bits;
@@ -31,7 +31,7 @@ final class Search {
     /** The approximate heap size of a retained hit, without its member's bytes. */
     private static final int HIT_BYTES = 72;
 
-    /** Each pass of {@link #select} finds this many bits of a key. */
+    /** Each pass of {@link #select} finds this many bits of a hit's sort key. */
     private static final int DIGIT_BITS = 16;
 
     private final SortedSetValue index;
@@ -39,7 +39,7 @@ final class Search {
     private final Shape shape;
     private final long hitsMax;
 
-    /** Prepares a search that ignores all hits after some number. */
+    /** Prepares a search that stops after {@code hitsMax} hits. */
     Search(SortedSetValue index, Point center, Shape shape, long hitsMax) {
         this.index = index;
         this.center = center;
@@ -66,7 +66,10 @@ final class Search {
         return count[0];
     }
 
-    /** Returns the first hits in an order. Only those count towards the call's memory. */
+    /**
+     * Returns the first {@code count} hits in the given order. Only the retained hits count against
+     * the command's memory limit.
+     */
     List<Hit> sorted(Call call, Order order, long count) {
         Comparator<Hit> comparator =
                 Comparator.comparingLong(order::key).thenComparingLong(Hit::position);
@@ -87,18 +90,21 @@ final class Search {
 
     /**
      * Visits the hits that {@link #sorted} returns, in the order of the scan and in constant
-     * memory. A radix selection finds the last one's key, with one scan per digit.
+     * memory. A radix selection finds the sort key of the last hit to include, with one scan per
+     * digit.
      */
     void select(Order order, long count, Consumer<Hit> visitor) {
         long prefix = 0;
-        long[] wanted = {count}; // of the hits whose keys have the prefix
+        // The number of hits still needed from those whose sort keys start with the prefix.
+        long[] wanted = {count};
         for (int shift = Long.SIZE - DIGIT_BITS; shift >= 0; shift -= DIGIT_BITS) {
             long[] histogram = countDigits(order, prefix, shift);
             int digit = 0;
             while (digit < histogram.length && histogram[digit] < wanted[0]) {
                 wanted[0] -= histogram[digit++];
             }
-            if (digit == histogram.length) { // there are fewer hits
+            // If there are fewer than count hits, visit them all.
+            if (digit == histogram.length) {
                 forEach(visitor);
                 return;
             }

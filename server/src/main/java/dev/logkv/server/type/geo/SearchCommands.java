@@ -30,10 +30,13 @@ final class SearchCommands {
             " <FROMMEMBER member | FROMLONLAT longitude latitude> <BYRADIUS radius | BYBOX width height>"
                     + UNIT;
 
-    /** No option of a {@code GEORADIUS} command comes earlier. */
+    /** The lowest argument index at which a {@code GEORADIUS} command can have an option. */
     private static final int FIRST_OPTION = 5;
 
-    /** A stored selection of more hits takes several scans instead of memory. */
+    /**
+     * The largest {@code COUNT} for which a storing search selects its hits in memory. Above it,
+     * the search scans several times instead.
+     */
     private static final int RETAINED_HITS_MAX = 1000;
 
     private SearchCommands() {}
@@ -61,7 +64,10 @@ final class SearchCommands {
         group.read(name + "_ro", arity, syntax).key(READ).ordinary().runs(call -> run(call, form));
     }
 
-    /** Of several destinations, the last counts. */
+    /**
+     * Returns the argument index of the last {@code STORE} or {@code STOREDIST} key, or 0 if there
+     * is none.
+     */
     private static int destinationOf(byte[][] request) {
         int destination = 0;
         for (int i = FIRST_OPTION; i + 1 < request.length; i++) {

@@ -39,14 +39,14 @@ final class SearchOptions {
     /** The keywords that have given the center and the shape. */
     private final Set<String> clauses = new HashSet<>();
 
-    // A search of an absent key may keep these.
+    // Placeholders, which may remain in use if the key is absent.
     private Point center = new Point(0, 0);
     private Shape shape = new Shape.Circle(0);
 
     private Unit unit = Unit.M;
     private @Nullable Order order;
 
-    /** 0 without {@code COUNT}. */
+    /** The {@code COUNT} argument, or 0 if there is none. */
     private long count;
 
     private boolean any;
@@ -86,7 +86,10 @@ final class SearchOptions {
         return count > 0 ? count : Long.MAX_VALUE;
     }
 
-    /** Returns whether the order may decide which hits are in the result. */
+    /**
+     * Returns whether {@code COUNT} may truncate the sorted hits, so that the order decides which
+     * are included.
+     */
     boolean selects() {
         return !any && countMax() < index.size();
     }

@@ -35,7 +35,10 @@ sealed interface Shape {
         }
     }
 
-    /** Its width is measured at the latitude of each point. */
+    /**
+     * A box around the center. A point's east-west distance is measured at that point's own
+     * latitude.
+     */
     record Box(double widthMeters, double heightMeters) implements Shape {
         @Override
         public double distanceWithin(Point center, Point point) {
@@ -64,14 +67,14 @@ sealed interface Shape {
         }
     }
 
-    /** Converts a distance to degrees of a great circle, up to the antipode. */
+    /** Converts a distance to degrees of a great circle, capped at 180. */
     private static double degrees(double meters) {
         return Math.min(Math.toDegrees(meters / EARTH_RADIUS_METERS), 180);
     }
 
     /**
-     * Returns the longitude between a point at a latitude and the meridian that is an arc away from
-     * it.
+     * Returns how many degrees of longitude a circle extends east of its center, given the circle's
+     * angular radius and the center's latitude.
      */
     private static double widened(double arcDegrees, double latitude) {
         double sine = Math.sin(Math.toRadians(arcDegrees)) / Math.cos(Math.toRadians(latitude));

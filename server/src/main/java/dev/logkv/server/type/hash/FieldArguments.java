@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The arguments of a command with a {@code FIELDS} block. Options may precede or follow the block.
- * Redis words the same mistake differently in each family of these commands.
+ * Each command family has its own parser, because Redis's error messages differ between them.
  */
 final class FieldArguments {
     private static final Set<String> EXPIRE_CONDITIONS = Set.of("NX", "XX", "GT", "LT");
@@ -129,7 +129,10 @@ final class FieldArguments {
         }
     }
 
-    /** Returns the index of the block's last argument. */
+    /**
+     * Parses the {@code FIELDS} block, which has {@code width} arguments per field, and returns the
+     * index of its last argument.
+     */
     private int parseBlock(int start, int width, String badCount) {
         if (start + 1 == call.count()) {
             throw CommandException.wrongArity(call.command().name());

@@ -143,7 +143,10 @@ public final class HashCommands {
         call.reply().ok();
     }
 
-    /** As in Redis, setting a field to the value that it has counts as a change. */
+    /**
+     * Sets the request's fields, and returns how many are new. As in Redis, setting a field to the
+     * value that it has counts as a change.
+     */
     private static long setAll(Call call) {
         if (call.count() % 2 != 0) {
             throw CommandException.wrongArity(call.command().name());

@@ -11,18 +11,20 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash: a member table whose members are the fields. An inline one keeps insertion order, and has
- * no {@link FieldDeadlines}.
+ * A hash: a member table whose members are the fields. A small hash, which is stored inline in its
+ * key's entry, keeps insertion order, and has no {@link FieldDeadlines}.
  *
- * <p>Every method treats an expired field as absent. Reads never delete one, so they work alike on
- * a follower and during a pause; the sweep does, or a write that sets the field again.
+ * <p>Every method treats an expired field as absent. Reads never delete expired fields, so they
+ * also work on a follower and during a pause. Such a field is removed by background expiry, or by a
+ * write that sets it again.
  */
 public final class HashValue extends MemberTable {
     /** Redis's latest deadline for a field, in epoch milliseconds. */
     public static final long DEADLINE_MAX = (1L << 46) - 1;
 
     /**
-     * With this many random choices per stored field, missing a live one means that none exists.
+     * The most attempts of {@link #randomName} per stored field. If all attempts pick expired
+     * fields, it assumes that no live field exists.
      */
     private static final int CHOICES_PER_FIELD_MAX = 64;
 
@@ -64,7 +66,7 @@ public final class HashValue extends MemberTable {
 
     /**
      * Returns the last millisecond since the epoch in which an existing field is live, or {@link
-     * Item#NO_DEADLINE}. A visitor may call this.
+     * Item#NO_DEADLINE}. This may be called during a scan of the hash.
      */
     public long deadline(byte[] field) {
         return item.hasFieldDeadlines() ? deadlines().get(Names.stored(field)) : Item.NO_DEADLINE;
@@ -76,7 +78,8 @@ public final class HashValue extends MemberTable {
     }
 
     /**
-     * Sets the deadline of an existing field. One that is not in the future removes the field.
+     * Sets the deadline of an existing field. A deadline that is not in the future removes the
+     * field.
      *
      * @param deadline at most {@link #DEADLINE_MAX}, or {@link Item#NO_DEADLINE} for none
      */

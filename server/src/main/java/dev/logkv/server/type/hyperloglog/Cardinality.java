@@ -6,7 +6,7 @@ final class Cardinality {
 
     private Cardinality() {}
 
-    /** Estimates the number of distinct elements from one rank per register. */
+    /** Estimates the number of distinct elements from the registers' values. */
     static long of(byte[] ranks) {
         int[] histogram = new int[1 << DenseRegisters.BITS];
         for (byte rank : ranks) {
@@ -24,7 +24,10 @@ final class Cardinality {
         return Math.round(ALPHA * registers * registers / weight);
     }
 
-    /** Corrects for a share x of empty registers: x plus all x^(2^k) 2^(k-1), for k from 1. */
+    /**
+     * Returns the correction term for a fraction x of empty registers: {@code x + sum(x^(2^k) *
+     * 2^(k-1))}, summed over k = 1, 2, ...
+     */
     private static double sigma(double share) {
         double sum = share;
         int exponent = 0;
@@ -35,8 +38,8 @@ final class Cardinality {
     }
 
     /**
-     * Corrects for a share 1 - x of full registers: a third of 1 - x minus all (1 - x^(2^-k))^2
-     * 2^-k.
+     * Returns the correction term for saturated registers, given the fraction x that is not
+     * saturated: {@code (1 - x - sum((1 - x^(2^-k))^2 * 2^-k)) / 3}, summed over k = 1, 2, ...
      */
     private static double tau(double share) {
         double sum = 1 - share;

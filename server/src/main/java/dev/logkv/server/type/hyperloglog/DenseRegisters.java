@@ -12,7 +12,7 @@ final class DenseRegisters implements Registers {
 
     private final byte[] bytes;
 
-    /** Takes ownership of an encoding. */
+    /** Wraps encoded registers, and takes ownership of the array. */
     DenseRegisters(byte[] bytes) {
         this.bytes = bytes;
     }

@@ -60,7 +60,8 @@ public final class HyperLogLogCommands {
             return;
         }
         var sketch = new Sketch(call.item(1, Type.STRING));
-        // A read may store the count wherever it may delete an expired key.
+        // Cache the new count in the key if this read is allowed to write, which is the case
+        // whenever it may delete expired keys.
         boolean caches = sketch.isStale() && !call.keyspace().keepsExpired();
         call.reply().integer(sketch.count());
         if (caches) {

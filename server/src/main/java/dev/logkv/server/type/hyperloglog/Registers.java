@@ -2,7 +2,8 @@ package dev.logkv.server.type.hyperloglog;
 
 /**
  * The registers of a sketch in one encoding. Each holds the highest <i>rank</i> of the elements
- * that hash to it, or 0. Not thread-safe.
+ * that hash to it, or 0. A rank is 1 plus the number of trailing zeros in the hash, without its
+ * index bits. Not thread-safe.
  */
 sealed interface Registers permits DenseRegisters, SparseRegisters {
     /** The bits of a hash that select a register. On disk: never change. */
@@ -10,7 +11,7 @@ sealed interface Registers permits DenseRegisters, SparseRegisters {
 
     int COUNT = 1 << INDEX_BITS;
 
-    /** The rank of a hash whose other bits are all zero. */
+    /** The rank of a hash whose non-index bits are all zero. */
     int RANK_MAX = Long.SIZE - INDEX_BITS + 1;
 
     enum Outcome {
@@ -23,7 +24,9 @@ sealed interface Registers permits DenseRegisters, SparseRegisters {
     /** Sets a register to a rank, if that is higher. */
     Outcome raise(int index, int rank);
 
-    /** Raises an array with one byte per register to these registers' ranks. */
+    /**
+     * Sets each element of {@code ranks} to the maximum of itself and the corresponding register.
+     */
     void mergeInto(byte[] ranks);
 
     /** Returns the encoding, which the caller must not modify. */

@@ -28,7 +28,10 @@ final class Sketch {
     private final ByteBuffer header;
     private Registers registers;
 
-    /** Reads a string, or fails the command if that is no sketch. An absent key reads as empty. */
+    /**
+     * Reads a string, or fails the command if it is not a valid HyperLogLog. An absent key reads as
+     * empty.
+     */
     Sketch(Item item) {
         this.item = item;
         int bytesMax = HEADER_BYTES + SparseRegisters.VALID_BYTES_MAX;

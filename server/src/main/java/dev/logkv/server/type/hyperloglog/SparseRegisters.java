@@ -11,7 +11,7 @@ import java.util.StringJoiner;
  * where Redis does that, so that the same commands give the same string.
  */
 final class SparseRegisters implements Registers {
-    /** The longest valid encoding has a long run for each register. */
+    /** The size of the longest valid encoding, which has a two-byte run for each register. */
     static final int VALID_BYTES_MAX = 2 * COUNT;
 
     /** A sketch becomes dense instead of growing past 3,000 bytes, which is Redis's default. */
@@ -25,10 +25,15 @@ final class SparseRegisters implements Registers {
     private static final int RANKED_LENGTH_MAX = 4;
     private static final int SHORT_ZEROS_MAX = 64;
 
-    /** A split leaves one register between two long runs at most. */
+    /**
+     * The most bytes that result from splitting a run: a one-byte run between two two-byte runs.
+     */
     private static final int SPLIT_BYTES_MAX = 5;
 
-    /** The pairs of runs that are considered for joining, from the run before a change on. */
+    /**
+     * The number of adjacent pairs of runs that are checked for merging after a change, starting at
+     * the preceding run.
+     */
     private static final int JOINED_PAIRS = 5;
 
     private byte[] bytes = Bytes.EMPTY;
@@ -39,7 +44,10 @@ final class SparseRegisters implements Registers {
         replace(0, 0, putRun(ByteBuffer.allocate(2), 0, COUNT));
     }
 
-    /** Takes ownership of an encoding, and fails the command unless it has each register once. */
+    /**
+     * Wraps encoded registers, and takes ownership of the array. Fails the command unless the runs
+     * cover exactly all registers.
+     */
     SparseRegisters(byte[] encoded) {
         bytes = encoded;
         end = encoded.length;

@@ -13,11 +13,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * An immutable run of list elements, each with a length prefix. A chunk has at most {@link
  * #BYTES_MAX} bytes, unless it is a single element. A stored chunk is read only when its content is
- * needed, so a large element costs its neighbors nothing. Not thread-safe.
+ * needed, so operations next to a large element do not load it. Not thread-safe.
  */
 final class Chunk {
 
-    /** Small, because every push and pop rewrites up to two chunks in the metadata entry. */
+    /**
+     * The maximum size of a chunk with several elements. It is small because every push and pop
+     * rewrites the list's two end chunks, which are stored in the key's entry.
+     */
     static final int BYTES_MAX = 512;
 
     static final Chunk EMPTY = new Chunk(0, Bytes.EMPTY, 0, 0);
@@ -83,7 +86,7 @@ final class Chunk {
         return (long) length + other.length <= BYTES_MAX;
     }
 
-    /** Returns the prefixed elements, which the caller must not modify. */
+    /** Returns the length-prefixed elements, which the caller must not modify. */
     byte[] bytes() {
         return array().length == length
                 ? array
@@ -107,7 +110,7 @@ final class Chunk {
         }
     }
 
-    /** Returns the indexes of the elements that equal one. */
+    /** Returns the indexes of the elements that equal {@code element}. */
     BitSet matches(byte[] element) {
         var matches = new BitSet(0);
         if (count > 1 || length == Varints.prefixedLength(element)) {
@@ -124,7 +127,7 @@ final class Chunk {
         return matches;
     }
 
-    /** Returns the elements from one index to before another. */
+    /** Returns the elements from index {@code from}, inclusive, to {@code to}, exclusive. */
     Chunk slice(int from, int to) {
         if (from == to || to - from == count) {
             return from == to ? EMPTY : this;
@@ -135,7 +138,7 @@ final class Chunk {
         return new Chunk(to - from, array, start, end - start);
     }
 
-    /** Returns this chunk followed by another, regardless of the limit. */
+    /** Returns this chunk followed by another, even if the result exceeds {@link #BYTES_MAX}. */
     Chunk concat(Chunk next) {
         if (count == 0 || next.count == 0) {
             return count == 0 ? next : this;
@@ -176,7 +179,10 @@ final class Chunk {
         return parts;
     }
 
-    /** Halving leaves room in both parts for more insertions at the same place. */
+    /**
+     * Halves this chunk until each part fits the size limit or has one element. Halving leaves room
+     * in both parts for more insertions at the same place.
+     */
     private void splitInto(List<Chunk> parts) {
         if (isLarge() && count > 1) {
             slice(0, count / 2).splitInto(parts);

@@ -28,7 +28,9 @@ final class ChunkTree {
     /** The longest run of entries that is deleted one by one. */
     private static final int POINT_DELETES_MAX = 32;
 
-    /** Bounds the memory of a walk that unlinks many entries. */
+    /**
+     * The most unlinked entries that a walk collects before it deletes them, to bound its memory.
+     */
     private static final int DROPPED_MAX = 1 << 15;
 
     private final Item item;
@@ -40,7 +42,9 @@ final class ChunkTree {
     private long leftNumbers;
     private long rightNumbers;
 
-    /** The end whose numbers new entries get. */
+    /**
+     * The end at which the list is growing. New entries get negative numbers if it is the left end.
+     */
     private ListEnd growing = ListEnd.RIGHT;
 
     /** The numbers of the entries that the current walk has unlinked. */
@@ -100,7 +104,11 @@ final class ChunkTree {
         growing = ListEnd.RIGHT;
     }
 
-    /** Runs a walk, for which the tree's first element has the given index. */
+    /**
+     * Runs a walk over the tree's chunks.
+     *
+     * @param start the list index of the tree's first element
+     */
     void walk(ChunkWalk walk, long start) {
         List<Link> links = walk.overlaps(start, count()) ? walk(walk, start, root, height) : null;
         if (links != null) {
@@ -109,7 +117,10 @@ final class ChunkTree {
         }
     }
 
-    /** Returns the links that replace one, or null if nothing below it has changed. */
+    /**
+     * Walks the subtree of {@code link}. Returns the links that replace it, or null if the subtree
+     * is unchanged.
+     */
     private @Nullable List<Link> walk(ChunkWalk walk, long start, Link link, int level) {
         if (level == 0) {
             Chunk chunk = Chunk.stored((int) link.count(), link.length(), () -> readChunk(link));
@@ -202,7 +213,10 @@ final class ChunkTree {
         return links;
     }
 
-    /** Writes an entry under a free link's number, or else a new one. Returns the number. */
+    /**
+     * Stores a chunk or node, and returns its entry number. Reuses the number of {@code free},
+     * unless that is {@link Link#NONE}.
+     */
     private long put(Link free, byte[] value) {
         long number =
                 free.count() > 0

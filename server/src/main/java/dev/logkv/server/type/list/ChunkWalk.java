@@ -5,14 +5,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One pass over the chunks that overlap a range of a list's indexes. It may replace each chunk that
- * it visits. All indexes are those from before the pass. Not thread-safe.
+ * it visits. All indexes refer to the list as it was before the pass. Not thread-safe.
  */
 final class ChunkWalk {
 
     /** What a walk does with a chunk. */
     interface Step {
         /**
-         * Returns the chunks that replace one, or null to keep it. Empty chunks are ignored.
+         * Returns the chunks that replace {@code chunk}, or null to keep it. Empty chunks are
+         * ignored.
          *
          * @param start the index of the chunk's first element
          */
@@ -25,7 +26,10 @@ final class ChunkWalk {
     private final Step step;
     private boolean stopped;
 
-    /** Creates a walk from one index to before another, or in the opposite direction. */
+    /**
+     * Creates a walk over the indexes {@code from}, inclusive, to {@code to}, exclusive, starting
+     * at the end {@code first}.
+     */
     ChunkWalk(long from, long to, ListEnd first, Step step) {
         this.from = from;
         this.to = to;
@@ -42,7 +46,10 @@ final class ChunkWalk {
         stopped = true;
     }
 
-    /** Returns whether the walk has yet to visit any of a run of elements. */
+    /**
+     * Returns whether the walk is still running, and its range overlaps the {@code count} elements
+     * at {@code start}.
+     */
     boolean overlaps(long start, long count) {
         return !stopped && Math.max(start, from) < Math.min(start + count, to);
     }

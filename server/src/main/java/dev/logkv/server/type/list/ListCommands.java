@@ -101,7 +101,10 @@ public final class ListCommands {
         return rank;
     }
 
-    /** Writes the indexes of the matches from a rank on, and returns their number. */
+    /**
+     * Writes the indexes of matching elements, starting with match number {@code rank}, and returns
+     * how many it wrote.
+     */
     private static long replyWithMatches(Call call, long rank, long countMax, long depth) {
         long[] found = {1 - limit(rank)};
         new ListValue(call.item(1, Type.LIST))
@@ -192,13 +195,16 @@ public final class ListCommands {
         call.reply().ok();
     }
 
-    /** Resolves argument 2 as an index into a list. The result is negative if it is outside. */
+    /**
+     * Resolves argument 2 as an index into a list. The result is negative if the index is out of
+     * range.
+     */
     private static long index(Call call, Item item) {
         long index = call.integer(2);
         return index < 0 ? index + item.size() : index < item.size() ? index : -1;
     }
 
-    /** Returns the magnitude of a count, where 0 means no limit. */
+    /** Returns a count's absolute value, or {@link Long#MAX_VALUE} for 0, which means no limit. */
     private static long limit(long count) {
         return count == 0 || count == Long.MIN_VALUE ? Long.MAX_VALUE : Math.abs(count);
     }

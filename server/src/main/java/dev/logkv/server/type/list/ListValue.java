@@ -9,9 +9,9 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A list. A {@link Chunk} at each end is inline, so most pushes and pops touch only the metadata
- * entry, and a short list has no other. The chunks between them are in a {@link ChunkTree}. The
- * caller saves the key after a change. Not thread-safe.
+ * A list. A {@link Chunk} at each end is stored inline, in the key's own entry. Most pushes and
+ * pops touch only that entry, and a short list needs no other entries. The chunks between the ends
+ * are in a {@link ChunkTree}. The caller saves the key after a change. Not thread-safe.
  */
 public final class ListValue {
 
@@ -38,7 +38,10 @@ public final class ListValue {
         return left.count() + tree.count() + right.count();
     }
 
-    /** Visits the elements from one index to before another, starting at either side. */
+    /**
+     * Visits the elements from index {@code from}, inclusive, to {@code to}, exclusive, starting at
+     * the end {@code first}.
+     */
     public void forEach(long from, long to, ListEnd first, Visitor visitor) {
         walk(
                 new ChunkWalk(
@@ -52,7 +55,8 @@ public final class ListValue {
     }
 
     /**
-     * Reports the indexes of the elements that equal one, for as long as the receiver returns true.
+     * Reports the indexes of the elements that equal {@code element}, for as long as the receiver
+     * returns true.
      *
      * @param depth how many elements to compare at most
      */
@@ -130,7 +134,10 @@ public final class ListValue {
         splice(index, shift, shift, element);
     }
 
-    /** Removes up to a positive number of elements that equal one, and returns how many. */
+    /**
+     * Removes up to {@code countMax} occurrences of an element, and returns how many it removed.
+     * The limit must be positive.
+     */
     long remove(byte[] element, ListEnd first, long countMax) {
         long before = size();
         long[] allowed = {countMax};
@@ -155,7 +162,10 @@ public final class ListValue {
         return before - size();
     }
 
-    /** Puts an element in place of a range that is relative to an index, and in its chunk. */
+    /**
+     * Replaces the elements from {@code index + from}, inclusive, to {@code index + to}, exclusive,
+     * with one element. That range must be within the chunk that contains {@code index}.
+     */
     private void splice(long index, int from, int to, byte[] element) {
         walk(
                 new ChunkWalk(
@@ -169,7 +179,7 @@ public final class ListValue {
         update();
     }
 
-    /** Walks over up to a number of elements at an end. */
+    /** Walks over at most {@code count} elements, starting at one end of the list. */
     private void walkFrom(ListEnd end, long count, ChunkWalk.Step step) {
         long from = end == ListEnd.LEFT ? 0 : Math.max(0, size() - count);
         walk(new ChunkWalk(from, from + count, end, step));
@@ -185,7 +195,10 @@ public final class ListValue {
         replaceEnd(ListEnd.RIGHT, forward ? far : near);
     }
 
-    /** Replaces an inline chunk, unless given null. What cannot be inline moves into the tree. */
+    /**
+     * Replaces the inline chunk at one end, unless {@code chunks} is null. A single small chunk
+     * stays inline; any other replacement goes into the tree.
+     */
     private void replaceEnd(ListEnd end, @Nullable List<Chunk> chunks) {
         if (chunks == null) {
             return;

@@ -176,7 +176,10 @@ final class QueueCommands {
         call.reply().bulk(moved.getFirst());
     }
 
-    /** Starts a pair of a key's name and what is popped from it, or writes null without a key. */
+    /**
+     * Starts the reply {@code [key, popped]} by writing the key's name. Writes a null array if
+     * {@code item} is null.
+     */
     private static void replyWithKey(Call call, @Nullable Item item) {
         if (item == null) {
             call.reply().nilArray();

@@ -9,7 +9,10 @@ import java.util.List;
 
 /** The record of a pop, from which it can be undone. See docs/format/server.md. */
 public final class Receipt {
-    /** A larger key and element get no receipt, so that the pop still fits into a commit. */
+    /**
+     * The maximum combined size of a key name and an element. A larger pop gets no receipt, so that
+     * it still fits into a commit.
+     */
     static final int BYTES_MAX = 1 << 20;
 
     private static final int HEADER_BYTES = 2 + Integer.BYTES;

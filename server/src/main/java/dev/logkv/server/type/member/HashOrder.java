@@ -9,7 +9,7 @@ import java.util.Arrays;
 
 /**
  * A cursor over the members of a set or a sorted set, in the order of their hashes. That order is
- * the same for all tables of a store, so they can be merged without lookups. Not thread-safe.
+ * the same for all sets of a store, so they can be merged without lookups. Not thread-safe.
  */
 abstract sealed class HashOrder implements AutoCloseable {
     /** The estimated heap size of a cursor of the store. */
@@ -39,7 +39,10 @@ abstract sealed class HashOrder implements AutoCloseable {
 
         private final InlineMembers members;
 
-        /** Each member's hash and its offset in the body, with the sign bit flipped. */
+        /**
+         * One sorted number per member: its hash in the high bits, and its offset in the low bits.
+         * The sign bit is flipped so that a signed sort gives unsigned order.
+         */
         private final long[] order;
 
         private int index = -1;

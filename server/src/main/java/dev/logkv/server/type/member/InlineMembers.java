@@ -27,7 +27,10 @@ public final class InlineMembers {
         return (long) Varints.prefixedLength(member) + Varints.prefixedLength(value);
     }
 
-    /** Returns a body in which an entry takes the place of a run of bytes, which may be empty. */
+    /**
+     * Returns a body in which a new entry replaces the bytes between {@code from} and {@code to}.
+     * Equal offsets insert the entry.
+     */
     static byte[] splice(byte[] body, int from, int to, byte[] member, byte[] value) {
         ByteBuffer result =
                 ByteBuffer.allocate(body.length - (to - from) + (int) length(member, value));

@@ -18,7 +18,10 @@ public final class MemberCommands {
 
     private MemberCommands() {}
 
-    /** Removes the members from argument 2 on. The command's name is also that of its event. */
+    /**
+     * Removes the members named by the arguments from index 2 on. The keyspace event is named after
+     * the command.
+     */
     public static void remove(Call call, MemberTable table) {
         long removed = 0;
         for (byte[] member : call.arguments(2)) {
@@ -61,8 +64,9 @@ public final class MemberCommands {
     }
 
     /**
-     * Replaces the key of argument 1 with a result, and replies with its size. The result is built
-     * as a draft, so the key may also be a source. The command's name is also that of its event.
+     * Stores a result under the key in argument 1, and replies with its size. The result is built
+     * in a temporary value, so that key may also be a source. The keyspace event is named after the
+     * command.
      */
     public static void store(Call call, Consumer<Item> builder) {
         store(call, call.header(1), call.command().name(), builder);
@@ -76,7 +80,11 @@ public final class MemberCommands {
         call.reply().integer(draft.size());
     }
 
-    /** Spares a union that must spill the attempt in memory. It has at least its largest input. */
+    /**
+     * Checks in advance whether a union's writes can be buffered, using the largest input as a
+     * lower bound for its size. A union that must be committed in parts then skips a futile attempt
+     * in memory.
+     */
     public static void expectUnion(Call call, List<MemberTable> inputs) {
         long members =
                 inputs.stream()

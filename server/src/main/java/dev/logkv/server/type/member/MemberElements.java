@@ -19,9 +19,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The elements of a large {@link MemberTable}. Members are ordered by a keyed hash, which is the
- * cursor of a scan. A <i>name</i> is a member's {@linkplain Names#stored stored form}; if a long
- * member was shortened, a further entry stores it in full. Not thread-safe.
+ * The elements of a large {@link MemberTable}. Members are ordered by a keyed hash, which also
+ * serves as the cursor of {@code HSCAN}, {@code SSCAN} and {@code ZSCAN}. A <i>name</i> is a
+ * member's {@linkplain Names#stored stored form}; if a long member was shortened, a further entry
+ * stores it in full. Not thread-safe.
  */
 public final class MemberElements {
 

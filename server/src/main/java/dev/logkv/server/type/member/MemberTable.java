@@ -128,7 +128,9 @@ public abstract class MemberTable {
                 });
     }
 
-    /** Returns a random entry, which is valid until the next change. The table must have one. */
+    /**
+     * Returns a random entry, which is valid until the next change. The table must not be empty.
+     */
     public final Entry random() {
         if (!item.isInline()) {
             return members().entry(randomName());
@@ -187,8 +189,8 @@ public abstract class MemberTable {
     }
 
     /**
-     * Returns whether the table is inline after a member is added or changed, and moves it to
-     * elements if not.
+     * Prepares for adding or changing a member: converts an inline table to separate elements if it
+     * would exceed the inline limits. Returns whether the table is still inline.
      */
     protected final boolean staysInline(
             int moreMembers, long moreBytes, byte[] member, byte[] value) {

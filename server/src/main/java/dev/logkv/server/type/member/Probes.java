@@ -6,9 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tests whether other tables have the members of a first one, which are given in the order of its
- * scan. A table of a similar size is read alongside, which is several times cheaper than lookups.
- * Not thread-safe.
+ * Tests whether the members of one set, {@code first}, are in other sets. Members must be tested in
+ * the scan order of {@code first}. Unless another set is much larger, it is scanned in step, as in
+ * a merge join, which is cheaper than lookups. Not thread-safe.
  */
 final class Probes implements AutoCloseable {
     /** A lookup costs about as much as reading this many entries in order. */
@@ -17,10 +17,10 @@ final class Probes implements AutoCloseable {
     private static final class Probe {
         final MemberTable table;
 
-        /** Null if the table is asked with lookups. */
+        /** The cursor over the table, or null if point lookups are used instead. */
         @Nullable HashOrder cursor;
 
-        /** That of the cursor's member, or -1 at its end. */
+        /** The hash of the cursor's current member, or -1 once the cursor is exhausted. */
         long hash;
 
         Probe(MemberTable table) {
@@ -50,7 +50,10 @@ final class Probes implements AutoCloseable {
         probes = others.stream().map(Probe::new).toList();
     }
 
-    /** Opens the cursors. It is no part of the constructor, so that a failure closes them. */
+    /**
+     * Opens the cursors. This is separate from the constructor, so that try-with-resources closes
+     * them if opening one fails.
+     */
     void open() {
         for (Probe probe : probes) {
             if (!first.item().isInline()
@@ -64,7 +67,10 @@ final class Probes implements AutoCloseable {
         }
     }
 
-    /** Returns whether all tables have a member, or with {@code false} whether all lack it. */
+    /**
+     * Returns whether all other tables contain a member, or if {@code have} is false, whether none
+     * does.
+     */
     boolean all(boolean have, byte[] member) {
         long hash = hasCursor ? first.item().keyspace().hash(Names.stored(member)) : 0;
         for (Probe probe : probes) {

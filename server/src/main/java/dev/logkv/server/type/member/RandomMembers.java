@@ -78,7 +78,8 @@ public final class RandomMembers {
     private void reply(long count) {
         long length = count < 0 && table.size() > 0 ? -count : Math.clamp(count, 0, table.size());
         if (count < 0) {
-            // Bounds a reply that the size of the collection does not.
+            // Check the memory limit: a negative count allows repeats, so the reply can be far
+            // larger than the collection.
             call.reserve(Math.min(length, Integer.MAX_VALUE) * REPLY_ELEMENT_BYTES_MIN);
         }
         call.reply().array(valueWriter == null || call.reply().isResp3() ? length : 2 * length);
@@ -106,7 +107,10 @@ public final class RandomMembers {
         }
     }
 
-    /** Selection sampling (Knuth's Algorithm S), which needs no memory. */
+    /**
+     * Writes {@code count} distinct random members in one scan and in constant memory, by selection
+     * sampling (Knuth's Algorithm S).
+     */
     private void writeInOnePass(long count) {
         long[] wanted = {count};
         long[] unseen = {table.size()};
@@ -134,7 +138,8 @@ public final class RandomMembers {
     private MemberTable.Entry retain(MemberTable.Entry entry) {
         MemberCommands.reserve(call, entry.member());
         if (valueWriter == null) {
-            return entry; // whose value is never read
+            // The value is never read, so it need not be copied.
+            return entry;
         }
         MemberTable.Entry retained = entry.retained();
         call.reserve(retained.value().length);

@@ -10,13 +10,16 @@ import java.util.function.Consumer;
 public final class SetAlgebra {
     private SetAlgebra() {}
 
-    /** Counts the memory of an input, of which a command may name very many, and returns it. */
+    /**
+     * Charges an input key to the command's memory limit, because a command may have very many
+     * inputs. Returns the input.
+     */
     public static Item retain(Call call, Item input) {
         MemberCommands.reserve(call, input.body());
         return input;
     }
 
-    /** Visits up to a limit of the members that all inputs have, and returns their number. */
+    /** Visits at most {@code limit} members that all inputs have, and returns their number. */
     public static long intersection(
             List<MemberTable> inputs, long limit, Consumer<byte[]> visitor) {
         List<MemberTable> bySize =

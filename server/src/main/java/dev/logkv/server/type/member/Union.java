@@ -35,14 +35,18 @@ public final class Union {
         }
     }
 
-    /** Up to this many members keep the order of their inputs, as in Redis's compact encodings. */
+    /**
+     * The largest total input size for which the result keeps the inputs' member order, as with
+     * Redis's compact encodings.
+     */
     private static final int ORDERED_MEMBERS_MAX = 512;
 
     private final List<Input> inputs;
     private final DoubleBinaryOperator aggregate;
     private final ObjDoubleConsumer<byte[]> visitor;
 
-    // The members whose inputs are not all seen yet: the first, and the others in their order.
+    // The members whose scores are still being aggregated, in order of appearance. A merge usually
+    // has only one at a time, so the first is kept outside the map.
     private byte @Nullable [] first;
     private double firstScore;
     private final Map<Bytes, Double> others = new LinkedHashMap<>();

@@ -122,7 +122,10 @@ public final class SetCommands {
                 (member, _) -> visitor.accept(member));
     }
 
-    /** A union in whose reply a small set keeps its order if it is the largest input. */
+    /**
+     * Computes a union with the largest input first, so that a small result keeps that input's
+     * member order.
+     */
     private static void largestFirst(
             Call call, List<MemberTable> inputs, Consumer<byte[]> visitor) {
         var ordered = new ArrayList<>(inputs);

@@ -60,7 +60,7 @@ public final class SetValue extends MemberTable {
         integers.forEach(visitor);
     }
 
-    /** Removes and returns a random member. The set must have one. */
+    /** Removes and returns a random member. The set must not be empty. */
     byte[] pop() {
         if (item.isInline()) {
             byte[] member = random().member();

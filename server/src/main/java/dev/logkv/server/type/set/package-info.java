@@ -1,5 +1,5 @@
 /**
- * Sets. A large one also numbers its members without gaps, so that {@code SPOP} finds a random one
- * with a lookup instead of a scan over those that it has removed.
+ * Sets. A large set numbers its members consecutively, so that {@code SPOP} finds a random member
+ * with one lookup, without scanning the tombstones of removed members.
  */
 package dev.logkv.server.type.set;

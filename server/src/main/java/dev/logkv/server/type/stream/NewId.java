@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The id argument of {@code XADD}.
  *
- * @param id null if the clock gives the milliseconds
+ * @param id the requested id, or null for {@code *}, which takes the id from the clock
  */
 record NewId(@Nullable StreamId id, boolean hasSequence) {
     static final NewId ANY = new NewId(null, false);
@@ -24,7 +24,10 @@ record NewId(@Nullable StreamId id, boolean hasSequence) {
         return new NewId(StreamArguments.id(complete), !isOpen);
     }
 
-    /** Returns the id of the entry that follows an id, whatever the clock has done since. */
+    /**
+     * Returns the new entry's id, which is greater than {@code last} even if the clock has gone
+     * back. Fails the command if the requested id is too small.
+     */
     StreamId after(StreamId last, long now) {
         if (last.equals(StreamId.MAX)) {
             throw new CommandException(

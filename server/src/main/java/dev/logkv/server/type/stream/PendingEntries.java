@@ -29,7 +29,10 @@ final class PendingEntries {
      */
     record Pending(StreamId id, long consumer, long deliveredMillis, long deliveries) {
 
-        /** Counts a delivery without overflow, since {@code RETRYCOUNT} may set any count. */
+        /**
+         * Increments a delivery count, capped at {@link Long#MAX_VALUE} because {@code RETRYCOUNT}
+         * may set any count.
+         */
         static long oneMore(long deliveries) {
             return Math.max(deliveries, deliveries + 1);
         }
@@ -43,10 +46,13 @@ final class PendingEntries {
     /** A write to the group purges at most this many abandoned entries. */
     private static final int PURGED_MAX = 500;
 
-    /** Nothing is purged in a round with more writes, so that a transaction stays in its limit. */
+    /**
+     * Purging is skipped while the uncommitted writes exceed this size, so that it cannot push a
+     * transaction over its write limit.
+     */
     private static final long PURGING_ROUND_BYTES_MAX = 128 << 10;
 
-    /** How many entries a scan steps over in the time of a search in one consumer's index. */
+    /** The cost of one seek in a consumer's index, measured in scanned entries. */
     private static final int STEPS_PER_SEARCH = 8;
 
     private final Elements elements;
@@ -77,8 +83,8 @@ final class PendingEntries {
     }
 
     /**
-     * Visits the entries in inclusive bounds, for as long as the visitor returns true. It may
-     * change or remove the entry that it gets.
+     * Visits the entries in inclusive bounds, for as long as the visitor returns true. The visitor
+     * may change or remove the entry that it gets.
      */
     void forEach(StreamId min, StreamId max, boolean reversed, Predicate<Pending> visitor) {
         StreamId start = reversed ? max : min;
@@ -161,8 +167,8 @@ final class PendingEntries {
     }
 
     /**
-     * Visits entries until it meets a long run of abandoned ones, which it need not step over.
-     * Returns the id to continue with after that run, or null at the end.
+     * Visits entries, but stops at a run of abandoned entries that is cheaper to seek past than to
+     * scan. Returns the first live id after that run, or null if the visit is complete.
      */
     private @Nullable StreamId visitFrom(
             StreamId start, StreamId end, boolean reversed, Predicate<Pending> visitor) {
@@ -199,7 +205,10 @@ final class PendingEntries {
         return reversed ? firsts.pollLast() : firsts.pollFirst();
     }
 
-    /** Opens a scan of the ids from a start to an end, which is the lower one if it is reversed. */
+    /**
+     * Opens a scan of the ids from {@code start} to {@code end}, inclusive. In a reversed scan,
+     * {@code start} is the higher id.
+     */
     private Scan scan(byte[] keyPrefix, StreamId start, StreamId end, boolean reversed) {
         return elements.scan(
                 reversed
@@ -207,14 +216,14 @@ final class PendingEntries {
                         : StreamId.range(keyPrefix, start, end));
     }
 
-    /** Returns whether none of a deleted consumer's entries is left. */
+    /** Deletes some entries of a deleted consumer, and returns true if none are left. */
     private boolean purge(long consumer, Overlay overlay) {
         try (Scan owned = elements.scan(Range.prefix(ownedPrefix(consumer)))) {
             for (int purged = 0; owned.next(); purged++) {
                 if (purged == PURGED_MAX || overlay.isHalfFull()) {
                     return false;
                 }
-                // The id may have been delivered again since.
+                // Check the owner: the entry may since have been delivered to another consumer.
                 Pending entry = stored(StreamId.ofKey(owned.key()));
                 if (entry != null && entry.consumer() == consumer) {
                     elements.delete(entry.id().key(prefix));

@@ -12,9 +12,10 @@ import java.util.Locale;
 /**
  * The options of {@code XREAD} and {@code XREADGROUP}.
  *
- * @param count 0 if there is no limit
- * @param timeoutMillis {@link #NO_WAIT}, or 0 to wait forever
- * @param groupIndex the index of the group's name, which the consumer's follows; or 0
+ * @param count the most entries per stream, or 0 for no limit
+ * @param timeoutMillis the time to block; {@link #NO_WAIT} not to block, or 0 to wait forever
+ * @param groupIndex the argument index of the group name, or 0 without a group. The consumer name
+ *     follows it
  * @param keysIndex the index of the first key. The ids follow the keys
  */
 record ReadOptions(
@@ -70,7 +71,10 @@ record ReadOptions(
         return Arrays.asList(request).subList(first, first + rest / 2);
     }
 
-    /** Returns the index of an option, or -1. A group, a consumer or a key may have its name. */
+    /**
+     * Returns the index of an option, or -1. Group, consumer and key names are skipped, because
+     * they may be spelled like an option.
+     */
     static int indexOf(byte[][] request, String wanted) {
         for (int i = 1; i < request.length; i++) {
             String option = Text.excerpt(request[i]).toUpperCase(Locale.ROOT);

@@ -2,7 +2,7 @@ package dev.logkv.server.type.stream;
 
 import org.jspecify.annotations.Nullable;
 
-/** How a deletion treats the groups that still need an entry, named after the options. */
+/** The options that say how a deletion treats an entry that consumer groups still refer to. */
 enum ReferencePolicy {
     /** The entry is deleted, and stays pending. */
     KEEPREF,

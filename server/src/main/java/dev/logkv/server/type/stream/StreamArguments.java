@@ -18,7 +18,10 @@ final class StreamArguments {
         return new StreamValue(call.item(index, Type.STREAM));
     }
 
-    /** Returns the group that the key at an index and the next argument name, or fails. */
+    /**
+     * Returns a consumer group, or fails if it is absent. Argument {@code index} is the stream's
+     * key, and the next argument is the group's name.
+     */
     static StreamGroup group(Call call, int index) {
         StreamGroup group = StreamGroup.find(stream(call, index), call.argument(index + 1));
         if (group == null) {
@@ -54,7 +57,7 @@ final class StreamArguments {
         return id(argument, 0);
     }
 
-    /** Parses the arguments from an index on. */
+    /** Parses all arguments starting at {@code from} as ids. */
     static List<StreamId> ids(Call call, int from) {
         return call.arguments(from).stream().map(StreamArguments::id).toList();
     }
@@ -81,7 +84,7 @@ final class StreamArguments {
                 : idOrExtreme(argument, -1);
     }
 
-    /** Returns null if the argument is not an id. */
+    /** Parses an id. Returns null if the argument is not an id. */
     static @Nullable StreamId idOrNull(byte[] argument, long defaultSequence) {
         if (argument.length > ID_BYTES_MAX) {
             return null;
@@ -124,7 +127,10 @@ final class StreamArguments {
         return id;
     }
 
-    /** Like Redis, this accepts leading spaces, a plus sign and leading zeros. */
+    /**
+     * Parses an unsigned number. Like Redis, this accepts leading spaces, a plus sign and leading
+     * zeros.
+     */
     private static long unsigned(String text) {
         return Long.parseUnsignedLong(text.stripLeading());
     }

@@ -37,7 +37,7 @@ final class StreamClaims {
     private long idleMin;
     private long deliveredMillis;
 
-    /** Negative to count the delivery as usual. */
+    /** The delivery count from {@code RETRYCOUNT}, or negative if that option is absent. */
     private long deliveries = -1;
 
     private boolean justIds;
@@ -136,8 +136,8 @@ final class StreamClaims {
     }
 
     /**
-     * Writes the cursor to continue with, the claimed entries, and the ids of deleted ones. It
-     * stops before the limits for writes and replies.
+     * Claims idle entries, and replies with the next cursor, the claimed entries and the ids of
+     * deleted entries. Stops early to stay within the size limits for writes and replies.
      */
     private void claimFrom(StreamGroup group, StreamId from, long countMax) {
         consumer = group.join(call.argument(3));
@@ -180,7 +180,7 @@ final class StreamClaims {
     }
 
     /**
-     * Claims an entry and writes it, if it has been idle for long enough.
+     * Claims an entry and adds it to the reply, if it has been idle for long enough.
      *
      * @param old null if the entry is not pending
      * @return false if the stream no longer has the entry, which then stops being pending

@@ -68,7 +68,10 @@ public final class StreamCommands {
         StreamReports.declare(table);
     }
 
-    /** Writes an array of up to a positive number of the entries in inclusive bounds. */
+    /**
+     * Writes an array of the entries from {@code min} to {@code max}, inclusive. It has at most
+     * {@code countMax} entries, which must be positive.
+     */
     static void writeEntries(
             ReplyBuffer reply,
             StreamValue stream,

@@ -11,8 +11,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * The consumers of a {@link StreamGroup}. Each has a number that is never used again, so its name,
- * which may be long, is written only once. Not thread-safe.
+ * The consumers of a {@link StreamGroup}. Other records refer to a consumer by a number that is
+ * never reused, so its name, which may be long, is written only once. Not thread-safe.
  */
 final class StreamConsumers {
 
@@ -26,7 +26,7 @@ final class StreamConsumers {
      * The state of a consumer.
      *
      * @param seenMillis when it last tried to read or claim entries, since the epoch
-     * @param activeMillis when that last gave it a pending entry, or {@link #NEVER}
+     * @param activeMillis when a read or claim last gave it a pending entry, or {@link #NEVER}
      */
     record State(long number, long seenMillis, long activeMillis, long pendingCount) {}
 
@@ -111,7 +111,10 @@ final class StreamConsumers {
         elements.delete(stateKey(consumer));
     }
 
-    /** The active time is optional and last, where earlier releases ignore it. */
+    /**
+     * Stores a consumer's state. The active time is omitted if it equals the seen time. It comes
+     * last, so that earlier releases ignore it.
+     */
     private void store(long consumer, long seen, long active, long pending) {
         elements.put(
                 stateKey(consumer),

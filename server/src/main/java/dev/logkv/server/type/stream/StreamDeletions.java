@@ -56,7 +56,10 @@ final class StreamDeletions {
         save(stream, references, before);
     }
 
-    /** An id counts as found if it is pending in the group, even if its entry is gone. */
+    /**
+     * Runs {@code XACKDEL}. An id counts as found if it is pending in the group, even if its entry
+     * is gone.
+     */
     private static void acknowledgeAndDelete(Call call) {
         StreamValue stream = StreamArguments.stream(call, 1);
         Options options = Options.parse(call, 3);

@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * An entry of a stream.
  *
- * @param encoded the number of strings, and then the fields and values in turn
+ * @param encoded the number of strings, and then alternating field names and values
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record StreamEntry(StreamId id, byte[] encoded) {

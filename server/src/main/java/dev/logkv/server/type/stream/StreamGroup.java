@@ -20,13 +20,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A consumer group of a stream, as a mutable handle for one command. Its consumers and pending
- * entries are stored under its number, and change at once. The caller {@linkplain #save saves} the
- * group after any change. Not thread-safe.
+ * entries are stored under its number, and changes to them are written immediately. The caller
+ * {@linkplain #save saves} the group after any change. Not thread-safe.
  */
 final class StreamGroup {
     private static final int ENCODED_BYTES_MAX = StreamId.BYTES + 6 * Varints.BYTES_MAX;
 
-    /** A consumer that polls in vain causes at most one commit in this time. */
+    /**
+     * The minimum interval between updates of a consumer's seen time by reads that return nothing.
+     * It keeps idle polling from causing a commit each time.
+     */
     private static final long SEEN_RESOLUTION_MILLIS = 100;
 
     private final StreamValue stream;
@@ -115,7 +118,9 @@ final class StreamGroup {
         return entriesRead;
     }
 
-    /** Returns the number of entries that are new to the group, if it can be told. */
+    /**
+     * Returns the number of entries that are new to the group, or empty if it cannot be determined.
+     */
     OptionalLong lag() {
         if (stream.length() == 0
                 || (stream.firstId().isAfter(lastId) && !stream.hasHolesFrom(lastId))) {
@@ -171,7 +176,10 @@ final class StreamGroup {
         }
     }
 
-    /** Removes pending entries and saves the group. Returns the indexes of the ids that it had. */
+    /**
+     * Removes pending entries and saves the group. Returns the indexes in {@code ids} of the
+     * entries that were pending.
+     */
     BitSet acknowledge(List<StreamId> ids) {
         var found = new BitSet();
         for (int i = 0; i < ids.size(); i++) {
@@ -218,7 +226,10 @@ final class StreamGroup {
         stream.removeGroup();
     }
 
-    /** Returns whether {@link #entriesRead} stays right when the next entries are read. */
+    /**
+     * Returns whether {@link #entriesRead} can simply be incremented for each entry read: it is
+     * known, and no unread entry has been deleted.
+     */
     private boolean isCounted() {
         return entriesRead != StreamValue.UNKNOWN
                 && !stream.firstId().isAfter(lastId)

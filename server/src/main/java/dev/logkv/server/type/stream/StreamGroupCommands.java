@@ -11,8 +11,8 @@ import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
 
 /**
- * {@code XGROUP}. As in Redis, a change to a group is not one to its key for {@code WATCH} and
- * client-side caching.
+ * {@code XGROUP}. As in Redis, a change to a group does not count as a change to its key for {@code
+ * WATCH} and client-side caching.
  */
 final class StreamGroupCommands {
     private static final int KEY = 2;

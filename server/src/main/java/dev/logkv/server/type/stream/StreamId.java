@@ -22,7 +22,10 @@ record StreamId(long millis, long sequence) implements Comparable<StreamId> {
         return decode(ByteBuffer.wrap(key).position(key.length - BYTES));
     }
 
-    /** Returns the keys of the ids in inclusive bounds, which must be in order. */
+    /**
+     * Returns the key range for the ids {@code first} to {@code last}, inclusive. {@code first}
+     * must not be after {@code last}.
+     */
     static Range range(byte[] prefix, StreamId first, StreamId last) {
         return Range.of(first.key(prefix), Bytes.concat(last.key(prefix), new byte[1]));
     }

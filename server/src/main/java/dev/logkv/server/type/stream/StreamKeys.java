@@ -2,7 +2,7 @@ package dev.logkv.server.type.stream;
 
 import dev.logkv.server.storage.Bytes;
 
-/** The starts of the keys of a stream's elements. On disk: never renumber. */
+/** The key prefixes of a stream's elements. On disk: never renumber. */
 final class StreamKeys {
     static final byte[] ENTRY = {0};
     static final byte[] NODE = {1};

@@ -1,12 +1,15 @@
 package dev.logkv.server.type.stream;
 
 /**
- * The settings that say when a node of a stream is full, and thus in which steps an approximate
- * trim proceeds. 0 means no limit. Thread-safe.
+ * The size limits of a stream's nodes, the runs of consecutive entries that an approximate trim
+ * removes as a unit. 0 means no limit. Thread-safe.
  */
 public final class StreamNodeLimits {
 
-    /** Applies whatever the settings are, because a part of a node is trimmed entry by entry. */
+    /**
+     * The hard limit on a node's entries, regardless of the settings. It bounds the cost of
+     * trimming part of a node, which deletes entries one by one.
+     */
     private static final long ENTRIES_MAX = 10_000;
 
     private static final long TRIMMED_NODES_DEFAULT = 100;

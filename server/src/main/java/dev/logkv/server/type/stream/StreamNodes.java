@@ -10,20 +10,25 @@ import java.util.ArrayList;
 
 /**
  * Counts the entries of a stream by <i>nodes</i>, which are runs of consecutive entries. A trim can
- * thus find its end without reading what it removes, and an approximate one can wait until a whole
- * node is due. Entries are added to the tail node. It and the oldest other node, the head, are in
- * the key's body, so that a queue rarely touches the stored nodes between them. No node is empty.
- * Not thread-safe.
+ * thus find its end without reading what it removes, and an approximate trim can wait until it can
+ * remove a whole node. Entries are added to the tail node. The tail and the head (the oldest other
+ * node) are stored in the key's own entry, so that a queue rarely touches the stored nodes between
+ * them. No node is empty. Not thread-safe.
  */
 final class StreamNodes {
 
     /** Decides whether to drop the oldest node. */
     interface Selector {
-        /** No entry of the node is after the end, and all those of later nodes are. */
+        /**
+         * Returns whether to drop a node.
+         *
+         * @param entries the number of entries in the node
+         * @param end the node's inclusive upper bound; later nodes have only greater ids
+         */
         boolean drops(long entries, StreamId end);
     }
 
-    /** A node, with an end as for {@link Selector}. */
+    /** A node's inclusive upper id bound, and its number of entries. */
     record Node(StreamId end, long entries) {}
 
     static final int ENCODED_BYTES_MAX = 3 * StreamId.BYTES + 5 * Varints.BYTES_MAX;
@@ -40,7 +45,7 @@ final class StreamNodes {
     private StreamId tailStart = StreamId.MIN;
     private StreamId tailEnd = StreamId.MIN;
 
-    /** 0 if there is no tail. */
+    /** The number of entries in the tail node, or 0 if there is no tail. */
     private long tailEntries;
 
     // What has been added to the tail, including deleted entries.
@@ -142,10 +147,14 @@ final class StreamNodes {
         }
     }
 
-    /** Takes stored nodes as the head until the selector refuses one, and deletes them. */
+    /**
+     * Makes the next stored node the head, and repeats that while the selector drops the head.
+     * Deletes the stored record of each node that it takes.
+     */
     private void advanceHead(Selector selector) {
         var taken = new ArrayList<byte[]>();
-        // It starts where the last such scan has ended, so the trims of a round share a cursor.
+        // Start where the previous trim's scan ended, so that consecutive trims can reuse its
+        // cursor.
         try (Scan scan = item.elements().scan(STORED.after(headEnd.key(StreamKeys.NODE)))) {
             do {
                 Node node = next(scan);

@@ -44,7 +44,7 @@ public final class StreamPayloads {
         StreamGroup.forEach(stream, group -> dumpGroup(group, out));
     }
 
-    /** Makes a key a stream. The caller saves it. */
+    /** Replaces a key's value with a stream from a payload. The caller saves the key. */
     public static void restore(Item item, RdbStream source, StreamNodeLimits limits) {
         item.reset(Type.STREAM);
         var stream = new StreamValue(item);
@@ -108,7 +108,9 @@ public final class StreamPayloads {
         for (RdbGroup.Delivery entry = pending.get(); entry != null; entry = pending.get()) {
             long owner = consumers.find(entry.consumer());
             if (owner == StreamConsumers.NONE) {
-                owner = consumers.create(entry.consumer(), entry.millis()); // a released entry
+                // An entry that XNACK has released has no owner, so it gets a consumer with an
+                // empty name.
+                owner = consumers.create(entry.consumer(), entry.millis());
             }
             group.pending()
                     .put(null, new Pending(id(entry.id()), owner, entry.millis(), entry.count()));

@@ -38,7 +38,7 @@ final class StreamReads {
     private final ReadOptions options;
     private final long countMax;
 
-    /** Null for {@code XREAD}. */
+    /** The consumer group's name, or null for {@code XREAD}. */
     private final byte @Nullable [] groupName;
 
     private StreamReads(Call call, boolean inGroup) {
@@ -58,8 +58,8 @@ final class StreamReads {
                 .ordinary()
                 .blocksIf(StreamReads::hasBlockOption)
                 .runs(call -> new StreamReads(call, false).run());
-        // Consumers must be able to drain a stream on a full disk, although this records
-        // deliveries.
+        // XREADGROUP stores pending entries, but is not declared as adding data, so that consumers
+        // can drain a stream on a full disk.
         group.write("xreadgroup", -7, "GROUP group consumer " + OPTIONS + "[NOACK] " + STREAMS)
                 .keys(keys, READ)
                 .ordinary()
@@ -94,7 +94,10 @@ final class StreamReads {
         reply.nilArray();
     }
 
-    /** Writes a stream's part of the reply if it has one, and adds the id that it reads after. */
+    /**
+     * Reads one stream, and returns whether it added anything to the reply. Appends the read's
+     * exclusive start id to {@code positions}.
+     */
     private boolean read(int index, List<StreamId> positions) {
         Item item = call.item(options.keysIndex() + index);
         if (call.isResumed() && item.type() != Type.STREAM) {
@@ -139,7 +142,11 @@ final class StreamReads {
         reply.bulk(item.name());
     }
 
-    /** Stops before the limits, so that a read without a count can drain any backlog. */
+    /**
+     * Delivers new entries to a consumer, and returns their number. Stops early to stay within the
+     * size limits for writes and replies, so that repeated reads without {@code COUNT} can drain
+     * any backlog.
+     */
     private long deliver(StreamGroup group, long consumer) {
         PendingEntries pending = group.pending();
         long[] left = {countMax};
@@ -188,7 +195,10 @@ final class StreamReads {
         return count[0];
     }
 
-    /** Waits with each {@code $} replaced by the id that it stands for now. */
+    /**
+     * Blocks the client until there are new entries. Each {@code $} in the request is first
+     * replaced by the stream's current last id.
+     */
     private void await(List<byte[]> names, List<StreamId> positions) {
         byte[][] resolved = call.request();
         for (int i = 0; i < names.size(); i++) {
@@ -242,7 +252,10 @@ final class StreamReads {
         }
     }
 
-    /** There is an entry for a group, or the group is gone. */
+    /**
+     * The condition that wakes a blocked {@code XREADGROUP}: the group has a new entry, or no
+     * longer exists.
+     */
     private record NewToGroup(Bytes name) implements Wait.Condition {
         @Override
         public boolean isMetBy(Item item) {

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Applies a {@link ReferencePolicy} to the groups of a stream, for one command. It has its own
- * handles of the groups, so the caller saves any others before, and {@linkplain #save these} after.
- * Not thread-safe.
+ * Applies a {@link ReferencePolicy} to the groups of a stream, for one command. It loads its own
+ * {@link StreamGroup} objects, so the caller must save any changed group before creating it, and
+ * call {@link #save} when done. Not thread-safe.
  */
 final class StreamReferences {
 
-    /** About the heap of a group's handle with a long name. */
+    /** The estimated heap size of a {@link StreamGroup} with a long name. */
     private static final int GROUP_BYTES = 1024;
 
     private final ReferencePolicy policy;
@@ -35,7 +35,10 @@ final class StreamReferences {
         return id.isAfter(readByAll);
     }
 
-    /** Returns an id before which the entries from a given one on need no {@link #release}. */
+    /**
+     * Returns the exclusive end of a range, starting at {@code from}, whose entries no group refers
+     * to. They can be deleted without {@link #release}.
+     */
     StreamId unreferencedEnd(StreamId from) {
         StreamId[] end = {readByAll};
         for (StreamGroup group : withPending) {

@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Which of a stream's oldest entries to remove: those beyond a length, and those below an id.
  *
- * @param isApproximate whether to remove only whole nodes
+ * @param isApproximate whether to remove only whole {@linkplain StreamNodes nodes} (runs of
+ *     entries)
  * @param limit the most entries that an approximate trim removes
  * @param keptFrom the id from which on all entries are kept, or null
  */
@@ -25,7 +26,10 @@ record StreamTrim(
         return new StreamTrim(lengthMax, idMin, isApproximate, entries, keptFrom);
     }
 
-    /** Returns the part of this trim that removes whole nodes before an id. */
+    /**
+     * Returns a copy of this trim that removes only whole nodes, and only entries before {@code
+     * id}.
+     */
     StreamTrim ofNodesBefore(StreamId id) {
         return new StreamTrim(lengthMax, idMin, true, limit, id);
     }

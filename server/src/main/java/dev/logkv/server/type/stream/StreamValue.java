@@ -13,19 +13,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream. Each entry is an element, and the body has the counters and the bounds of the ids.
- * Reads start at the first entry's id, so they never step over what has been trimmed. The caller
- * saves the key after a change. Not thread-safe.
+ * A stream. Each stream entry is stored separately, and the key's own record (its body) has the
+ * counters and the bounds of the ids. Reads start at the first entry's id, so they never step over
+ * what has been trimmed. The caller saves the key after a change. Not thread-safe.
  */
 public final class StreamValue {
 
-    /** A position in the stream that cannot be told, because of deleted entries. */
+    /** A position in the stream that cannot be determined, because of deleted entries. */
     static final long UNKNOWN = -1;
 
     /**
-     * A round that drops nodes with more entries writes a range tombstone. This is a full node by
-     * default, since many slow capped streams would pile up such tombstones for all reads to
-     * search.
+     * The most trimmed entries per commit that are deleted one by one; more get a range tombstone.
+     * This equals the default node size. With a lower limit, every capped stream would write a
+     * range tombstone per node, and all reads must search those tombstones.
      */
     private static final int POINT_DELETES_MAX = 100;
 
@@ -69,7 +69,9 @@ public final class StreamValue {
         return firstId;
     }
 
-    /** Returns the id that a new entry must exceed. Its own entry may have been deleted. */
+    /**
+     * Returns the id that a new entry must exceed. The entry with that id may have been deleted.
+     */
     StreamId lastId() {
         return lastId;
     }
@@ -178,7 +180,7 @@ public final class StreamValue {
         return before - length();
     }
 
-    /** Removes the oldest entries that a policy releases, and returns how many. */
+    /** Removes the oldest entries as far as the policy allows, and returns how many. */
     long trim(StreamTrim trim, ReferencePolicy policy) {
         long before = length();
         if (before == 0 || !trim.removes(before, 1, firstId)) {
@@ -210,7 +212,9 @@ public final class StreamValue {
         update();
     }
 
-    /** Returns whether an entry from an id on may have been deleted from amid the others. */
+    /**
+     * Returns whether the stream may have a hole, left by a deleted entry, at or after {@code id}.
+     */
     boolean hasHolesFrom(StreamId id) {
         return length() > 0 && !firstId.isAfter(maxDeletedId) && !id.isAfter(maxDeletedId);
     }
@@ -263,11 +267,13 @@ public final class StreamValue {
                 });
         boolean isFirstKnown = length() == before;
         if (!isFirstKnown && item.elements().countPops(before - length()) > POINT_DELETES_MAX) {
-            // It contains the stream's earlier range tombstones, which reads then need not check.
+            // Delete from the lowest id, so that this range tombstone covers the earlier ones and
+            // reads need not check them.
             item.elements()
                     .deleteLargeRange(StreamId.range(StreamKeys.ENTRY, StreamId.MIN, dropped[0]));
             firstId = length() == 0 ? StreamId.MIN : dropped[0].next();
-            // The ids of a busy stream are mostly consecutive, which spares a seek.
+            // Try the next id with a point read, to avoid a seek. The ids of a busy stream are
+            // mostly consecutive.
             isFirstKnown = length() == 0 || contains(firstId);
         }
         if (!isFirstKnown || !trim.isApproximate()) {
@@ -276,8 +282,9 @@ public final class StreamValue {
     }
 
     /**
-     * Trims entry by entry, and steps over those that are kept. As in Redis, it ends with the first
-     * node that is not due as a whole, and before one that could exceed the limit.
+     * Trims entry by entry, and skips the entries that the policy keeps. As in Redis, it stops
+     * after the first node that the trim covers only in part, or before a node that could exceed
+     * the trim's limit.
      */
     private void trimReleased(StreamTrim trim, StreamReferences references, long lengthBefore) {
         if (length() == 0) {
@@ -309,11 +316,12 @@ public final class StreamValue {
     }
 
     /**
-     * Deletes the entries of the dropped nodes, and for an exact trim those that are due after
-     * them. Returns the new first id.
+     * Deletes the entries of the dropped nodes, and for an exact trim any further entries that the
+     * trim covers. Returns the new first id.
      */
     private StreamId trimEntries(StreamTrim trim, StreamId droppedEnd) {
-        // With a bound that no XADD moves, the trims of a round share a cursor.
+        // Scan to MAX instead of lastId, which XADD changes, so that consecutive trims can reuse
+        // the cursor.
         try (Scan scan = scan(firstId, StreamId.MAX, false)) {
             while (scan.next()) {
                 byte[] key = scan.key();

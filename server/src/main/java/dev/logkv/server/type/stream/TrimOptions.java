@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
  * The options that {@code XADD} and {@code XTRIM} share.
  *
  * @param trim null if the stream is not trimmed
- * @param policy what the trim does about the groups
+ * @param policy how the trim treats entries that consumer groups refer to
  * @param creates false for {@code NOMKSTREAM}
  * @param id the argument after the options of {@code XADD}
- * @param end the index of the first argument that is no option
+ * @param end the index of the first argument that is not an option
  */
 record TrimOptions(
         @Nullable StreamTrim trim, ReferencePolicy policy, boolean creates, NewId id, int end) {
@@ -20,7 +20,7 @@ record TrimOptions(
 
     private static final long NO_LIMIT_GIVEN = -1;
 
-    /** Parses the arguments after the key. Those of {@code XADD} end at its id. */
+    /** Parses the arguments after the key. For {@code XADD}, parsing stops at the id. */
     static TrimOptions parse(Call call, boolean adds, StreamNodeLimits limits) {
         StreamTrim trim = null;
         long limit = NO_LIMIT_GIVEN;

@@ -18,7 +18,7 @@ final class BitBuffer {
         this.value = value;
     }
 
-    /** Returns up to 64 bits, of which those after the string are zeros. */
+    /** Returns {@code count} bits, at most 64. Bits past the end of the string read as zeros. */
     long get(long offset, int count) {
         long bits = 0;
         for (long position = offset; position < offset + count; position++) {
@@ -55,7 +55,7 @@ final class BitBuffer {
         return 0x80 >>> (position % Byte.SIZE);
     }
 
-    /** Loads the page with a bit, and returns the index of the bit's byte in it. */
+    /** Loads the page that contains a bit, and returns the index of the bit's byte in it. */
     private int seek(long position) {
         int index = (int) (position / Byte.SIZE);
         if (index < pageStart || index >= pageStart + page.length) {

@@ -84,7 +84,12 @@ final class BitCommands {
         return bits(start, end, unitBits(call, 4), length);
     }
 
-    /** Resolves inclusive indexes, in units of some bits, into a string with a length in bytes. */
+    /**
+     * Converts inclusive start and end indexes to a range of bits.
+     *
+     * @param unitBits 8 for byte indexes, or 1 for bit indexes
+     * @param length the string's length in bytes
+     */
     private static Span bits(long start, long end, int unitBits, long length) {
         long size = length * Byte.SIZE / unitBits;
         Span units = Span.of(start, end < -size ? 0 : end, size);
@@ -139,7 +144,10 @@ final class BitCommands {
         call.reply().integer(position < bits.to() || isPadded ? position : -1);
     }
 
-    /** Returns the position of a range's first bit with a value, or else the range's end. */
+    /**
+     * Returns the position of the first bit in a range that equals {@code on}, or the range's end
+     * if there is none.
+     */
     private static long find(StringValue value, Span bits, boolean on) {
         long pageBits = (long) StringValue.PAGE_BYTES * Byte.SIZE;
         for (long from = bits.from(); from < bits.to(); from += pageBits - from % pageBits) {

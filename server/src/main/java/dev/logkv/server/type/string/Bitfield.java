@@ -9,7 +9,10 @@ record Bitfield(boolean signed, int bits, long offset) {
     private static final String INVALID_TYPE =
             "ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but i64 is.";
 
-    /** Parses a type such as {@code u8}, and an offset in bits or, after {@code #}, in fields. */
+    /**
+     * Parses a type such as {@code u8}, and an offset in bits or, after {@code #}, in multiples of
+     * the field's width.
+     */
     static Bitfield parse(byte[] type, byte[] position) {
         boolean signed = startsWith(type, 'i');
         long bits =
@@ -43,13 +46,13 @@ record Bitfield(boolean signed, int bits, long offset) {
         return signed ? ~min() : ~(-1L << bits);
     }
 
-    /** Returns the field's value that has the same low bits as a number. */
+    /** Truncates a number to the field's width, and sign-extends it if the field is signed. */
     long wrap(long number) {
         int unused = Long.SIZE - bits;
         return signed ? number << unused >> unused : number & max();
     }
 
-    /** Returns whether the exact sum of two numbers is a value of the field. */
+    /** Returns whether the exact sum of two numbers fits in the field. */
     boolean holdsSum(long first, long second) {
         long sum = first + second;
         return (sum < first) == (second < 0) && wrap(sum) == sum;

@@ -52,7 +52,10 @@ final class BitfieldCommands {
                 .runs(call -> run(call, false));
     }
 
-    /** Only a well-formed request without writes needs no write permission. */
+    /**
+     * Returns the permission that a request needs: read if it is well-formed and only reads, and
+     * otherwise read and write.
+     */
     private static Permission permission(byte[][] request) {
         int index = 2;
         while (index < request.length) {
@@ -97,8 +100,8 @@ final class BitfieldCommands {
     }
 
     /**
-     * Runs an operation, and returns whether it is a change. In a string that has grown, any write
-     * is.
+     * Runs an operation, and returns whether it counts as a change. If the command has extended the
+     * string, a write counts even if the field keeps its value.
      */
     private static boolean apply(
             Operation operation, BitBuffer buffer, boolean grown, ReplyBuffer reply) {
@@ -116,7 +119,8 @@ final class BitfieldCommands {
                 reply.nil();
                 return false;
             }
-            // SET reads its value as unsigned if the field is.
+            // Saturate. SET on an unsigned field treats a negative value as a large unsigned
+            // number, which gives the maximum.
             result =
                     operation.operand() < 0 && (adds || field.signed()) ? field.min() : field.max();
         }

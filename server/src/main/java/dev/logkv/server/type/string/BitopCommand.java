@@ -43,7 +43,8 @@ final class BitopCommand {
 
     private static void run(Call call) {
         Operator operator = operator(call);
-        // The first page is combined at once, so that no inline string has to be retained.
+        // Combine each source's first page as it is read, so that single-page strings need not stay
+        // in memory.
         byte[] page = initialPage(operator);
         var longSources = new ArrayList<StringValue>();
         int shortest = Integer.MAX_VALUE;
@@ -94,7 +95,10 @@ final class BitopCommand {
         return page;
     }
 
-    /** {@code NOT} is an {@code XOR} with ones. */
+    /**
+     * Returns the initial result page: all ones for {@code AND} and {@code NOT}, and otherwise
+     * zeros. {@code NOT} is computed as {@code XOR} with ones.
+     */
     private static byte[] initialPage(Operator operator) {
         byte[] page = new byte[PAGE_BYTES];
         if (operator == Operator.AND || operator == Operator.NOT) {
@@ -103,7 +107,10 @@ final class BitopCommand {
         return page;
     }
 
-    /** Each operator has its own loop, which the JIT vectorizes. */
+    /**
+     * Combines an operand into {@code page}. Each operator has its own loop, which the JIT
+     * vectorizes.
+     */
     private static void combine(Operator operator, byte[] page, byte[] operand) {
         switch (operator) {
             case AND -> {

@@ -209,7 +209,10 @@ public final class StringCommands {
         }
     }
 
-    /** With the option {@code GET} or a condition on the value, {@code SET} also reads its key. */
+    /**
+     * Returns the permission that a request needs. With the option {@code GET} or a condition on
+     * the value, {@code SET} also reads its key.
+     */
     private static Permission permissionOfSet(byte[][] request) {
         for (int i = 3; i < request.length; i++) {
             String word = Text.excerpt(request[i]).toUpperCase(Locale.ROOT);
@@ -243,7 +246,10 @@ public final class StringCommands {
         }
     }
 
-    /** Tests a key that is a string or absent. As in Redis, the latter accepts any digest. */
+    /**
+     * Returns whether a condition holds for a key that is a string or absent. As in Redis, the
+     * digest's format is not checked for an absent key.
+     */
     private static boolean holds(ValueCondition condition, Item item, byte[] expected) {
         if (!item.exists()) {
             return condition.isNegated();
@@ -374,7 +380,10 @@ public final class StringCommands {
         call.reply().bulk(sum);
     }
 
-    /** A string with pages is too long for a number, and its empty body is not one either. */
+    /**
+     * Returns the text to parse as a counter, or "0" for an absent key. A string too long to be
+     * stored inline yields empty text, which correctly fails to parse.
+     */
     private static byte[] digits(Item item) {
         return item.exists() ? item.body() : Numbers.digits(0);
     }
@@ -397,7 +406,7 @@ public final class StringCommands {
         }
     }
 
-    /** Replies with a string, or with null for a key that is not one. */
+    /** Replies with a string, or with null for a key that is absent or has another type. */
     private static void reply(Call call, Item item) {
         if (item.type() != Type.STRING) {
             call.reply().nil();

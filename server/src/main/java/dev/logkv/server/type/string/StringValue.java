@@ -12,12 +12,13 @@ import java.util.HexFormat;
 import java.util.Objects;
 
 /**
- * A string. A short one is inline. A longer one is divided into pages, so that appending, setting a
- * bit or changing the deadline does not rewrite it. Missing pages and page ends read as zeros.
+ * A string. A short string is stored inline, in its key's entry. A longer string is divided into
+ * pages, so that appending, setting a bit or changing the deadline does not rewrite it. Missing
+ * pages, and the missing end of a short page, read as zeros.
  */
 public final class StringValue {
 
-    /** Redis's limit. */
+    /** The maximum length of a string, as in Redis. */
     static final int BYTES_MAX = 512 << 20;
 
     /** The size of a page, and of the longest inline string. On disk: never change. */
@@ -109,7 +110,7 @@ public final class StringValue {
         item.setSize(Math.max(item.size(), end));
     }
 
-    /** Returns whether the string consists of some bytes. */
+    /** Returns whether the string equals {@code bytes}. */
     boolean matches(byte[] bytes) {
         boolean equal = length() == bytes.length;
         for (int from = 0; equal && from < bytes.length; from += PAGE_BYTES) {
@@ -143,7 +144,10 @@ public final class StringValue {
         return shorter;
     }
 
-    /** Returns the stored start of a page, which the caller must not modify. The rest is zeros. */
+    /**
+     * Returns a page's stored bytes, which the caller must not modify. If the array is shorter than
+     * a page, the remaining bytes are zeros.
+     */
     byte[] page(int index) {
         if (item.isInline()) {
             return index == 0 ? item.body() : Bytes.EMPTY;

@@ -27,7 +27,10 @@ record Bound(double score, byte @Nullable [] member, boolean exclusive) {
         return new Bound(entry.score(), entry.member(), exclusive);
     }
 
-    /** Returns whether an entry is on the inner side of this as an upper or a lower bound. */
+    /**
+     * Returns whether an entry satisfies this bound, taken as an upper bound if {@code upper} is
+     * true, and otherwise as a lower bound.
+     */
     boolean admits(Scored entry, boolean upper) {
         int order = Double.isNaN(score) ? 0 : Scored.compareScores(entry.score(), score);
         if (order == 0 && member != null) {

@@ -16,7 +16,10 @@ enum RangeKind {
         return this == LEX ? lexBound(text, upper) : scoreBound(text);
     }
 
-    /** As in C's {@code strtod}, leading spaces and overflow are valid, and empty text is 0. */
+    /**
+     * Parses a score bound. As in C's {@code strtod}, leading spaces and overflow are valid, and
+     * empty text is 0.
+     */
     private static Bound scoreBound(byte[] bytes) {
         String text = Text.of(bytes);
         boolean exclusive = text.startsWith("(");
@@ -32,7 +35,7 @@ enum RangeKind {
         if (text.length > 0 && (text[0] == '(' || text[0] == '[')) {
             return Bound.ofMember(Arrays.copyOfRange(text, 1, text.length), text[0] == '(');
         }
-        // At the wrong end, these exclude everything.
+        // "-" as the upper bound and "+" as the lower bound are exclusive, so they match nothing.
         if (text.length == 1 && text[0] == '-') {
             return Bound.ofScore(Double.NEGATIVE_INFINITY, upper);
         }

@@ -5,8 +5,9 @@ import dev.logkv.server.rank.KeyRanks;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ranks, counts and offsets in a large sorted set. It adds to {@link KeyRanks} what keys alone do
- * not tell: the order within a {@linkplain ScoreIndex tie}, and lexicographic bounds.
+ * Computes ranks, counts and offsets in a large sorted set. {@link KeyRanks} ranks the index keys;
+ * this class adds lexicographic bounds and <i>ties</i>. A tie is a group of members with the same
+ * score and the same long prefix, which the {@link ScoreIndex} may store out of order.
  */
 final class Ranks {
     private final SortedSetValue set;
@@ -18,8 +19,8 @@ final class Ranks {
     }
 
     /**
-     * Returns the number of members before a lower bound, or up to an upper one. It must have a
-     * score.
+     * Returns the number of members before a lower bound, or up to an upper bound. The bound must
+     * have a score.
      */
     long countTo(Bound bound, boolean upper) {
         if (isEnd(bound, upper)) {
@@ -83,7 +84,10 @@ final class Ranks {
         return Bound.at(set.first(Selection.from(bound, false).slice(tied, 1)), false);
     }
 
-    /** Returns null for a lexicographic bound among different scores, where it has no rank. */
+    /**
+     * Returns a bound that has a score. A lexicographic bound gets the score that all members
+     * share. If their scores differ, it has no rank, and the result is null.
+     */
     private @Nullable Bound withScore(Bound bound) {
         if (!Double.isNaN(bound.score())) {
             return bound;
@@ -98,7 +102,10 @@ final class Ranks {
         return bound.equals(upper ? Bound.HIGHEST : Bound.LOWEST);
     }
 
-    /** Returns the key at which a bound cuts the index, or the start of the tie that it cuts. */
+    /**
+     * Returns the index key that corresponds to a bound. For a bound inside a tie, returns the key
+     * at the start of that tie.
+     */
     private static byte[] keyOf(Bound bound, boolean upper) {
         byte[] member = bound.member();
         if (member == null) {

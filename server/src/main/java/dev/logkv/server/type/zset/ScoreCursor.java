@@ -5,7 +5,10 @@ import org.jspecify.annotations.Nullable;
 /** Reads a {@link Selection} of a sorted set. Not thread-safe. */
 final class ScoreCursor implements AutoCloseable {
 
-    /** Members in the direction of a selection, from its start or earlier. */
+    /**
+     * An iterator over members in the selection's direction. It may start before the selection
+     * does.
+     */
     interface Source extends AutoCloseable {
 
         /** Returns the next member, or null at the end. */

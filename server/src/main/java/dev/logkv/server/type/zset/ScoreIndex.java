@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the index of a large sorted set, whose keys are a score and a name and whose values are
- * empty. Keys sort like members, except in a <i>tie</i>: names with the same score and the same
- * {@link Names#PREFIX_BYTES} leading bytes. A tie is read as a whole and sorted. Not thread-safe.
+ * empty. A name is a member's stored form, which is shortened if the member is long. Keys sort like
+ * members, except in a <i>tie</i>: names with the same score and the same {@link
+ * Names#PREFIX_BYTES} leading bytes. A tie is read as a whole and sorted. Not thread-safe.
  */
 final class ScoreIndex implements ScoreCursor.Source {
     private static final int NAME_OFFSET = Long.BYTES;
@@ -33,14 +34,17 @@ final class ScoreIndex implements ScoreCursor.Source {
     private final Scan scan;
     private final Queue<Scored> tie = new ArrayDeque<>(0);
 
-    /** The key that ended the last tie, if it has not been returned yet. */
+    /**
+     * The first key after the last tie, which was read ahead; null if there is none left to return.
+     */
     private byte @Nullable [] afterTie;
 
     /** The size of the largest tie so far. */
     private long reservedBytes;
 
     /**
-     * Opens the index at two bounds, which must have scores. It may return more than they admit.
+     * Opens a scan between two bounds, which must have scores. It may also return members just
+     * outside the bounds.
      */
     ScoreIndex(Item item, Bound min, Bound max, boolean reversed) {
         this.overlay = item.keyspace().overlay();
@@ -131,7 +135,8 @@ final class ScoreIndex implements ScoreCursor.Source {
     }
 
     /**
-     * Returns the inclusive lower or the exclusive upper key of a bound. It never divides a tie.
+     * Converts a bound to a scan's inclusive start key, or if {@code upper} is true, to its
+     * exclusive end key. The range is widened to include a whole tie.
      */
     static byte[] edge(Bound bound, boolean upper) {
         byte[] member = bound.member();

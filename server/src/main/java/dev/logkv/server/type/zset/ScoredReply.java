@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
 /**
- * The form of an array of a sorted set's members.
+ * Writes a sorted set's members as an array reply, with or without their scores.
  *
  * @param nested whether each member and its score are an array of their own
  */
@@ -20,8 +20,8 @@ record ScoredReply(ReplyBuffer reply, boolean withScores, boolean nested) {
     /**
      * Writes the array.
      *
-     * @param source passes each member to its argument, and returns their number
-     * @return that number
+     * @param source a function that passes each member to a visitor, and returns their number
+     * @return the number of members
      */
     long write(ToLongFunction<Consumer<Scored>> source) {
         long start = reply.mark();

@@ -1,8 +1,8 @@
 package dev.logkv.server.type.zset;
 
 /**
- * Consecutive members of a sorted set: of those between two bounds, in a direction, up to {@code
- * limit} after the first {@code offset}.
+ * A range of a sorted set. It takes the members between two bounds in ascending or reversed order,
+ * skips {@code offset} of them, and includes at most {@code limit}.
  */
 record Selection(Bound min, Bound max, boolean reversed, long offset, long limit) {
 
@@ -23,7 +23,10 @@ record Selection(Bound min, Bound max, boolean reversed, long offset, long limit
         return new Selection(min, max, reversed, newOffset, newLimit);
     }
 
-    /** Returns whether no member can precede the selection, in its direction. */
+    /**
+     * Returns whether the selection starts at the set's lowest member, or at its highest if
+     * reversed, whatever the set contains.
+     */
     boolean startsAtEnd() {
         return offset == 0 && start().equals(reversed ? Bound.HIGHEST : Bound.LOWEST);
     }

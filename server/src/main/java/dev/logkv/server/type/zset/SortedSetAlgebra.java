@@ -179,7 +179,10 @@ final class SortedSetAlgebra {
         return inputs.stream().map(Input::table).toList();
     }
 
-    /** Looks up the counted keys, and returns the index after them. */
+    /**
+     * Looks up the input keys that follow the {@code numkeys} argument, and returns the argument
+     * index after them.
+     */
     private int readInputs(int countIndex) {
         long count = call.integer(countIndex);
         if (count < 1) {
@@ -227,7 +230,10 @@ final class SortedSetAlgebra {
         }
     }
 
-    /** Unlike {@link Math#min} and {@link Math#max}, these ignore a NaN on the right. */
+    /**
+     * Returns the function for an {@code AGGREGATE} option. Unlike {@link Math#min} and {@link
+     * Math#max}, {@code MIN} and {@code MAX} ignore a second operand that is NaN.
+     */
     private static DoubleBinaryOperator aggregate(String name) {
         return switch (name) {
             case "SUM" -> SortedSetAlgebra::sum;

@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The commands on sorted sets. Those on single members are here. */
+/** The commands on sorted sets. This class implements the commands on single members. */
 public final class SortedSetCommands {
 
     private enum Option {

@@ -235,8 +235,8 @@ public final class SortedSetValue extends MemberTable {
 
     /**
      * Counts a key that has entered the score index (1), or has left it (-1). The first change
-     * deletes any rank tree that an earlier release has stored, because such a release would trust
-     * its counts.
+     * deletes any rank tree that an earlier release has stored, because after a downgrade, that
+     * release would use the outdated counts.
      */
     private void countKey(byte[] key, int change) {
         if (item.body().length > 0) {
@@ -260,7 +260,7 @@ public final class SortedSetValue extends MemberTable {
         return copied ? 2 * entryBytes : entryBytes;
     }
 
-    /** Returns whether copying some members writes at most a number of bytes. */
+    /** Returns whether copying the selected members would write at most {@code bytesMax} bytes. */
     private boolean copyFits(List<Selection> parts, long bytesMax) {
         long bytes = 0;
         for (Selection part : parts) {
