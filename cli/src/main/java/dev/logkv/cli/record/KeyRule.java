@@ -84,11 +84,15 @@ public record KeyRule(List<String> columns, String separator, Map<String, Form> 
         var key = new StringBuilder();
         for (int i = 0; i < values.size(); i++) {
             String part = part(place, i, values.get(i));
-            if (i > 0 && part.contains(separator)) {
+            // The check includes the preceding separator: after "::", ":b" completes a second "::".
+            if (i > 0 && (separator + part).lastIndexOf(separator) > 0) {
                 throw BadRecordException.finalAt(
                         at(place, i),
-                        "'%s' contains '%s', which separates the columns of a key; choose another"
-                                        .formatted(Excerpt.of(part), separator)
+                        "'%s' %s '%s', which separates the columns of a key; choose another"
+                                        .formatted(
+                                                Excerpt.of(part),
+                                                part.contains(separator) ? "contains" : "overlaps",
+                                                separator)
                                 + " separator with --key-separator");
             }
             key.append(i == 0 ? "" : separator).append(part);

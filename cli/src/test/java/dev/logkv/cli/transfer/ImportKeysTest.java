@@ -137,6 +137,17 @@ class ImportKeysTest {
     }
 
     @Test
+    void separatorThatOverlapsALaterColumn_endsTheImport() throws IOException {
+        Cli.Result result =
+                importKeys(
+                        "from,to,guest\na:,b,Ada\na,:b,Bo\n", "from,to", "--key-separator", "::");
+
+        assertThat(result.exitCode()).isEqualTo(5);
+        assertThat(result.err()).contains("line 3, column 'to': ':b' overlaps '::'");
+        assertThat(guests()).containsExactly("a:::b Ada");
+    }
+
+    @Test
     void emptyKeySeparator_isRefused() throws IOException {
         Cli.Result result = importKeys(SEATS, "row,seat", "--key-separator", "");
 
