@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Reads the log of the teaching engine that LogKV grew from: consecutive big-endian entries without
- * checksums. The last entry of a key is its newest value.
+ * Reads the log of the Elixir LogKV: consecutive big-endian entries without checksums. The last
+ * entry of a key is its newest value.
  *
  * <pre>timestamp_ms u64 | key_size u16 | value_size u32 | key | value</pre>
  *

@@ -20,7 +20,7 @@ public enum RecordFormat {
     LDB_SCAN("ldb-scan"),
     /** The output of LMDB's mdb_dump; see {@link MdbRecords}. */
     MDB("mdb"),
-    /** The log of the teaching engine; see {@link ElixirLogRecords}. */
+    /** The log of the Elixir LogKV; see {@link ElixirLogRecords}. */
     ELIXIR_LOG("elixir-log");
 
     private final String label;

@@ -20,8 +20,8 @@ final class FileNames {
     static void complete(String begun, List<Candidate> candidates) {
         String directory = begun.substring(0, begun.lastIndexOf('/') + 1);
         boolean showsHidden = begun.startsWith(".", directory.length());
-        Path place = Path.of(directory.isEmpty() ? "." : HomeDirectory.expand(directory));
-        try (Stream<Path> files = Files.list(place)) {
+        String place = directory.isEmpty() ? "." : HomeDirectory.expand(directory);
+        try (Stream<Path> files = Files.list(Path.of(place))) {
             files.filter(file -> showsHidden || !name(file).startsWith("."))
                     .map(file -> candidate(directory, file))
                     .forEach(candidates::add);
