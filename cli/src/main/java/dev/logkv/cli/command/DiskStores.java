@@ -129,8 +129,8 @@ public final class DiskStores implements Stores {
     }
 
     /**
-     * Lets the engine detect an interrupted in-place repair, which leaves the store under other
-     * names.
+     * Throws if the directory is missing because an in-place repair renamed it and was then
+     * interrupted. The engine detects that case.
      */
     private static void askEngine(Path missing) {
         try {

@@ -67,8 +67,9 @@ final class BatchWriter {
     }
 
     /**
-     * Applies all batches. Operations after the last commit line form a batch too, except when
-     * replicating, where that batch may be truncated.
+     * Applies all batches. Operations after the last commit line are applied as a final batch. When
+     * replicating, they are discarded instead, because the input may have ended in the middle of a
+     * batch.
      *
      * @param onLine called after each line is read
      * @throws BadRecordException if a line is malformed; its batch was not applied, but all earlier

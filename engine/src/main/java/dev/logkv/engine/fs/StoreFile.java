@@ -23,7 +23,8 @@ public interface StoreFile extends AutoCloseable {
     /**
      * The size of the writes with which {@link #allocate} zeros a file. Linux caches each write in
      * one folio (a group of pages), and writes the whole folio back once a single byte has changed
-     * through a mapping. Smaller folios would need more page faults and system calls.
+     * through a mapping. The size is a compromise: larger folios would cause more write-back, and
+     * smaller folios would need more page faults and system calls.
      */
     int FOLIO_BYTES = 64 << 10;
 

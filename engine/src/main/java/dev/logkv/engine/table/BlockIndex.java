@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class BlockIndex {
 
     /**
-     * A verifying index keeps a checksum in memory for each small piece of its bytes. If the
-     * checksums do not fit, the piece size is shifted left by this many bits, at most twice.
+     * A {@linkplain #verifying verifying} index keeps a checksum in memory for each small piece of
+     * its bytes. If the memory budget has no room for that many checksums, the piece size is
+     * shifted left by this many bits, at most twice.
      */
     private static final int COARSER_BITS = 3;
 

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An atomic read-modify-write of one key: a put or delete that is computed from the key's current
- * value under the write lock. Nothing is written if the value stays unchanged. An instance serves
- * one write, and a retry recomputes the result.
+ * value under the write lock. Nothing is written if the rule returns its argument. An instance
+ * serves one write, and a retry recomputes the result.
  */
 public final class Update implements Mutation {
 

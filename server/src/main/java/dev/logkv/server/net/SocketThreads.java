@@ -50,8 +50,8 @@ public final class SocketThreads {
             group = new IoLoops(count - 1);
             for (var executor : group) {
                 var loop = (SupervisedLoop) executor;
-                // If an I/O thread runs out of memory, make the server's loop recover too, because
-                // it may have missed a connection event.
+                // An I/O thread that runs out of memory may fail to pass a connection
+                // event to the server's loop, so start that loop's recovery too.
                 loop.onShortage(((SupervisedLoop) server)::report);
                 ioThreads.put(loop, new IoThread(loop, server));
             }

@@ -81,7 +81,8 @@ public final class LoadedFiles {
     }
 
     /**
-     * Opens the directory of the load after a segment, or returns null if it is incomplete or gone.
+     * Opens the directory of the bulk load that followed the given log segment. Returns null if
+     * that directory is incomplete or was deleted.
      */
     public @Nullable Directory open(long segment) throws IOException {
         return isComplete(segment)

@@ -102,7 +102,10 @@ final class SearchOptions {
         return unit;
     }
 
-    /** Returns the index of the key that gets the result, or 0. */
+    /**
+     * Returns the position of the destination key in the command's arguments, or 0 if the result is
+     * not stored.
+     */
     int destination() {
         return destination;
     }
