@@ -37,9 +37,10 @@ final class WindowsArguments {
     /**
      * Returns the arguments that the user has typed.
      *
-     * @param args the arguments of {@code main}. The script passes no arguments, so if there are
-     *     any, this is a child process and the inherited variables are ignored
-     * @throws CommandFailure if an argument has been changed, or may have been
+     * @param args the arguments of {@code main}. {@code logkv.cmd} passes none, so any arguments
+     *     mean that another program started this process. The environment variables are then
+     *     ignored, because they may be inherited
+     * @throws CommandFailure if java.exe or cmd.exe may have altered an argument
      */
     static String[] restore(String[] args, Map<String, String> environment) {
         String line = environment.get(ARGUMENTS);
@@ -97,8 +98,8 @@ final class WindowsArguments {
     }
 
     /**
-     * Expands the file patterns of {@code import}, but not the values of its options. The command
-     * cannot expand them itself, because a {@link Path} on Windows cannot hold a wildcard.
+     * Expands the wildcards in the file arguments of {@code import}, but not in option values. The
+     * command cannot expand wildcards itself, because a {@link Path} on Windows cannot hold them.
      */
     private static List<String> withFiles(List<String> words) {
         var options = CommandSpec.forAnnotatedObject(new ImportCommand()).optionsMap();

@@ -19,8 +19,9 @@ public final class ShardRestore {
     private ShardRestore() {}
 
     /**
-     * Returns the shards to restore, or an empty list for a standalone store. The launcher supplies
-     * the cluster's jars only if the repository may have shards.
+     * Returns the shards to restore, or an empty list for a standalone store. Loads {@link
+     * ClusterBackups} only if the repository has shards, because the launcher may otherwise have
+     * omitted the cluster's jars.
      */
     public static List<Integer> shardsOf(Backup repository, @Nullable Instant time) {
         return repository.shards().isEmpty()

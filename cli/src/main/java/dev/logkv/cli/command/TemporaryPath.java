@@ -37,7 +37,8 @@ public final class TemporaryPath implements AutoCloseable {
         String random = Long.toHexString(ThreadLocalRandom.current().nextLong());
         var file = new TemporaryPath(other.resolveSibling(other.getFileName() + suffix + random));
         try {
-            // Create the file after the hook is registered, so that a signal cannot leak it.
+            // Create the file after the shutdown hook is registered, so that a signal cannot leave
+            // the file behind.
             Files.createFile(file.path);
         } catch (IOException e) {
             file.removeHook();
@@ -77,7 +78,8 @@ public final class TemporaryPath implements AutoCloseable {
                 | UncheckedIOException
                 | DirectoryIteratorException
                 | UnsupportedOperationException _) {
-            // Another process may be deleting them too, or the file system has no owners.
+            // Ignored: another process may be deleting the same directories, or the file system may
+            // not record file owners.
         }
     }
 

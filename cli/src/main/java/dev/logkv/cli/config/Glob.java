@@ -30,8 +30,8 @@ final class Glob {
                                     : List.of(parent.resolve(part)));
                 }
             }
-            // Only paths that certainly do not exist are dropped. An unreadable file may set the
-            // password, so it stays in the list, and reading it fails.
+            // Drop only paths that certainly do not exist. An unreadable file might contain the
+            // password setting, so it must cause an error later instead of being skipped.
             found = next.stream().filter(file -> !Files.notExists(file)).sorted().toList();
         }
         return found;

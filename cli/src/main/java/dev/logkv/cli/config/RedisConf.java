@@ -53,7 +53,8 @@ final class RedisConf {
                 throw CommandFailure.usage(origin + " must begin with --");
             }
             var words = new ArrayList<>(split(arguments.get(next++).substring(2), origin));
-            // A password may begin with hyphens.
+            // Treat the argument after --requirepass as its value even if it looks like an option,
+            // because a password can begin with hyphens.
             boolean takesAny = words.equals(List.of("requirepass"));
             while (next < arguments.size() && (takesAny || !arguments.get(next).startsWith("--"))) {
                 if (words.size() > 1 && arguments.get(next).matches("-|.*\\.conf")) {
@@ -102,8 +103,9 @@ final class RedisConf {
         }
         List<Path> files = Glob.expand(directory, name);
         if (files.isEmpty()) {
-            // Redis ignores an include without matches. Fail instead if it matches in the process's
-            // working directory: LogKV 0.4.0 read that file, and it may set the password.
+            // Redis ignores an include pattern that matches no file. Fail instead if the pattern
+            // matches a file in the process's working directory. LogKV 0.4.0 read such a file, so
+            // ignoring it could drop the server's password.
             if (!isIncluded
                     || exists(Path.of(""), name)
                     || !Glob.expand(Path.of(""), name).isEmpty()) {

@@ -203,7 +203,10 @@ final class BatchWriter {
         hasRedisKeys = false;
     }
 
-    /** Returns why the store is an incomplete copy after {@link #run}, or null. */
+    /**
+     * Returns why the store is an incomplete copy of the change feed's source after {@link #run}.
+     * Returns null if nothing is known to be missing, or if the input is not a change feed.
+     */
     @Nullable String incompleteness() {
         if (applied != null && alone instanceof BatchLine.Clear) {
             return "the input ends after the first line of a snapshot, which was not applied";

@@ -60,8 +60,8 @@ final class ScanCopy {
         boolean hasBuckets = databases.isAll() && from.isLogKV();
         List<byte[]> buckets = hasBuckets ? from.buckets() : List.of();
         List<byte[]> replaced = hasBuckets ? to.buckets() : List.of();
-        // A source whose only key is the health counter counts as empty, so that a new server
-        // cannot replace a target that has data.
+        // Do not count the key of --health-counter as data. Otherwise a new source server with only
+        // that key would not count as empty, and could replace the target's data.
         boolean hasKeys = keyCount > (databases.includes(0) && writes.counterValue() > 0 ? 1 : 0);
         boolean isOccupied =
                 migration.checkContent(

@@ -78,7 +78,10 @@ final class SourceWrites {
         return writes;
     }
 
-    /** Reads a master's counts, and repeats that if the health counter has changed meanwhile. */
+    /**
+     * Reads a master's call counts and the health counter. Retries if the health counter changes
+     * while the call counts are being read.
+     */
     private Counts counts(Endpoint master) {
         if (counter == null || !source.owner(counter).equals(master)) {
             return new Counts(inventory.calls(master), 0);
@@ -94,8 +97,9 @@ final class SourceWrites {
     }
 
     /**
-     * Returns the health counter's value, or 0 if there is none. Database 0 must be selected. A
-     * negative value is refused, because its expiry would look like increments.
+     * Returns the health counter's value, or 0 if there is no such key. Database 0 must be
+     * selected. Throws if the value is negative: if the key then expired, the rise to 0 would be
+     * mistaken for increments.
      */
     long counterValue() {
         Reply value = counter == null ? new Reply(null) : source.call(Request.of("GET", counter));

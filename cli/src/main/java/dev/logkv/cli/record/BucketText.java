@@ -317,7 +317,7 @@ public final class BucketText {
             return Arrays.equals(
                     codecs.values().encode(codecs.values().decode(stored), false), bytes);
         } catch (IllegalArgumentException | IllegalStateException e) {
-            // The stored value does not fit the codec but the expected value does, so they differ.
+            // The codec rejects the stored value but accepts the expected value, so they differ.
             return false;
         }
     }

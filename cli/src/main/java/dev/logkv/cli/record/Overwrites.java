@@ -116,11 +116,12 @@ public final class Overwrites {
             }
         }
 
-        /** Returns the value that a put of a key would overwrite, or null. */
+        /** Returns the value that a put of a key would overwrite, or null if the key is absent. */
         public byte @Nullable [] value(byte[] key) {
             Bucket bucket = bucketUnlessChanged(key);
             if (bucket != null) {
-                // Cache the entry, so that put() still finds its expiry if it expires in between.
+                // Cache the entry, so that put() still finds the expiry time even if the entry
+                // expires before put() is called.
                 pending.put(key, bucket.entry(key));
             }
             Entry entry = pending.get(key);

@@ -92,7 +92,10 @@ final class CacheTraining {
         }
     }
 
-    /** Returns the scale of the first attempt that succeeds, or throws the last one's failure. */
+    /**
+     * Repeats the training until an attempt succeeds, doubling the timeout factor each time, and
+     * returns the final factor. Throws if the attempt with {@link #SCALE_MAX} fails too.
+     */
     private static int repeat(Attempt attempt) throws IOException, InterruptedException {
         for (int scale = 1; ; scale *= 2) {
             try {
@@ -145,8 +148,8 @@ final class CacheTraining {
     }
 
     /**
-     * Runs the Raft warm-up (an election and some replication), and ignores its timeouts. They are
-     * short because that warm-up normally delays a node's start.
+     * Runs the Raft warm-up (an election and some replication), and continues if it times out. Its
+     * timeouts are short because, outside the training, a starting node waits for the warm-up.
      */
     private static void rehearse(Path directory) {
         try {

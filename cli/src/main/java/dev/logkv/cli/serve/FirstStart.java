@@ -93,7 +93,7 @@ final class FirstStart implements Closeable {
         channel.force(true);
     }
 
-    /** Renames the scratch directory, which holds a complete load, to the store. */
+    /** Renames the scratch directory to the store's path, once all of Redis's data is loaded. */
     void installScratch() throws IOException {
         Files.move(scratch(), store, ATOMIC_MOVE);
         Directories.sync(store.resolveSibling(""));

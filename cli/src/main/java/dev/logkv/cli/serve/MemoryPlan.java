@@ -35,7 +35,10 @@ record MemoryPlan(
      */
     private static final long PAGE_CACHE_BYTES_MIN = 24 * MIB;
 
-    /** The server limits unread replies, which are in direct buffers, to 1/4 of the heap size. */
+    /**
+     * The heap size divided by this number is the server's limit for replies that clients have not
+     * read yet. These replies are in direct buffers, outside the heap.
+     */
     private static final int REPLIES_PART_OF_HEAP = 4;
 
     /**

@@ -12,7 +12,10 @@ import java.nio.file.Path;
  * from the process's memory, so they are overwritten there. The JVM has its own copy.
  */
 final class ProcessTitle {
-    /** The index of {@code arg_start} among the fields that follow the name in {@code stat}. */
+    /**
+     * The position of {@code arg_start}, the memory address of the arguments, among the fields that
+     * follow the process name in {@code /proc/self/stat}.
+     */
     private static final int ARGUMENTS_ADDRESS = 45;
 
     private ProcessTitle() {}

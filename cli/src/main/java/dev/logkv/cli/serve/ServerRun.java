@@ -183,7 +183,7 @@ final class ServerRun {
                 server.awaitClose(); // throws if the server has failed
                 return;
             }
-            // The server is a resource of this try too, so that it closes before its store.
+            // List the server as the last resource, so that it is closed before its store.
             try (Stores.Session session = openStore();
                     var _ = firstStart.watch(session.db());
                     server) {
@@ -206,7 +206,10 @@ final class ServerRun {
         }
     }
 
-    /** Interrupts a load when its server ends: after a signal, a {@code SHUTDOWN} or a failure. */
+    /**
+     * Arranges to interrupt the loading of Redis's files if the server stops, whether because of a
+     * signal, a {@code SHUTDOWN} or a failure.
+     */
     private static void interruptAtTheEnd(LogKVServer server, Streams streams) {
         Executor thread = task -> Thread.ofPlatform().daemon().name("logkv-end").start(task);
         var _ =

@@ -37,8 +37,8 @@ final class StartupRestore implements ProgressListener {
         Backup repository =
                 given.withProgress(new StartupRestore())
                         .allowingLoss(BackupText.LOSS_MAX, ServerLog::warn);
-        // If the store exists, do not read the repository: a restart must work while it is
-        // unreachable.
+        // If the store exists, do not read the repository: a restart must work even while the
+        // repository is unreachable.
         boolean hasStore = DiskStores.holdsFinishedStore(directory);
         if (!hasStore
                 && ShardRestore.shardsOf(repository, null).stream()

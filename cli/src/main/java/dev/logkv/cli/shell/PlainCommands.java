@@ -40,8 +40,9 @@ final class PlainCommands {
     }
 
     /**
-     * Runs a command and returns its exit code, or {@link #NOT_PLAIN} if the caller must run it
-     * through picocli. That includes failures, which the full command then reports.
+     * Runs a command and returns its exit code, or {@link #NOT_PLAIN} if the caller must run the
+     * command through picocli. A failure also returns {@code NOT_PLAIN}, so that the run through
+     * picocli reports the error.
      */
     int run(List<String> words) {
         int exitCode = runIfPlain(words);

@@ -22,7 +22,7 @@ public final class Activity {
     /** The ticks since the last activity, up to {@link #TICKS_UNTIL_IDLE}. */
     private volatile int quietTicks;
 
-    /** The latch on which the tasks wait while the node is idle. Activity opens it. */
+    /** The latch on which the tasks wait while the node is idle. {@link #record} releases them. */
     private volatile CountDownLatch active = new CountDownLatch(0);
 
     /**

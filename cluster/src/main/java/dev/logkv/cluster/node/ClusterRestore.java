@@ -79,8 +79,8 @@ final class ClusterRestore {
     private final List<Integer> foreign = new ArrayList<>();
 
     /**
-     * Why a shard could not be restored, or null. It is reported only if slots turn out to be
-     * missing.
+     * Why a shard could not be restored, or null if there was no such failure. The reason is
+     * reported only if some slots end up without a store.
      */
     private @Nullable String uncovered;
 
@@ -126,8 +126,9 @@ final class ClusterRestore {
     }
 
     /**
-     * Marks the stores that an interrupted run has left as unfinished restores. The engine then
-     * reuses their files instead of downloading them again.
+     * Marks each store that an interrupted run left in the staging directory. The mark tells the
+     * engine that the store's restore is unfinished, so the engine reuses the store's files instead
+     * of downloading them again.
      */
     private void reopenStaging() throws IOException {
         DurableFiles.deleteRecursively(staging.resolve("shards"));
@@ -177,7 +178,8 @@ final class ClusterRestore {
                 foreign.add(shard);
                 DurableFiles.deleteRecursively(part.restored.store());
             } else if (part.state.number() == shard) {
-                // Another number means that the store is still a copy of its parent shard.
+                // Use the store only if it records this shard's number. A store with another number
+                // is still a copy of the parent shard, from which this shard was split.
                 parts.put(shard, part);
             }
         } catch (IllegalArgumentException e) {
@@ -193,8 +195,9 @@ final class ClusterRestore {
     }
 
     /**
-     * If slots are still missing, restores the newest backup of a shard that the given cluster
-     * wrote.
+     * Restores a shard from an older backup, because its latest backup belongs to another cluster.
+     * Uses the newest backup written by {@code cluster}. Omits the shard with a warning if no such
+     * backup is found, or if all slots already have a store.
      */
     private void addEarlier(int shard, UUID cluster) throws IOException {
         Backup source = repository.shard(shard);

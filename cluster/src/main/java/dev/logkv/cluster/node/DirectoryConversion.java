@@ -224,7 +224,11 @@ final class DirectoryConversion {
         return names.size();
     }
 
-    /** Creates all stores atomically, so that a missing shard always means missing data. */
+    /**
+     * Creates an empty store for each shard, and returns the number of shards. One rename makes all
+     * stores appear together, so a missing shard always means lost data, never an interrupted
+     * creation.
+     */
     private int createShards(int shards) throws IOException {
         Path unfinished = directory.resolve(SHARDS + UNFINISHED);
         DurableFiles.deleteTree(unfinished);

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides from their metadata whether the backups of shards add up to one cluster. {@link
- * ClusterRestore} does the restoring.
+ * Reads the metadata of the shards' backups to decide whether they form one complete cluster.
+ * {@link ClusterRestore} does the restoring.
  */
 public final class ShardSurvey implements ClusterBackups {
     /** For {@link java.util.ServiceLoader}. */
@@ -107,8 +107,9 @@ public final class ShardSurvey implements ClusterBackups {
     }
 
     /**
-     * Omits the shards that need another key. Shard 0 is always in use, so a wrong key for it must
-     * fail.
+     * Returns the repository's shard numbers, without the shards whose backups need another
+     * encryption key. Shard 0 is never omitted: every cluster needs it, so a wrong key for shard 0
+     * must cause a failure.
      */
     private static List<Integer> readableShards(Backup repository) {
         return repository.shards().stream()
@@ -116,7 +117,11 @@ public final class ShardSurvey implements ClusterBackups {
                 .toList();
     }
 
-    /** Returns the latest time that a repository covers, up to a limit. */
+    /**
+     * Returns the latest time to which a repository can restore, but no later than {@code limit} if
+     * a limit is given. Returns {@link Instant#MIN} if there is no such time, and {@link
+     * Instant#MAX} if all backups are corrupt.
+     */
     static Instant lastUse(Backup backup, @Nullable Instant limit) {
         if (backup.isEmpty()) {
             return Instant.MIN;

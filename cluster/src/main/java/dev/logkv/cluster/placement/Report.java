@@ -156,8 +156,8 @@ public record Report(
     }
 
     /**
-     * Returns whether the node's state has changed since an earlier report. The readings of its
-     * clock and its disk are ignored, because they vary on an idle node too.
+     * Returns whether the node's state has changed since an earlier report. Clock and disk
+     * measurements are ignored, because they vary on an idle node too.
      */
     boolean differsFrom(Report earlier) {
         return run != earlier.run

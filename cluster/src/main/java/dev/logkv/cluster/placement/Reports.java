@@ -132,7 +132,7 @@ public final class Reports {
                                         && !report.details().unreached().contains(id));
     }
 
-    /** Returns the last fsync latency that a node has reported, or 0. */
+    /** Returns the last fsync latency that a node has reported, or 0 if it has reported none. */
     public long fsyncMillis(String id) {
         Report report = last(id);
         return report == null ? 0 : report.details().fsyncMillis();

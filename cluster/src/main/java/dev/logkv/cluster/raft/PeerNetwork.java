@@ -103,7 +103,10 @@ public final class PeerNetwork implements Closeable {
         }
     }
 
-    /** Serves a request. It may block, and refuses with an {@link IllegalStateException}. */
+    /**
+     * Serves a request from another node. A handler is allowed to block. To refuse the request, it
+     * throws an {@link IllegalStateException}.
+     */
     public interface Handler {
         void handle(Decoder request, Encoder reply) throws IOException;
     }
@@ -196,7 +199,8 @@ public final class PeerNetwork implements Closeable {
 
     /**
      * Sends a {@link Method#TERM} request on the {@link PeerStream} to a Raft address, and never
-     * throws. It has no timeout, and neither its handler nor the result's dependents may block.
+     * throws. The request has no timeout. Its handler and any callbacks on the returned future must
+     * not block, because they run on network threads.
      */
     public CompletableFuture<Decoder> stream(String address, Encoder request) {
         try {
@@ -347,7 +351,10 @@ public final class PeerNetwork implements Closeable {
                 .build();
     }
 
-    /** A message that writes itself, which saves gRPC a copy through a new buffer of 8 KiB. */
+    /**
+     * A message that writes its bytes directly to gRPC's output stream. gRPC would otherwise copy
+     * them through a new buffer of 8 KiB.
+     */
     private static final class Message extends ByteArrayInputStream implements Drainable {
         Message(byte[] bytes) {
             super(bytes);

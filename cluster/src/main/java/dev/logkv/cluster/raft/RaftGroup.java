@@ -72,8 +72,8 @@ public final class RaftGroup {
     private final Caller caller;
 
     /**
-     * The longest timeout replaced since the election timer was last restarted. The timer may still
-     * be sleeping for that long.
+     * The longest former election timeout since the election timer was last restarted. Changing the
+     * timeout does not wake the timer, so the timer may still be sleeping for this long.
      */
     private final AtomicLong timerMillisMax = new AtomicLong();
 
@@ -276,7 +276,10 @@ public final class RaftGroup {
                 .ifPresent(appender -> ((Appender) appender).hurry(index));
     }
 
-    /** Changes the voters, if they are still the expected ones. The result says whether it did. */
+    /**
+     * Replaces the group's voters with {@code voters}, if the current voters are {@code expected}.
+     * The future yields true if the change succeeded.
+     */
     public CompletableFuture<Boolean> reconfigure(List<Voter> expected, List<Voter> voters) {
         var arguments =
                 SetConfigurationRequest.Arguments.newBuilder()
@@ -290,7 +293,7 @@ public final class RaftGroup {
                 .thenApply(RaftClientReply::isSuccess);
     }
 
-    /** Asks a follower to take over. The result says whether it has. */
+    /** Asks a follower to take over as leader. The future yields true if the transfer succeeded. */
     public CompletableFuture<Boolean> transferLeadership(String successor, long timeoutMillis) {
         var request =
                 new TransferLeadershipRequest(
@@ -369,8 +372,8 @@ public final class RaftGroup {
     }
 
     /**
-     * Deletes the log's closed segments up to a durable index. The files are deleted in the
-     * background.
+     * Deletes the log's closed segments up to {@code index}. The state machine must be durable up
+     * to that log index. The files are deleted in the background.
      */
     public CompletableFuture<?> purge(long index) {
         return division.getRaftLog().purge(index);

@@ -94,9 +94,9 @@ public final class LocalShard {
     private int attempts;
 
     /**
-     * Set when the leader confirms that this replica, which has no Raft files, is not a voter: the
-     * applied index of the snapshot that the leader then offered. It is -1 without a confirmation.
-     * See {@link #isCleared}.
+     * The applied index of the snapshot that the leader offered when it confirmed that this replica
+     * is not a voter, or -1 without such a confirmation. Only a replica without Raft files needs
+     * the confirmation; see {@link #isCleared}.
      */
     private long clearedIndex = -1;
 
@@ -161,8 +161,9 @@ public final class LocalShard {
     }
 
     /**
-     * Returns whether this replica may own a hash slot: it needs no snapshot, and either its slot
-     * range contains the slot or it has not been opened yet.
+     * Returns whether this replica might own a hash slot. Returns false if the replica needs a
+     * snapshot. Otherwise returns true if the replica is not open yet, or if its slot range
+     * contains the slot.
      */
     public boolean mayHave(int slot) {
         ShardReplica replica = replica();
@@ -249,7 +250,7 @@ public final class LocalShard {
             } else if (current == null) {
                 replaceStore(raft.exists() ? raft.indexMin() : clearedIndex);
             } else if (!current.replica().group().isAlive()) {
-                stop(); // Ratis closes a group when it learns that it was removed
+                stop(); // Ratis has closed the group, as it does for a removed member
                 return RETRY_MILLIS;
             } else {
                 maintain(current);

@@ -62,7 +62,7 @@ public final class ReplicaStore implements AutoCloseable {
     private static final byte[] SPLIT_KEY = key("split");
     private static final byte[] LEFTOVERS_KEY = key(Leftovers.KEY);
 
-    /** An upper bound of the sequence numbers that the creation of a bucket takes. */
+    /** The maximum number of sequence numbers that the store uses to create one bucket. */
     private static final int CREATION_SEQUENCES = 4;
 
     private static final int REWIND_BATCH_KEYS = 256;
@@ -223,7 +223,10 @@ public final class ReplicaStore implements AutoCloseable {
         leftovers = left;
     }
 
-    /** Returns the applied record of any store, or null if it was never a replica. */
+    /**
+     * Returns the {@link Applied} record of the given store, or null if the store was never a
+     * replica.
+     */
     public static Applied.@Nullable Stored stored(LogKV store) {
         byte[] bytes = read(store, APPLIED_KEY);
         return bytes == null ? null : Applied.Stored.decode(bytes);
@@ -246,7 +249,10 @@ public final class ReplicaStore implements AutoCloseable {
                                 new Decoder(split, "the time of a split").getLong()));
     }
 
-    /** Returns the placement in any store, or null if it was never a replica of shard 0. */
+    /**
+     * Returns the cluster's {@link Placement} as saved in the given store, or null if the store was
+     * never a replica of shard 0.
+     */
     public static @Nullable Placement placement(LogKV store) {
         byte[] bytes = read(store, PLACEMENT_KEY);
         return bytes == null ? null : Placement.decode(bytes);
