@@ -215,7 +215,7 @@ public final class Migration<V> {
         return converter.keys;
     }
 
-    /** Returns the number of the migration that this step follows, or 0. */
+    /** Returns the number of the previous migration, or 0 if this migration is the first. */
     public int predecessor() {
         return predecessor;
     }

@@ -59,7 +59,8 @@ public final class ShardReplica implements Replica {
     public static final long HEAP_BYTES = 16 << 20;
 
     /**
-     * A store with a disk limit reports its free space only once that is at most 1/32 of the limit.
+     * The divisor that defines a nearly full store. A store with a disk limit reports its real free
+     * space to other nodes only when at most 1/32 of the limit is free.
      */
     private static final int LOW_HEADROOM_PART = 32;
 
@@ -358,7 +359,11 @@ public final class ShardReplica implements Replica {
         return suspension != null;
     }
 
-    /** Returns the latest configuration. It is stable only once this replica has applied it. */
+    /**
+     * Returns the Raft group's latest configuration (its voters). The result is marked as stable
+     * only if this replica has applied the configuration, and it is not a joint configuration of
+     * old and new voters.
+     */
     public Report.Configuration configuration() {
         RaftGroup.Configuration latest = group.configuration();
         return new Report.Configuration(
@@ -367,7 +372,7 @@ public final class ShardReplica implements Replica {
                 latest.voters().stream().map(Voter::id).sorted().toList());
     }
 
-    /** Returns the size of all entries that were applied since the start. */
+    /** Returns the total size of the Raft log entries applied since this replica started. */
     long appliedBytes() {
         return machine.appliedBytes();
     }
@@ -394,8 +399,9 @@ public final class ShardReplica implements Replica {
 
     /**
      * Returns the headroom (disk space left for writes) to report to other nodes. A store with a
-     * disk limit reports {@link Long#MAX_VALUE} until it is nearly full. Its headroom is always
-     * small, which should neither cause warnings nor move replicas to other nodes.
+     * disk limit reports {@link Long#MAX_VALUE} until it is nearly full. The limit keeps the real
+     * headroom small, so reporting that value would cause needless warnings and move replicas to
+     * other nodes.
      */
     long reportedHeadroomBytes() {
         long bound = store().diskBytesMax();
@@ -406,9 +412,10 @@ public final class ShardReplica implements Replica {
     }
 
     /**
-     * Returns the disk space left for writes to the local store. For a store with a disk limit,
-     * adds {@link #RESERVE_BYTES} to cancel the callers' subtraction, because the Raft log then has
-     * a separate {@link DiskShare}.
+     * Returns the disk space left for writes to the local store. Callers subtract {@link
+     * #RESERVE_BYTES} from the result. A store with a disk limit needs no such reserve, because its
+     * Raft log has a separate {@link DiskShare}, so this method adds the same amount for that
+     * store.
      */
     private long ownHeadroomBytes() {
         long bytes = store().headroomBytes();

@@ -204,7 +204,7 @@ final class BackupFollower implements AutoCloseable {
         return backup.log().stream().mapToLong(part -> part.file().bytes()).sum();
     }
 
-    /** Returns whether the last new backup has failed. */
+    /** Returns whether the latest attempt to make a new backup failed. */
     boolean isBackupOwed() {
         return isBackupOwed;
     }
@@ -255,7 +255,10 @@ final class BackupFollower implements AutoCloseable {
         return repository.objects().isLocal();
     }
 
-    /** Returns the time up to which the store has all writes. */
+    /**
+     * Returns the time up to which the store has all writes: the current time, minus the
+     * replication lag if the store is a cluster replica.
+     */
     private long currentMillis() {
         ShardRole role = places.role();
         return clock.millis() - (role == null ? 0 : role.replica().staleness().toMillis());
@@ -335,8 +338,9 @@ final class BackupFollower implements AutoCloseable {
         StoredBackup longer;
         try {
             present.checkPath(places.fileSystem(), store);
-            // Backup.follow, which has no retention, records the time of every cycle in a local
-            // repository, so that each of those times can be restored.
+            // A null retention means that the caller is Backup.follow. If its repository is local,
+            // record the time of every cycle, so that the store can be restored to each of those
+            // times.
             boolean recordsTime = isLast || (schedule.retention == null && isLocal());
             longer = present.copy(began, isLast, recordsTime);
         } catch (ObjectStore.Failure outage) {
@@ -519,7 +523,8 @@ final class BackupFollower implements AutoCloseable {
                 open.close();
             }
         } catch (OutOfMemoryError e) {
-            // Keep the tail, so that resume, which follows every failure, can retry the close.
+            // Keep the reference to the LogTail so that closing it can be retried. resume() runs
+            // after every failure and does that.
             tail = open;
             throw e;
         }

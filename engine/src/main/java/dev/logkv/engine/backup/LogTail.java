@@ -30,7 +30,10 @@ final class LogTail implements AutoCloseable {
     /** The distance in bytes from a record's checksum to its operations. */
     private static final int CHECKSUM_BEFORE = 20;
 
-    /** The minimum idle time before a bulk load that justifies an extra backup, in milliseconds. */
+    /**
+     * The idle time before a bulk load, in milliseconds, above which {@link #copyToLoad} commits
+     * the backup even without new records. That commit makes the idle period restorable.
+     */
     private static final long IDLE_MILLIS = 60_000;
 
     /**
@@ -93,9 +96,10 @@ final class LogTail implements AutoCloseable {
     }
 
     /**
-     * Opens a store's log at the end of a backup.
+     * Opens a store's log for tailing, from the position at which the backup's copy of the log
+     * ends.
      *
-     * @return null if the store no longer has the log from there
+     * @return null if the store no longer has the log from that position
      */
     static @Nullable LogTail open(
             FileSystem fileSystem, Path store, Repository repository, StoredBackup backup)
@@ -216,8 +220,8 @@ final class LogTail implements AutoCloseable {
      */
     private StoredBackup write(boolean isLonger, long nowMillis, boolean recordsTime)
             throws IOException {
-        // A batch that is written but not yet durable is not in the backup, so stop before its
-        // time.
+        // The backup lacks any batch that is written but not yet durable, so it is complete only
+        // until just before the timestamp of the first such batch.
         long knownMillis = Math.min(nowMillis, batches.nextMillis() - 1);
         List<String> feeds = LostFeeds.namesIn(store);
         if (isLonger
@@ -246,7 +250,10 @@ final class LogTail implements AutoCloseable {
         }
     }
 
-    /** Copies the newly read log, and returns the backup's updated parts. */
+    /**
+     * Copies the newly read log records to the repository, and returns the backup's updated list of
+     * log parts. A part is the copied portion of one log segment.
+     */
     private List<StoredPart> parts() throws IOException {
         List<StoredPart> parts = new ArrayList<>(backup.parts());
         long end = batches.position().segment();

@@ -39,7 +39,9 @@ public final class MergingCursor implements EntryCursor {
 
     private int size;
 
-    /** The heap index of the second source, 1 or 2; 0 if unknown. */
+    /**
+     * The heap index (1 or 2) of the source that sorts next after the top source, or 0 if unknown.
+     */
     private int second;
 
     private boolean started;

@@ -53,9 +53,10 @@ public final class FeedHold {
     }
 
     /**
-     * Advances the hold past operations that consumers do not see. This is not an acknowledgement,
-     * and the consumer may resume from an earlier position, so a segment is released only once the
-     * last acknowledgement is half as old as the retention time.
+     * Advances the hold past operations that the feed does not deliver to consumers. This is not an
+     * acknowledgement, so the consumer can still resume from an earlier position. The hold
+     * therefore moves to a later segment, which releases the earlier segments, only once half of
+     * the retention time has passed since the last acknowledgement.
      */
     public void skipTo(LogPosition position, long nowMillis) throws IOException {
         if (position.segment() == hold.from().segment()

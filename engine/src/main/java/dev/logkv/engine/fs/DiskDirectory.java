@@ -317,8 +317,9 @@ final class DiskDirectory implements Directory {
         try {
             writer = await(RangeLocks.rangeOf(WRITER, inode), Mode.EXCLUSIVE, WRITER_ATTEMPTS);
         } catch (IOException e) {
-            // The disk is full, so continue without the named lock. Readers create its file
-            // themselves, and detect the writer from the holder recorded in the LOCK file.
+            // Assume that the disk is too full to create the file for named locks, and continue
+            // without the WRITER lock. Readers create that file themselves, and detect the writer
+            // from the holder recorded in the LOCK file.
         }
     }
 

@@ -47,7 +47,12 @@ final class BucketAccess<K, V> {
      */
     private boolean isEnlisted;
 
-    /** Creates an access through a snapshot, through a batch or transaction, or through neither. */
+    /**
+     * Creates the access path of a view. If both {@code snapshot} and {@code batch} are null, the
+     * view uses the store's current state.
+     *
+     * @param batch a batch, a {@link Transaction}, or null
+     */
     BucketAccess(
             IndexLifecycle lifecycle,
             RecordCodecs<K, V> codecs,

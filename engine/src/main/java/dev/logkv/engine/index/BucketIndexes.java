@@ -180,7 +180,7 @@ final class BucketIndexes {
                 bucket.write(batch -> bucket.putRow(batch, index.name(), row));
                 layout = layout.with(new ActiveIndex(declared, row));
             } else {
-                // no warning in a migration, where keys may change
+                // Do not warn in a migration's dry run, where index keys are expected to change.
                 if (!declared.codecs().isTrial()) {
                     host.warn(
                             declared

@@ -124,7 +124,7 @@ public record History(List<CodecRow> schemas, int migration, @Nullable Run run) 
         return schemas.stream().map(CodecRow::plain).anyMatch(schema.plain()::equals);
     }
 
-    /** Returns this history with another current schema. */
+    /** Returns a copy of this history in which the given schema is the current (last) schema. */
     History with(CodecRow schema) {
         var all = new ArrayList<>(schemas);
         all.removeAll(List.of(schema, schema.bare()));

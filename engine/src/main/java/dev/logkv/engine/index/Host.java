@@ -135,7 +135,10 @@ public interface Host {
     /** Returns the exception that ends a transaction early if it can no longer commit. */
     LogKVException.Conflict conflict(Transaction transaction, String message);
 
-    /** Runs an operation in which the expiry of a value that is read causes no conflict. */
+    /**
+     * Runs an operation within a transaction. If a value that the operation reads expires before
+     * the commit, that expiry does not make the transaction conflict.
+     */
     <R extends @Nullable Object> R ignoringExpiry(Transaction transaction, Supplier<R> operation);
 
     /**

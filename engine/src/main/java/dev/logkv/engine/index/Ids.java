@@ -150,7 +150,8 @@ final class Ids implements KeyObserver {
     private synchronized void reserve(WriteKind cause) {
         try {
             load();
-            readRow(); // an import may have raised the row
+            // Reread the id row, because an import may have stored a higher value in it.
+            readRow();
         } catch (LogKVException.Corruption e) {
             return; // a corrupt table must not prevent a deletion; next() still reports it
         }
@@ -168,7 +169,8 @@ final class Ids implements KeyObserver {
         if (hasIntegerKeys()) {
             try (Cursor keys = records.scan(isDescending ? Range.all() : Range.all().reversed())) {
                 while (keys.next()) {
-                    if (keys.key().length == keyBytes) { // untyped writes can store other lengths
+                    // Skip keys of other lengths, which only untyped writes can have stored.
+                    if (keys.key().length == keyBytes) {
                         raise(greatest, number(keys.key()));
                         break;
                     }

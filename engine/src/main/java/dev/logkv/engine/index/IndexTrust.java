@@ -74,13 +74,16 @@ final class IndexTrust {
     }
 
     private void accept(IndexRow row) {
-        if (row.id() > acceptedId.get()) { // never go back: a snapshot may see an older index
+        // Never lower acceptedId: a snapshot can see an earlier build of the index, with a lower
+        // id.
+        if (row.id() > acceptedId.get()) {
             acceptedId.accumulateAndGet(row.id(), Math::max);
         }
     }
 
     /**
-     * Returns the index of a layout if it is built and accepted, otherwise null. It does no I/O.
+     * Returns the layout's index with the declared name, or null if that index is absent, not built
+     * or not accepted. Does no I/O.
      */
     @Nullable ActiveIndex ifAccepted(Layout layout) {
         ActiveIndex active = layout.find(declared.name());
@@ -113,8 +116,9 @@ final class IndexTrust {
         IndexRow row = active.row();
         long token = host.token();
         if (IndexPolicy.decide(declared, row, token, evidence(row, given)) != Action.KEEP) {
-            // For a transaction, only the current state can be compared. That result holds for the
-            // transaction's state only if the token shows that no write bypassed the index.
+            // A transaction supplies no snapshot, so the comparison reads the store's current
+            // state. The result also holds for the transaction's older state only if no write has
+            // bypassed the index, which a matching token proves.
             String problem =
                     given != null || row.hasToken(token)
                             ? compare(active, given)

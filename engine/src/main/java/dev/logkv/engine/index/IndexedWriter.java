@@ -220,7 +220,9 @@ final class IndexedWriter {
      */
     private void release(ActiveIndex active, byte[] term, byte[] key, List<Write> writes) {
         if (!active.declared().fits(term, key)) {
-            return; // an oversized entry was never stored: the build fails on it
+            // There is nothing to delete: an entry whose key is too long cannot have been stored,
+            // because an index build fails on such an entry.
+            return;
         }
         byte[] entryKey = active.declared().entryKey(active.prefix(), term, key);
         if (!active.declared().index().isUnique()

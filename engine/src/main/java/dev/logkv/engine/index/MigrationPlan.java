@@ -50,9 +50,10 @@ final class MigrationPlan<K, V> {
     }
 
     /**
-     * Refuses a step that does not fit its successor, or the current codecs if it is the last.
-     * Every open compares the numbers and schemas of all steps. A mismatch that only decoding
-     * reveals is left to the dry run, {@code MigrationTrial}.
+     * Throws if a step is incompatible with the next step or, for the last step, with the current
+     * codecs. This check runs whenever the bucket is opened, and compares migration numbers and
+     * schemas. A mismatch that only decoding reveals is left to the dry run, {@code
+     * MigrationTrial}.
      */
     private void checkStep(Migration<?> step, @Nullable Migration<?> next) {
         Codec<?> written = step.newCodec();

@@ -99,8 +99,9 @@ final class Migrator<K, V> {
         } finally {
             bucket.reload();
         }
-        // A run begun by LogKV release 0cce96be may have skipped a migration. Such a run is
-        // finished with only a warning, because no release can read a half-converted bucket.
+        // If LogKV release 0cce96be began this rewrite, it may have skipped a migration. Warn about
+        // that instead of refusing to finish the rewrite, because no release can read a half-
+        // converted bucket.
         Entry first = bucket.writable().first();
         String skipped = first == null ? null : plan.skipped(conversion, first.value());
         if (skipped != null) {

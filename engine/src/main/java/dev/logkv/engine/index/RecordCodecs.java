@@ -158,7 +158,10 @@ final class RecordCodecs<K, V> {
         }
     }
 
-    /** Returns the exception for an open that cannot read or migrate a record. */
+    /**
+     * Returns the exception that refuses to open the bucket because a record cannot be read or
+     * migrated.
+     */
     IllegalArgumentException refusal(
             String verb, byte[] key, boolean isFirst, String detail, RuntimeException cause) {
         return new IllegalArgumentException(
@@ -222,7 +225,9 @@ final class RecordCodecs<K, V> {
     private V resolved(byte[] known, Resolution resolution) {
         V value = values.decode(known);
         if (resolution.hasUnknown() && !mayHaveUnknown) {
-            mayHaveUnknown = true; // imported records may have schemas that the history lacks
+            // The bucket's history does not always reveal unknown components: an imported record
+            // can have a schema that the history lacks.
+            mayHaveUnknown = true;
         }
         return value;
     }

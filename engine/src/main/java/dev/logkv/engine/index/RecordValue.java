@@ -43,7 +43,9 @@ final class RecordValue {
         return value == null ? List.of() : index.terms(value);
     }
 
-    @SuppressWarnings("ReferenceEquality") // other codecs may decode to another class
+    // The cached value is reused only for the same codecs object, because other codecs could decode
+    // the bytes to a different class.
+    @SuppressWarnings("ReferenceEquality")
     private @Nullable Object decode(IndexDeclaration index) {
         if (decoded == null || codecs != index.codecs()) {
             decoded = index.codecs().decodeConverted(key, bytes);

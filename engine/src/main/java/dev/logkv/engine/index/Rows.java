@@ -128,8 +128,9 @@ public final class Rows {
     }
 
     /**
-     * Returns the end of {@link IndexRow#keys}: a hash that changes with the codecs and with each
-     * migration.
+     * Returns the fingerprint of an index's codecs: {@code #} and a hash of the value schema, the
+     * index key schema and the migration number. It is stored as the suffix of {@link
+     * IndexRow#keys}.
      */
     static String fingerprint(String values, Schema terms, int migration) {
         byte[] text = (values + " " + terms).getBytes(StandardCharsets.UTF_8);

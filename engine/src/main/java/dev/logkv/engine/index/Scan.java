@@ -226,7 +226,10 @@ final class Scan<K, V> implements AutoCloseable {
         return new Hit(entryKey, declared.recordKey(entryKey, cursor.value()), cursor.expiry());
     }
 
-    /** Decodes the record of the current entry, and returns whether it still has this entry. */
+    /**
+     * Decodes the record that the current index entry points to, and returns whether the record
+     * still matches that entry.
+     */
     private boolean follow(IndexDeclaration declared) {
         Hit hit = hits.get(current);
         if (stored.get(current) != null) {

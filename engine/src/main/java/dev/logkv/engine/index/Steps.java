@@ -103,7 +103,10 @@ final class Steps {
         }
     }
 
-    /** Runs a step, and returns the key at which the next one starts, or null. */
+    /**
+     * Runs one attempt of a step. Returns the key at which the next step starts, or null if no
+     * records remain.
+     */
     private byte @Nullable [] attempt(Work work, Transaction transaction, Range rest) {
         host.enterPass();
         stepRecords = Math.max(1, stepRecords / 2);
