@@ -67,7 +67,10 @@ public final class StoredIndex {
         return Schema.parse(row.keys().split("#", 2)[0]);
     }
 
-    /** Returns whether no write has bypassed the index, given the store's token. */
+    /**
+     * Returns whether the index is marked with the store's {@linkplain Host#token token}, which
+     * means that no write has bypassed the index.
+     */
     public boolean hasToken(long token) {
         return row.hasToken(token);
     }

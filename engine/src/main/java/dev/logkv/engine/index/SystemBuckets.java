@@ -36,7 +36,9 @@ final class SystemBuckets {
         this.host = host;
     }
 
-    /** Creates or opens the bucket of the rows. Calls must not overlap. */
+    /**
+     * Creates or opens the internal bucket that holds the metadata rows. Calls must not overlap.
+     */
     void open() {
         if (types == null) {
             Bucket rows = internal(Rows.TYPES);

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class TypedBucketOpener<K, V> {
 
     /**
-     * The records to decode in checks that run at every open, where a full scan would be too slow.
+     * The range of records that a check decodes if it runs every time the bucket is opened. A full
+     * scan would be too slow for such a check.
      */
     private static final Range SAMPLE = Range.all().limit(16);
 

@@ -82,7 +82,10 @@ public final class TypedBuckets {
         return system.revoke(records.name());
     }
 
-    /** Rebuilds a bucket's indexes, after an untyped write has raced with their declaration. */
+    /**
+     * Rebuilds a bucket's indexes. Called if they were declared while an untyped write, which does
+     * not update indexes, was in progress.
+     */
     public void bypassed(String name) {
         IndexLifecycle lifecycle = open.get(name);
         if (lifecycle != null) {
@@ -103,8 +106,8 @@ public final class TypedBuckets {
         }
         IndexLifecycle lifecycle = open.get(name);
         synchronized (lifecycle == null ? this : lifecycle.bucket) {
-            // Mark the indexes as untrusted first. After a crash during the drop, a new bucket of
-            // this name could inherit them.
+            // Mark the indexes as stale first. If a crash interrupts the drop, the indexes remain,
+            // and a new bucket of the same name must not trust them.
             system.revoke(name);
             boolean existed = drop.getAsBoolean();
             if (lifecycle != null) {

@@ -183,8 +183,8 @@ public final class Loads {
     /**
      * Installs a load. If the store's sequence number has reached the load's, gives the load a
      * higher number and retries. No other load is installed meanwhile, so only ordinary writes can
-     * overtake the load again. The lead doubles with each retry, so the loop ends at any write
-     * rate.
+     * overtake the load again. The load's lead over the store's sequence number doubles with each
+     * retry, so the loop ends at any write rate.
      */
     private void installNext(LoadTables tables, Runnable before) throws IOException {
         for (long lead = AHEAD; !tryInstall(tables, before); lead *= 2) {

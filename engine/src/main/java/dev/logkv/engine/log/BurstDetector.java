@@ -24,7 +24,10 @@ final class BurstDetector {
     /** The most write calls in one millisecond. Together they take about 0.2 ms. */
     static final int CALLS_PER_MILLI_MAX = 64;
 
-    /** The log's durable position when a writer last exceeded the rate limit, or -1. */
+    /**
+     * The log's durable position when a writer last exceeded {@link #CALLS_PER_MILLI_MAX}, or -1 if
+     * no writer has. The burst lasts while the durable position equals this value.
+     */
     private long burstPosition = -1;
 
     /** The time of the last write call. {@link #calls} counts the calls in that millisecond. */

@@ -83,7 +83,10 @@ public final class Log {
     /** End position of the log when it was opened. */
     private final long openedPosition;
 
-    /** Greatest durable position stored in any record. Guarded by the write lock. */
+    /**
+     * The greatest durable position that has been stored in a record's header. Guarded by the write
+     * lock.
+     */
     private long witnessedPosition;
 
     private long nextSequence;
@@ -107,8 +110,8 @@ public final class Log {
     }
 
     /**
-     * Returns the staging limit: no more than a segment holds, but enough for any record that can
-     * be staged.
+     * Returns the maximum total size of staged records: the segment size, clamped between the
+     * longest record that can be staged and the size of a staging buffer.
      */
     private static long stageBytes(long segmentBytes) {
         return Math.clamp(segmentBytes, RecordEncoder.CHUNK_BYTES_MAX, StageBuffers.BYTES);
@@ -334,8 +337,8 @@ public final class Log {
     }
 
     /**
-     * Returns whether operations have become durable that no record witnesses yet. Recovery would
-     * mistake their corruption for a torn tail.
+     * Returns whether some operations are durable, but no later record states so yet. If those
+     * operations were corrupted, recovery would mistake them for a torn tail.
      */
     public boolean lacksWitness() {
         return durablePosition > witnessedPosition
@@ -344,8 +347,8 @@ public final class Log {
 
     /**
      * Appends a buffered mark. A mark is a record without operations that only stores the durable
-     * position; it needs no fsync itself. It is skipped if no operation lacks a witness, or if its
-     * timestamp no longer fits the segment.
+     * position; it needs no fsync itself. The mark is skipped if {@link #lacksWitness} is false, or
+     * if the segment cannot take it, as when the segment's age overflows a record's time field.
      *
      * @return whether the mark was appended
      */

@@ -209,16 +209,17 @@ public final class Segment {
     }
 
     /**
-     * Returns whether a durable position is close enough for the next record to store. A record
-     * header stores it as a 32-bit distance back from the record.
+     * Returns whether the next record's header can represent a durable position. The header stores
+     * the position as a 32-bit distance back from the record.
      */
     boolean isInReach(long durablePosition) {
         return endPosition() - durablePosition < RecordFormat.DELTA_MAX;
     }
 
     /**
-     * Returns whether a record fits, including its sequence and time deltas. Always false after an
-     * incomplete {@link #rollBack}.
+     * Returns whether a record can be appended. The file must have space for it, and its sequence
+     * number and time, stored relative to the segment's start, must not overflow their header
+     * fields. Always false after an incomplete {@link #rollBack}.
      */
     boolean hasRoom(long recordBytes, long sequence, long nowMillis) {
         return !hasStrayBytes
@@ -283,8 +284,8 @@ public final class Segment {
                 byte[] encoded = record.encode(seed, offset, sequenceDelta, timeDelta, distance);
                 checksum = writeByCalls(offset, encoded, (int) length + markBytes);
             } else {
-                // The terminator goes first, so that the record never exists without it. It hides
-                // the stale bytes of a recycled file.
+                // Write the zero terminator before the record, so that the record is never
+                // unterminated. The terminator hides the stale bytes of a recycled file.
                 long end = targetOffset + length;
                 if (markBytes == RecordFormat.HEADER_BYTES) {
                     target.set(Layouts.U64, end, 0);
@@ -337,7 +338,8 @@ public final class Segment {
             output.write(offset + first, encoded, first, count - first);
         }
         output.write(offset, encoded, 0, first);
-        // The output was opened by name, so check that it has written to the mapped file.
+        // Read the checksum back through the mapping. The output was opened by file name, so it
+        // writes to a different file if the mapped file had been replaced.
         int checksum = bytes.get(Layouts.U32, offset + RecordFormat.CHECKSUM);
         MappedReads.settle();
         if (checksum != (int) Layouts.U32_IN_ARRAY.get(encoded, RecordFormat.CHECKSUM)) {
@@ -399,8 +401,8 @@ public final class Segment {
         MappedStores.clear(bytes, end, to);
         MemorySegment left = MemorySegment.ofArray(new byte[MappedStores.PAGE_BYTES]);
         for (long at = end; at < to; at += MappedStores.PAGE_BYTES) {
-            // Check the result with read calls. Unlike a page fault, they need no disk space for a
-            // page that was never written.
+            // Check that the bytes are now zero. Use read calls: unlike a read through the mapping,
+            // they need no disk space for a page that was never written.
             long count = file.read(at, left.asSlice(0, Math.min(MappedStores.PAGE_BYTES, to - at)));
             if (at == end) {
                 checkCleared(left.get(Layouts.U32, RecordFormat.LENGTH));

@@ -37,14 +37,17 @@ public final class SegmentSizes {
      */
     private static final int PART_OF_STORE = 512;
 
-    /** A small store with few writes collects at most 1/8 of the longest segment before a flush. */
+    /**
+     * A small store with few writes is flushed by the time its log reaches 1/8 of the maximum
+     * segment size.
+     */
     private static final int PART_OF_LONGEST = 8;
 
     private SegmentSizes() {}
 
     /**
-     * Returns how many bytes the log of a store with few writes collects before it is flushed. The
-     * result is at most half of the longest segment, so that a large idle store is flushed too.
+     * Returns the log size, in bytes, at which a store with few writes is flushed. The result is at
+     * most half of the longest segment, so that a large idle store is flushed too.
      *
      * @param bytesMax the length of the longest segment
      */
@@ -62,7 +65,10 @@ public final class SegmentSizes {
         return Math.max(SECOND_BYTES, Long.highestOneBit(bytes));
     }
 
-    /** Returns whether a segment that will not fill up wastes enough space to be replaced. */
+    /**
+     * Returns whether a segment has so much unused space that it is worth replacing. Meant for a
+     * segment that will not fill up.
+     */
     public static boolean isOversized(long capacity, long usedBytes) {
         return capacity > FIRST_BYTES && capacity - usedBytes >= capacity / UNUSED_PART;
     }

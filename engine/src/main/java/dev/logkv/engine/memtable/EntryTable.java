@@ -56,7 +56,8 @@ final class EntryTable {
     }
 
     /**
-     * Positions {@code view} at an entry's operation, and returns it. Use it to read only the key.
+     * Positions {@code view} at an entry's operation, and returns {@code view}. The caller must
+     * read only the key, because the value may be unverified.
      */
     Operation read(int number, Operation view) {
         verify(number, false);

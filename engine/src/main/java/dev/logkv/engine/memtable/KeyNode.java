@@ -31,8 +31,9 @@ final class KeyNode {
     private static final int OBJECT_BYTES = 96;
 
     /**
-     * How many seeks in a leaf use a plain binary search of the keys in the log. A plain search
-     * reads about five keys, whereas filling the slots with key bytes reads all keys.
+     * The number of seeks that a leaf serves before it fills its slots with key bytes. These first
+     * seeks use a plain binary search of the keys in the log. A plain search reads about five keys,
+     * whereas filling the slots with key bytes reads all keys.
      */
     private static final int PLAIN_SEARCHES_MAX = 2;
 

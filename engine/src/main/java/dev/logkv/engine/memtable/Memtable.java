@@ -78,7 +78,7 @@ public final class Memtable implements AutoCloseable {
     private final VersionIndex versions = new VersionIndex();
     private final RangeDeletionLog rangeDeletions = new RangeDeletionLog();
 
-    /** The number of entries, stored with release after each entry is written. */
+    /** The number of entries. Updated with a release store after each entry is written. */
     private final AtomicInteger count = new AtomicInteger();
 
     private volatile MemorySegment slots;
@@ -230,7 +230,7 @@ public final class Memtable implements AutoCloseable {
     }
 
     /**
-     * Positions {@code view} at the operation with a sequence number, and returns it.
+     * Positions {@code view} at the operation with a sequence number, and returns {@code view}.
      *
      * @param sequence the published sequence number of an indexed operation
      */
@@ -317,9 +317,9 @@ public final class Memtable implements AutoCloseable {
     }
 
     /**
-     * Returns a {@link TreeCursor} over a range, or null if its bucket has no entries. First sorts
-     * the entries that were written to the bucket since its last scan. Thread-safe, and never
-     * blocks the writer.
+     * Returns a {@link TreeCursor} over a range, or null if the range's bucket has no entries.
+     * First sorts the entries that were written to the bucket since its last scan. Thread-safe, and
+     * never blocks the writer.
      *
      * @param sequenceMax the newest sequence number to see, which must be published
      */

@@ -50,8 +50,8 @@ public final class ReadSet {
     }
 
     /**
-     * Returns a copy of this set that also covers every whole bucket in which {@code other} has
-     * read something outside this set.
+     * Returns a widened copy of this set. For each key or range that {@code other} has read and
+     * this set lacks, the copy also covers that key's or range's whole bucket.
      */
     public ReadSet widenedBy(ReadSet other) {
         ReadSet wide = new ReadSet();

@@ -85,7 +85,7 @@ public final class ReadState {
         return view;
     }
 
-    /** Sets a listener that gets each new view before it is published. */
+    /** Sets a listener that gets each new view before the view is published. */
     public void onUpdate(Consumer<View> listener) {
         onUpdate = listener;
     }

@@ -21,10 +21,16 @@ public final class ScanSorter implements Task {
      */
     static final int UNSORTED_MAX = 1 << 14;
 
-    /** Each scan extends the background sorting of its bucket by this many writes to the store. */
+    /**
+     * The amount by which each scan prolongs the background sorting of its bucket, measured in
+     * writes to the store.
+     */
     static final int CREDIT_PER_SCAN = 1 << 15;
 
-    /** The most writes for which background sorting continues after a bucket's last scan. */
+    /**
+     * The maximum duration of background sorting after a bucket's last scan, measured in writes to
+     * the store.
+     */
     static final int CREDIT_MAX = 1 << 19;
 
     /**

@@ -67,8 +67,8 @@ public final class Snapshots {
     }
 
     /**
-     * Sets the listener that runs when a snapshot is released. It is skipped if no flush or
-     * compaction can have kept data for that snapshot. It runs on the thread that closes the
+     * Sets the listener that runs when a snapshot is released. The listener is skipped if no flush
+     * or compaction can have kept data for that snapshot. It runs on the thread that closes the
      * snapshot, so it must be cheap.
      */
     public synchronized void onRelease(Runnable onRelease) {
@@ -135,8 +135,9 @@ public final class Snapshots {
         long visible = state.visibleSequence();
         LongStream.Builder all = LongStream.builder().add(visible);
         for (Held held = oldest; held != null; held = held.newer) {
-            // Cap a snapshot that includes pending synced writes. They are not visible yet, and so
-            // not in the input of the flush or compaction.
+            // Cap the number at the visible one. A snapshot's number is higher if it includes
+            // pending synced writes, but those writes are not in the input of the flush or
+            // compaction.
             all.add(Math.min(held.sequence, visible));
         }
         return all.build().sorted().distinct().toArray();

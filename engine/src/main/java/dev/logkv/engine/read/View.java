@@ -222,8 +222,8 @@ public final class View {
     }
 
     /**
-     * Returns the greatest sequence number in this view. After a bulk load, it belongs to a table
-     * instead of the active memtable.
+     * Returns the greatest sequence number in this view. After a bulk load, that number belongs to
+     * a table instead of the active memtable.
      */
     long lastSequence() {
         long last = active().lastSequence();

@@ -503,8 +503,8 @@ class StoreBucket implements Bucket {
     }
 
     /**
-     * Adds to a counter, unless the precondition throws under the write lock. See {@link
-     * dev.logkv.engine.index.Host#addIf}.
+     * Adds to a counter, and returns the sum. The precondition runs under the write lock, and
+     * throws to prevent the write. See {@link dev.logkv.engine.index.Host#addIf}.
      */
     long addIf(
             Runnable precondition, byte[] key, long delta, Expiry expiry, Durability durability) {
@@ -604,7 +604,8 @@ class StoreBucket implements Bucket {
                 deletes ? OperationKind.DELETE : putKind(!expiry.equals(Expiry.never())),
                 key,
                 Mutation.NO_VALUE);
-        // Read first, so that any disk I/O happens before the write lock is taken.
+        // Read the key once and discard the result, so that any disk I/O happens before the write
+        // lock is taken.
         readPath.get(id, key, ReadPath.LATEST);
         Update.ExpiryRule expiryRule =
                 expiry.equals(Expiry.never())

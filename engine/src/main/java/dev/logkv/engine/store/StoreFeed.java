@@ -92,8 +92,8 @@ final class StoreFeed implements ChangeFeed {
     private long sequence;
 
     /**
-     * The last sequence number delivered to the consumer. Everything delivered is acknowledged once
-     * the hold is past it.
+     * The last sequence number delivered to the consumer. Once the hold has moved past this number,
+     * no delivered change awaits acknowledgement.
      */
     private long givenSequence;
 
@@ -180,7 +180,8 @@ final class StoreFeed implements ChangeFeed {
             FeedReader.Found found = ahead.peek();
             ChangeBatch batch = null;
             if (found != null) {
-                // Allocate before advancing, so that running out of memory skips no batch.
+                // Remove the batch from the buffer last. The two calls before that allocate, and
+                // running out of memory must not lose the batch.
                 batch = select(found.batch());
                 note(found);
                 ahead.remove();
@@ -198,7 +199,8 @@ final class StoreFeed implements ChangeFeed {
     }
 
     /**
-     * Records a batch's end position for a later acknowledgement, and the buckets that it created.
+     * Records a batch's end position, for a later acknowledgement. Also records the buckets that
+     * the batch created.
      */
     private void note(FeedReader.Found found) {
         if (hold != null && hold.isNamed()) {
@@ -243,9 +245,9 @@ final class StoreFeed implements ChangeFeed {
     }
 
     /**
-     * Moves the hold past bucket creations and the changes of other buckets, which come without a
-     * batch to acknowledge. Otherwise an idle feed would fail with {@link FeedLost} once those
-     * records exceed its retention limits.
+     * Moves the hold past log records that give the consumer no batch to acknowledge: bucket
+     * creations, and changes to unselected buckets. Otherwise an idle feed would fail with {@link
+     * FeedLost} once those records exceed its retention limits.
      */
     private void skipUnseen() throws IOException {
         if (hold != null && hold.isNamed() && pending.isEmpty()) {

@@ -87,8 +87,8 @@ final class StoreTransaction implements Transaction {
     private volatile boolean ended;
 
     /**
-     * Whether two threads used a cursor concurrently, so that the writes may be based on wrong
-     * entries.
+     * Whether two threads used one cursor concurrently. The cursor may then have returned wrong
+     * entries, so the commit is refused.
      */
     private boolean hasSharedCursor;
 
@@ -179,7 +179,10 @@ final class StoreTransaction implements Transaction {
         return find(idOf(bucket), key, (value, ignored) -> reader.apply(value));
     }
 
-    /** Reads a key. The reader runs without the lock, because it may wait for other threads. */
+    /**
+     * Reads a key. The {@code reader} callback runs without the lock, because it may wait for other
+     * threads.
+     */
     private <R extends @Nullable Object> @Nullable R find(
             int bucket, byte[] key, ValueReader<R> reader) {
         Arguments.checkKey(key);
@@ -315,7 +318,10 @@ final class StoreTransaction implements Transaction {
         }
     }
 
-    /** Records a conflict before the commit, so that {@code transact} retries, and returns it. */
+    /**
+     * Records and returns a conflict that was found before the commit. Recording it makes {@code
+     * transact} retry.
+     */
     LogKVException.Conflict abort(LogKVException.Conflict cause) {
         conflict = cause;
         return cause;
@@ -495,8 +501,8 @@ final class StoreTransaction implements Transaction {
     }
 
     /**
-     * Closes the cursors and the batch, and returns the commit. It must be written before the
-     * transaction is released.
+     * Closes the cursors and the batch, and returns the commit. The commit must be written before
+     * the transaction is released.
      */
     Commit finish() {
         closeCursors();

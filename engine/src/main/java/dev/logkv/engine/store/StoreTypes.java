@@ -68,8 +68,8 @@ final class StoreTypes implements Host {
             return;
         }
         if (TypedBuckets.isInternal(bucket.name())) {
-            // Invalidate all indexes: a raw write to the metadata may store a row that contains the
-            // current token, and so make a stale index look valid.
+            // Invalidate all indexes. An untyped write to an internal bucket could store index
+            // metadata that contains the current token, and so make a stale index look valid.
             deleteToken();
         } else {
             CacheOnly.suspend(
@@ -166,8 +166,9 @@ final class StoreTypes implements Host {
     }
 
     /**
-     * Writes without waiting for a transaction that has priority, because that transaction may need
-     * a lock that the calling thread holds.
+     * Writes without waiting for a transaction that was given priority after repeated conflicts.
+     * Waiting could deadlock, because that transaction may need a lock that the calling thread
+     * holds.
      */
     private void writeAtOnce(Mutation mutation, Durability durability) {
         parts.isolation()

@@ -28,7 +28,8 @@ final class Transactions {
     private static final int ATTEMPTS = 8;
 
     /**
-     * How long after its first conflict a transaction counts as starved, however few its attempts.
+     * The time from a transaction's first conflict until it counts as starved, regardless of the
+     * number of attempts.
      */
     private static final long STARVED_MILLIS = 1_000;
 
@@ -43,8 +44,9 @@ final class Transactions {
     private static final int AT_ONCE = 3;
 
     /**
-     * The maximum running time of a body whose retry gets an {@link Invitation} to join the pending
-     * group commit. It is short because the group's other writers wait for the retry.
+     * The time limit for a body to count as quick. After a conflict, only a quick body's retry gets
+     * an {@link Invitation} to join the pending group commit, because the group's other writers
+     * must wait for that retry.
      */
     private static final long QUICK_MILLIS = 1;
 

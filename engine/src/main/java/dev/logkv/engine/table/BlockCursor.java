@@ -83,7 +83,10 @@ final class BlockCursor {
 
     private int high;
 
-    /** The offset of the current entry in the window, or -1 before the first in this block. */
+    /**
+     * The offset of the current entry in the window, or -1 if the cursor has not yet been at an
+     * entry of this block.
+     */
     private long entry;
 
     /**

@@ -43,7 +43,7 @@ public final class TableCursor implements EntryCursor, Stretch {
     /** The exclusive upper key bound, or null if none applies to the remaining blocks. */
     private @Nullable BucketKey to;
 
-    /** The first of the blocks left to visit, which extend to {@link #lastBlock}, inclusive. */
+    /** The first block left to visit. The last is {@link #lastBlock}, inclusive. */
     private int firstBlock;
 
     private int lastBlock;
@@ -131,7 +131,10 @@ public final class TableCursor implements EntryCursor, Stretch {
         return entered && entries.hasMoved();
     }
 
-    /** Skips the rest of the current block, or the block that could not be entered. */
+    /**
+     * Skips the rest of the current block. If entering a block has just failed, skips that whole
+     * block.
+     */
     public void leave() {
         entered = false;
         if (reversed) {

@@ -182,7 +182,10 @@ public final class TableSampler {
         return sample;
     }
 
-    /** Samples the values in a number of blocks; returns none if they are not representative. */
+    /**
+     * Samples the values that {@code blocks} of the table's blocks point to. Returns an empty list
+     * if the sample is not representative.
+     */
     private List<SampledEntry> ofValues(int count, long total, int blocks) {
         double factor = (double) index.blocks() / blocks;
         Strata places = new Strata(factor, random);

@@ -54,8 +54,8 @@ public final class SpareCarriers {
     private @Nullable ForkJoinPool scheduler;
 
     /**
-     * The scheduler's count of tasks run, as of the last check if that check found a stall;
-     * otherwise {@link #NOT_STALLED}.
+     * The number of tasks that the scheduler had run at the last check, or {@link #NOT_STALLED} if
+     * that check found no stall.
      */
     private long stalledAt = NOT_STALLED;
 

@@ -104,8 +104,8 @@ public final class StoredCodecs {
         }
 
         /**
-         * Encodes a new value, and takes any record components that the tree omits from the stored
-         * value.
+         * Encodes a new value, given as a tree of lists, maps and scalars. If the tree omits a
+         * record component, that component is copied from the stored value.
          *
          * @param stored supplies the overwritten value or null; called only if a component is
          *     omitted

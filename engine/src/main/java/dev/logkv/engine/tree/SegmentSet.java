@@ -103,7 +103,7 @@ final class SegmentSet {
         }
     }
 
-    /** Closes a segment, unless it is a log segment, whose mapping the log still owns. */
+    /** Closes a segment unless it is a log segment. The log still owns a log segment's mapping. */
     private static void closeUnlessInLog(ValueSegment segment) {
         if (!SegmentId.isOfLog(segment.id())) {
             segment.close();
@@ -117,7 +117,8 @@ final class SegmentSet {
     /**
      * Returns an open segment.
      *
-     * @throws LogKVException.Corruption if no table lists a reference to it
+     * @throws LogKVException.Corruption if the segment is not open, which means that no table lists
+     *     it
      */
     ValueSegment segment(long id) {
         ValueSegment segment = open.get(id);

@@ -144,7 +144,7 @@ public final class TableSet implements OpenFiles {
 
     /**
      * Verifies a table's part of the bucket catalog. The catalog is loaded only after recovery has
-     * repaired the log, but corruption in it must be detected before that.
+     * repaired the log, but a corrupt catalog must be detected before the repair.
      */
     private void checkCatalog(Table table) throws IOException {
         BucketKey end = BucketKey.endOf(CatalogLayout.CATALOG_ID);
@@ -155,7 +155,8 @@ public final class TableSet implements OpenFiles {
             try {
                 readUpTo(end, table);
             } catch (LogKVException.Corruption cause) {
-                // Examining the table can correct a flipped bit outside its blocks, so retry.
+                // Retry after examine(), which can correct a flipped bit in the parts of the table
+                // file that lie outside the blocks.
                 CorruptTable.examine(table);
                 readUpTo(end, table);
                 corruptFiles.suspect(cause);
@@ -447,8 +448,8 @@ public final class TableSet implements OpenFiles {
     private void update(ReadState state, Reclaimer reclaimer, UnaryOperator<View> change) {
         assert Thread.holdsLock(this) : "requires the monitor";
         Version version = version();
-        // Retire first, so that an error leaks nothing. The reclaimer waits while readers can still
-        // see a file.
+        // Hand the obsolete files to the reclaimer before replacing the view, so that an error
+        // cannot leak them. The reclaimer keeps a file while readers can still see it.
         List<OpenTable> unneeded = unneeded(version);
         unneeded.forEach(reclaimer::retire);
         List<ValueSegment> emptied = segments.unneeded(version);
