@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
 public final class Evolution {
 
     /**
-     * The type changes that are allowed in values, as pairs of a declared and a stored kind. The
-     * two encodings differ in length, so they cannot be confused: {@link Resolution} widens the
-     * shorter number, and narrowing fails to decode.
+     * The type changes that are allowed in values. Each entry is a declared kind followed by a
+     * stored kind. The two encodings differ in length, so neither is misread: {@link Resolution}
+     * widens a stored int to a declared long, and decoding a stored long as an int throws. The same
+     * holds for float and double.
      */
     private static final Set<String> WIDENED =
             Set.of("int long", "long int", "float double", "double float");
@@ -61,8 +62,8 @@ public final class Evolution {
      * @param own the declared schema
      */
     private @Nullable String problem(String place, Schema own, Schema stored) {
-        // Apply the rules for keys to a composite key inside a value too. Its parts have no length
-        // prefixes, so a widened number could not be detected.
+        // Check a composite key by the stricter rules for keys, even when it is nested in a value.
+        // Key parts have no length prefixes, so a decoder could not tell an int from a long.
         if (!isKey && own.kind().equals(Schema.KEY)) {
             return new Evolution(true, isRollback).problem(place, own, stored);
         }

@@ -34,7 +34,8 @@ public record NullableCodec<T>(KeyCodec<T> present) implements KeyCodec<T> {
     }
 
     @Override
-    // The result may be null, which is meant only for a component of a composite key.
+    // Returns null for empty input, although T is not nullable. This codec is meant only for parts
+    // of composite keys, where null is allowed.
     @SuppressWarnings("NullAway")
     public T decode(byte[] bytes) {
         if (bytes.length > 0 && bytes[0] != MARKER) {

@@ -240,8 +240,9 @@ public final class Resolution {
                 hasNew = true;
                 elements.add(join(parts.subList(at, at + width)));
             }
-            // Old set elements or map keys that differ only in unknown components decode to a
-            // single element, so keep all matches. A list element consumes only one match.
+            // Several old elements match if they differ only in unknown components. A set or map
+            // merges them when it is decoded, so write all of them back. A list keeps them
+            // separate, so each new list element takes only one match.
             for (int left = isList ? Math.min(1, same.size()) : same.size(); left > 0; left--) {
                 int from = same.removeFirst();
                 List<byte @Nullable []> element = new ArrayList<>();

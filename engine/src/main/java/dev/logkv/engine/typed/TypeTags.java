@@ -135,7 +135,9 @@ final class TypeTags {
         };
     }
 
-    /** Returns a readable type name for a tag, for error messages. The tag may be unknown. */
+    /**
+     * Returns a readable type name for a tag, for error messages. Unknown tags are accepted too.
+     */
     static String describe(String tag) {
         int depth = 0;
         while (tag.startsWith(LIST, depth)) {

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FileNames {
 
-    /** Suffix of a file that was set aside. */
+    /** The suffix appended to a file's name so that stores ignore the file. */
     private static final String ASIDE = ".aside";
 
     private static final String TWO_STORES =
@@ -105,8 +105,9 @@ public final class FileNames {
     }
 
     /**
-     * Assigns a file without a header to the store whose files use the same digits, if there is
-     * exactly one.
+     * Guesses the store of a file that has no header. If exactly one store has file names with
+     * digits of the same script, such as Arabic, returns the file with that store's id. Otherwise
+     * returns the file unchanged.
      */
     private static NumberedFile withLikelyStore(NumberedFile file, List<NumberedFile> files) {
         List<@Nullable UUID> stores =

@@ -34,9 +34,9 @@ public final class LogReach {
     }
 
     /**
-     * Checks that a reader has reached the recorded extent; call it within {@link
-     * LiveManifest#read}. Later writes may be missing, because a reader might never catch up with
-     * the writer.
+     * Checks that the reader has missed no segment that existed when the reader started. Later
+     * writes are not required, because the reader might never catch up with the writer. Call this
+     * method within {@link LiveManifest#read}.
      *
      * @param last number of the last segment that the reader found
      * @throws IOException if the next segment is {@linkplain FileFailure#isMissing missing}

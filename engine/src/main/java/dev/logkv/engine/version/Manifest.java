@@ -42,7 +42,9 @@ public final class Manifest implements AutoCloseable {
      */
     private static final long ROOM_BYTES = 64 << 10;
 
-    /** A size that nearly every edit stays below. */
+    /**
+     * The assumed size of the next edit, for disk space estimates. Nearly every edit is smaller.
+     */
     private static final long EDIT_BYTES = 16 << 10;
 
     private final Directory directory;
@@ -61,7 +63,7 @@ public final class Manifest implements AutoCloseable {
     /** The file for the next edit, or null if that edit starts a new file. */
     private @Nullable ManifestFile file;
 
-    /** Whether a failed edit may reappear after a crash. */
+    /** Whether an edit that failed might be on disk anyway, and so take effect after a crash. */
     private boolean isUndecided;
 
     private boolean closed;
@@ -190,8 +192,9 @@ public final class Manifest implements AutoCloseable {
     }
 
     /**
-     * Returns whether the directory has exactly one manifest file. Until the previous file is
-     * deleted, the name of the newest may not be durable.
+     * Returns whether the directory has exactly one manifest file. If so, that file's name is
+     * durable, because older manifests are deleted only after the newest manifest's name is
+     * durable.
      */
     public boolean isAlone() throws IOException {
         return directory.list().stream()
@@ -249,8 +252,8 @@ public final class Manifest implements AutoCloseable {
 
     /**
      * Like {@link #roll}, for a store whose only valid file is its manifest. The new manifest
-     * records that the log has not been started, because the process may die before it creates the
-     * first segment.
+     * records that the log has not been started. If the process dies before it creates the first
+     * segment, the missing log is then not mistaken for data loss.
      */
     public synchronized void rollToBegin() throws IOException {
         checkOpen();
@@ -274,8 +277,8 @@ public final class Manifest implements AutoCloseable {
     }
 
     /**
-     * Returns whether a failed edit may reappear after a crash. That lasts until a new file has
-     * been started.
+     * Returns whether an edit that failed might be on disk anyway, and so take effect after a
+     * crash. The uncertainty ends once a new manifest file has been started.
      */
     public synchronized boolean isUndecided() {
         return isUndecided;
@@ -321,8 +324,9 @@ public final class Manifest implements AutoCloseable {
     }
 
     /**
-     * Starts a new file with a version, and deletes the older files. If any of this fails after the
-     * check for space, there is no current file.
+     * Starts a new file with the given version, and deletes the older files. If the initial check
+     * for free disk space fails, the current file stays in use. After any later failure there is no
+     * current file, so the next edit starts a new file.
      */
     private void begin(Version first) throws IOException {
         assert Thread.holdsLock(this) : "requires the monitor";

@@ -27,7 +27,7 @@ final class ManifestFile implements AutoCloseable {
      */
     private static final long EDIT_BYTES_MAX = 64 << 20;
 
-    /** The space for edits takes at most 1/16 of the free disk space. */
+    /** The divisor that limits a new file's space for edits to 1/16 of the free disk space. */
     private static final int FREE_SPACE_PART = 16;
 
     private final StoreFile file;

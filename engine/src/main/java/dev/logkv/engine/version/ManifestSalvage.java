@@ -66,8 +66,8 @@ public final class ManifestSalvage {
             try {
                 scanner.changes().forEach(found::apply);
             } catch (LogKVException.Corruption unreadable) {
-                // The checksum is valid, but this release writes no such record: treat it as
-                // missing.
+                // Skip the record: its checksum is valid, but this release cannot parse its
+                // content.
             }
         }
         return found;
@@ -120,7 +120,7 @@ public final class ManifestSalvage {
         return removed.contains(number);
     }
 
-    /** Returns the last known start of the log, or null. */
+    /** Returns the last known start of the log, or null if no intact record states it. */
     public @Nullable LogAnchor anchor() {
         return anchor;
     }

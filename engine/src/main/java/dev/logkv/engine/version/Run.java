@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id id of the run; within a level, the run with the higher id is newer
  * @param level 0 for flushed tables, up to {@link Version#BOTTOM}
- * @param into id of the run that this run is being compacted into, or 0
+ * @param into id of the run that this run is being compacted into, or 0 if this run is not being
+ *     compacted
  * @param tables the tables, ordered by first key; may be empty while this run is the target of a
  *     compaction
  */

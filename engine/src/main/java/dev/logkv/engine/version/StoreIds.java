@@ -54,7 +54,7 @@ public final class StoreIds {
                         | Integer.toUnsignedLong(hash(nextSequence)));
     }
 
-    /** Returns whether a store is a checkpoint that was not written to. */
+    /** Returns whether a store is a checkpoint that has received no writes since its creation. */
     public static boolean isUnchangedCheckpoint(UUID branch, long nextSequence) {
         return (int) branch.getLeastSignificantBits() == hash(nextSequence);
     }

@@ -51,8 +51,9 @@ public record Version(
     }
 
     /**
-     * Returns whether the log may never have been started. If so, a store with no other files is a
-     * new store whose creation was interrupted. See {@link #withBegunLog}.
+     * Returns whether this version has no evidence that the log was ever started. If so, and the
+     * manifest is the store's only file, the store's creation was interrupted. See {@link
+     * #withBegunLog}.
      */
     public boolean isNew() {
         return nextNumber == 1 && runs.isEmpty() && log.equals(LogAnchor.FIRST);
@@ -66,7 +67,10 @@ public record Version(
         return new Version(log, Math.max(2, nextNumber), runs, segments, branch);
     }
 
-    /** Returns this version without the mark of a started log, if the store is still empty. */
+    /**
+     * Undoes {@link #withBegunLog}: returns a version which records that the log has not been
+     * started. Returns this version unchanged if it has runs or the start of its log has advanced.
+     */
     Version withLogToBegin() {
         return runs.isEmpty() && log.equals(LogAnchor.FIRST) ? EMPTY.in(branch) : this;
     }

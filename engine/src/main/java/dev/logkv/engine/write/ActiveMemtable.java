@@ -243,8 +243,9 @@ public final class ActiveMemtable {
     private void rebuild(Throwable cause) {
         Memtable failed = memtable;
         Memtable rebuilt = rebuilder.rebuild(log.active(), failed, cause);
-        // Retire the old memtable first, so that an error cannot leak it. The reclaimer does not
-        // release a memtable while a view contains it.
+        // Hand the old memtable to the reclaimer before updating the view, so that an error cannot
+        // leak the memtable. This is safe because the reclaimer does not release a memtable while a
+        // view contains it.
         reclaimer.retire(failed);
         try {
             state.update(view -> view.replacing(failed, rebuilt));

@@ -31,8 +31,8 @@ public final class ActiveSegment {
     private static final long MEMTABLES_IN_BUDGET = 8;
 
     /**
-     * While a memory budget that several stores share runs short, a memtable already counts as full
-     * at 1/64 of this store's budget.
+     * Replaces {@link #MEMTABLES_IN_BUDGET} while the memory shared by several stores is scarce. A
+     * memtable then counts as full once it uses more than 1/64 of this store's budget.
      */
     private static final long SHARES_IN_BUDGET = 64;
 
@@ -76,10 +76,13 @@ public final class ActiveSegment {
     /** The segment offset at which to request the next segment. */
     private long prepareAt;
 
-    /** The segment offset at which a writer must next pass the throttle. */
+    /** The segment offset at which a writer must next check for throttling; see {@link #pace}. */
     private long paceAt;
 
-    /** The segment offset at which to wake the page prefaulter and the scan sorter. */
+    /**
+     * The segment offset at which to next wake the {@link PagePrefaulter}, which faults in log
+     * pages ahead of the writer, and the {@link ScanSorter}, which sorts new memtable entries.
+     */
     private long aheadAt;
 
     /** The store's count of synced writes when a segment was last requested. */
@@ -161,10 +164,10 @@ public final class ActiveSegment {
     }
 
     /**
-     * Runs the periodic segment check if it is due. Call it after each write.
+     * Runs the periodic segment check if it is due. Call this method after each write.
      *
-     * @return the argument for {@link #pace}: the used fraction of the segment, from 0 to 1, if the
-     *     writer must pass the throttle; otherwise 0
+     * @return the argument for {@link #pace}: the used fraction of the segment, up to 1, if a check
+     *     for throttling is due; otherwise 0, for which {@code pace} does nothing
      */
     double checkIfDue() {
         return log.active().usedBytes() >= checkAt ? check() : 0;
@@ -179,7 +182,8 @@ public final class ActiveSegment {
 
     /**
      * Requests the next segment when it is due, notes whether the memtable is full, and decides
-     * whether the writer must pass the throttle.
+     * whether the writer must check for throttling. Returns the value described at {@link
+     * #checkIfDue}.
      */
     private double check() {
         long syncedWrites = appender.syncedWrites();
@@ -188,8 +192,8 @@ public final class ActiveSegment {
         if (isSyncIdle
                 || isCompactionIdle
                 || used >= Math.min(prepareAt, Math.min(paceAt, aheadAt))) {
-            // Check the stack before waking a task. After an overflow in the middle of the wake-up,
-            // the task would never run.
+            // Check for free stack space before waking a task. A stack overflow in the middle of
+            // the wake-up would leave the task asleep forever.
             StackHeadroom.check();
         }
         if (isCompactionIdle) {
@@ -354,8 +358,8 @@ public final class ActiveSegment {
     }
 
     /**
-     * Continues the log in a short segment. Call it on an engine thread, after the last write and
-     * after the tasks have stopped.
+     * Rolls the log to a short segment while the store closes. Call this method on an engine
+     * thread, after the last write and after the background tasks have stopped.
      */
     public void rollAtClose() throws IOException {
         rollTo(supply.takeAtClose(), clock.millis());

@@ -52,7 +52,10 @@ public final class Answer<T extends @Nullable Object> {
         return get();
     }
 
-    /** Waits for the outcome from a thread that is already running, and then calls {@link #get}. */
+    /**
+     * Waits until another thread sets the result or failure, and then calls {@link #get}. That
+     * thread must already be running, because the wait has no timeout.
+     */
     public T await(Scheduler scheduler) {
         scheduler.await(done);
         return get();

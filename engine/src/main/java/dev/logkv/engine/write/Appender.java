@@ -125,7 +125,10 @@ public final class Appender {
         startGroup();
     }
 
-    /** Makes what is left of an interrupted group durable, or rolls it back on a full disk. */
+    /**
+     * Finishes a group of synced writes that an error has interrupted: writes and fsyncs the staged
+     * records, or rolls them back if the disk is full.
+     */
     void completeGroup() {
         try {
             scheduler.call(
@@ -156,19 +159,23 @@ public final class Appender {
     }
 
     /**
-     * Lets the active segment append buffered records with write calls as well as through its
-     * mapping. Write calls make the next fsync cheaper, so a segment that is never fsynced does not
-     * need them. Engine threads only.
+     * Opens the active segment so that buffered records can be appended with write system calls, as
+     * well as through the memory mapping. The calls serve only to make the next fsync cheaper, so a
+     * segment that is never fsynced does not need them. Engine threads only.
      */
     void prepareCalls() {
         try {
             log.active().openUnsynced(directory);
         } catch (IOException e) {
-            // Records keep going through the mapping, and the next fsync tries again.
+            // Ignored: records are still appended through the memory mapping, and this method is
+            // called again at the next fsync.
         }
     }
 
-    /** Enables {@link #appendAlone} for the active segment after an fsync. Engine threads only. */
+    /**
+     * Opens the active segment for the synchronous writes of {@link #appendAlone}. Called after an
+     * fsync, on engine threads only.
+     */
     void prepareAlone() {
         try {
             log.active().openSynced(directory);
@@ -246,7 +253,10 @@ public final class Appender {
         return isOutOfSpace(cause, attempt) ? outOfSpace(cause) : poison(reason, cause);
     }
 
-    /** Probes the pages of a failed memory-mapped write with system calls. */
+    /**
+     * A probe for a full disk: uses system calls to write the pages on which a memory-mapped write
+     * has failed.
+     */
     @FunctionalInterface
     private interface Attempt {
         void run() throws IOException;
@@ -344,7 +354,8 @@ public final class Appender {
     }
 
     /**
-     * Fsyncs the log and ends it with a durable mark. Call it after the last write.
+     * Fsyncs the log, and then appends and fsyncs a {@linkplain #mark mark}, which records how far
+     * the log is durable. Call this method after the last write.
      *
      * @throws IOException if an fsync fails
      */

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 public final class Commit implements Mutation {
 
     /**
-     * The most new operations for which {@link #checkAhead} skips its check, because checking so
-     * few under the write lock is cheap.
+     * {@link #checkAhead} skips its conflict check if at most this many operations are unchecked,
+     * because checking so few under the write lock is cheap.
      */
     private static final long FEW = 64;
 
@@ -105,10 +105,12 @@ public final class Commit implements Mutation {
     }
 
     /**
-     * Records how the transaction ran, for group commit.
+     * Records the facts that group commit needs to handle a conflict of this transaction.
      *
-     * @param accepted the invitation under which the transaction ran, or null
-     * @param isRetried whether the transaction was quick, and runs again at once after a conflict
+     * @param accepted the {@link Invitation} to retry that this attempt has accepted, or null if
+     *     the attempt was not invited
+     * @param isRetried whether the transaction ran quickly and will be retried at once if this
+     *     commit conflicts
      */
     public void setAttempt(@Nullable Invitation accepted, boolean isRetried) {
         this.accepted = accepted;
@@ -130,7 +132,10 @@ public final class Commit implements Mutation {
         received = invitation;
     }
 
-    /** Returns the invitation for the next attempt, or null. Valid after a conflict. */
+    /**
+     * Returns the {@link Invitation} to retry the transaction, or null if none was offered. Call
+     * this method only after the commit has failed with a conflict.
+     */
     public @Nullable Invitation received() {
         return received;
     }

@@ -152,8 +152,9 @@ public final class DurableWrites {
     }
 
     /**
-     * Waits during a write stall, see {@link Throttle#enter}. Each writer calls this on its own
-     * thread, because a stalled sync task could not fsync what other writers have appended.
+     * Blocks while writes are stalled; see {@link Throttle#enter}. Each writer calls this method on
+     * its own thread. If the sync task waited on the writer's behalf, that task could not fsync the
+     * records that other writers have already appended.
      */
     void enter(Mutation mutation) {
         throttle.enter(mutation.defersThrottling());
@@ -306,8 +307,8 @@ public final class DurableWrites {
     /** Makes the staged writes durable, and only then visible. Never throws. */
     private void finish() {
         dependents = 0;
-        // A full disk rolls back only the writes that were not readable yet. A second iteration
-        // then commits the rest.
+        // If the disk is full, abort() fails only the writes that makeReadable() has not written
+        // yet. The other writes stay staged, and a second iteration commits them.
         while (!staged.isEmpty()) {
             try {
                 checkNotReadOnly();
@@ -324,7 +325,10 @@ public final class DurableWrites {
         }
     }
 
-    /** Fails staged writes: only the rolled-back writes if the disk is full, and otherwise all. */
+    /**
+     * Fails staged writes after an error. If the disk is full, only the writes that the log has
+     * rolled back fail. After any other error, all staged writes fail.
+     */
     private void abort(Throwable failure) {
         if (failure instanceof LogKVException.OutOfSpace) {
             staged.failUnreadable(failure);
@@ -332,7 +336,8 @@ public final class DurableWrites {
                 memtable.endChange();
             }
         } else {
-            // Flag the interruption first, because a writer may read as soon as its write fails.
+            // Flag the interruption before failing the writes. A writer may read as soon as its
+            // write fails, and the flag makes that read complete the interrupted change first.
             memtable.interrupted();
             staged.fail(failure);
         }
