@@ -144,7 +144,7 @@ final class Guard implements AutoCloseable {
         ceilingBytes = UNLIMITED;
         collectAtBytes = UNLIMITED;
         // Bound the leftover garbage: the next run's limit is relative to the heap size at its
-        // start, so garbage would raise it. A large heap is collected less often.
+        // start, so garbage would raise that limit. A large heap is collected less often.
         long garbageMax = Math.max(Math.min(GARBAGE_BYTES_MAX, memoryBytes / 4), settledBytes / 2);
         if (aborted || usedBytes() - settledBytes > garbageMax) {
             collectFully();

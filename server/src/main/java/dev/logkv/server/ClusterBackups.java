@@ -29,7 +29,10 @@ public interface ClusterBackups {
      * backup from before the split has those slots, but lacks all later writes to them.
      */
     enum StaleSlots {
-        /** Uses the parent's backup only if at most three minutes of writes are lost. */
+        /**
+         * Refuses the restore if using the parent's backup would lose more than three minutes of
+         * writes.
+         */
         REFUSE,
 
         /** Uses the parent's backup, however long ago the split was. */
@@ -60,15 +63,16 @@ public interface ClusterBackups {
     List<Integer> shardsInUse(Backup repository, @Nullable Instant time);
 
     /**
-     * Returns whether a repository is encrypted with a key that its cipher lacks. A key rotation
-     * leaves abandoned shards in that state, so the other methods omit such shards.
+     * Returns whether a repository is encrypted with a key that its configured cipher lacks. After
+     * a key rotation, the backups of abandoned shards still need the old key, so the other methods
+     * omit shards whose key is missing.
      */
     boolean needsAnotherKey(Backup repository);
 
     /**
-     * Returns a message for each misplaced shard, and for the first slot that has no backup. It
-     * reads only metadata; {@link Backup#verify} checks a shard's content. Manual backups of a node
-     * need not have all shards, and yield no message.
+     * Returns a message for each shard location that holds another shard's backups, and for the
+     * first slot that has no backup. This method reads only metadata; {@link Backup#verify} checks
+     * a shard's content. Manual backups of a node need not have all shards, and yield no message.
      */
     List<String> problems(Backup repository);
 
@@ -76,9 +80,10 @@ public interface ClusterBackups {
     List<Period> commonPeriods(Backup repository);
 
     /**
-     * Restores a store for every slot, or nothing. A node that {@linkplain ClusterOptions creates a
-     * cluster} in the target directory then serves that data. After an outage of object storage,
-     * the same call reuses the files that were already downloaded.
+     * Restores one store per shard. Either the stores cover all slots, or nothing is restored. A
+     * node that {@linkplain ClusterOptions creates a cluster} in the target directory then serves
+     * that data. After an outage of object storage, the same call reuses the files that were
+     * already downloaded.
      *
      * @param target a new or empty directory
      * @param time the point in time, or null for each shard's newest state

@@ -85,10 +85,10 @@ public final class ServerOptions {
     }
 
     /**
-     * Returns new options for a store that suit this server: memtables take at most half as much
-     * memory as {@link Builder#memoryBytes}, and a stalled write fails after ten seconds. They have
-     * the {@linkplain Builder#compression compression}, if one was set, and the settings for
-     * {@linkplain Builder#verifyReads verification}, the scrub and the disk bound.
+     * Returns new store options that suit this server: memtables take at most half as much memory
+     * as {@link Builder#memoryBytes}, and a stalled write fails after ten seconds. The options also
+     * include the {@linkplain Builder#compression compression}, if one was set, and the settings
+     * for {@linkplain Builder#verifyReads verification}, the scrub and the disk bound.
      */
     public Options.Builder storeOptions() {
         long memoryBytes = get(Option.MEMORY_BYTES);
@@ -181,9 +181,9 @@ public final class ServerOptions {
         private Builder() {}
 
         /**
-         * Sets the address of all ports. Any but a loopback address requires a password or
-         * {@linkplain #mutualTls mutual TLS}, and for a node of a cluster also {@link #clusterTls}.
-         * A node's default is the address of its {@linkplain #advertise host}.
+         * Sets the address of all ports. A non-loopback address requires a password or {@linkplain
+         * #mutualTls mutual TLS}, and for a node of a cluster also {@link #clusterTls}. A node's
+         * default is the address of its {@linkplain #advertise host}.
          */
         public Builder bind(InetAddress address) {
             return bind(List.of(address));
@@ -362,8 +362,8 @@ public final class ServerOptions {
 
         /**
          * Sets which keyspace events are published from the start, in the letters of Redis's {@code
-         * notify-keyspace-events}; none by default. {@code CONFIG SET} overrides this until the
-         * server stops, or in a cluster permanently.
+         * notify-keyspace-events}; none by default. {@code CONFIG SET} overrides this option: on a
+         * standalone server until it stops, and in a cluster permanently.
          */
         public Builder notifyKeyspaceEvents(String classes) {
             NotificationClasses parsed = NotificationClasses.parse(classes);
@@ -395,7 +395,7 @@ public final class ServerOptions {
         }
 
         /**
-         * Sets whether clients may send {@code SHUTDOWN}, which they may not by default. It makes
+         * Sets whether clients may send {@code SHUTDOWN}; false by default. The command makes
          * {@link LogKVServer#awaitClose} return, and the program must then close the server.
          */
         public Builder shutdownCommand(boolean enabled) {
@@ -405,7 +405,8 @@ public final class ServerOptions {
         /**
          * Sets the compression of new tables in the stores that the server opens. By default, each
          * store keeps {@linkplain LogKV#compressionOf its own}. {@link Compression#LZ4} needs
-         * {@code logkv-lz4} on the class path. The nodes of a cluster may differ.
+         * {@code logkv-lz4} on the class path. The nodes of a cluster may use different
+         * compressions.
          */
         public Builder compression(Compression compression) {
             return set(Option.COMPRESSION, compression);
@@ -489,7 +490,7 @@ public final class ServerOptions {
 
         /**
          * Sets the memory beyond which a script is aborted without effects; 128 MiB by default, and
-         * between 1 MiB and 2 GiB. It is outside the heap.
+         * between 1 MiB and 2 GiB. Script memory is outside the Java heap.
          */
         public Builder scriptBytesMax(long bytes) {
             return set(Option.SCRIPT_BYTES_MAX, bytes);
@@ -500,8 +501,8 @@ public final class ServerOptions {
          * directory already belongs to a cluster. A node needs {@code logkv-cluster} on the class
          * path.
          *
-         * @param shards at most 256, and fixed from then on; 0 for as many as the directory has,
-         *     and at least one
+         * @param shards at most 256, and fixed from then on; 0 for the number of shards in the
+         *     directory, or for one shard if it has none
          */
         public Builder clusterInit(int shards) {
             return set(Option.SHARDS, shards);
@@ -509,9 +510,9 @@ public final class ServerOptions {
 
         /**
          * Makes this server a node of the cluster that the given peers form. All nodes get the same
-         * arguments at every start. A node with an empty directory joins the cluster of any peer
-         * that has one. If all peers answer and none has a cluster, they create it together. Until
-         * then, the start waits.
+         * arguments at every start. A node with an empty directory joins an existing cluster if any
+         * peer belongs to one. If all peers answer and none has a cluster, they create it together.
+         * Until then, the start waits.
          *
          * @param peers each as {@code HOST:PORT} or {@code HOST:PORT@RAFTPORT}. An omitted Raft
          *     port is derived from the peer's client port, using the offset between this node's two
@@ -586,9 +587,9 @@ public final class ServerOptions {
         }
 
         /**
-         * Makes a node of a cluster with one shard serve Redis Sentinel clients instead of Redis
-         * Cluster clients, which see the shard's leader as the master with this name. Set the name
-         * on every node, at every start.
+         * Makes this node serve Redis Sentinel clients instead of Redis Cluster clients. The
+         * cluster must have one shard. Sentinel clients see that shard's leader as the master with
+         * the given name. Set the name on every node, at every start.
          */
         public Builder sentinelName(String name) {
             return set(Option.SENTINEL_NAME, name);
@@ -647,8 +648,8 @@ public final class ServerOptions {
          * Returns the options.
          *
          * @throws IllegalArgumentException if other machines could connect without authentication,
-         *     the default user's rules lack the password, users are given beside an ACL file, the
-         *     two ports are the same, or the options both create and join a cluster
+         *     the default user's rules lack the server's password, both users and an ACL file are
+         *     given, the two ports are the same, or the options both create and join a cluster
          */
         public ServerOptions build() {
             return new ServerOptions(values);

@@ -349,7 +349,8 @@ public final class GroupCommit implements Task {
 
     private void leaveWitness() {
         witnessDueMillis = Long.MAX_VALUE;
-        // Reset before appending the mark, so that a later fast-path write gets its own mark.
+        // Clear the time of the last fast-path write before appending the mark, so that a later
+        // fast-path write schedules its own mark.
         aloneMillis.set(NO_LONE_WRITE);
         if (!health.isReadOnly()) {
             writePath.leaveWitness();

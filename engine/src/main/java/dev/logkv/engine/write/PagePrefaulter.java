@@ -67,7 +67,7 @@ public final class PagePrefaulter {
     /** Measures the write rate and prefaults the pages that the writer will reach soon. */
     public void run() {
         if (!isStarted) {
-            // Skip the first run, which the opening of the store triggers, not a writer.
+            // Skip the first run: it is triggered by opening the store, and not by a writer.
             isStarted = true;
             return;
         }
@@ -83,8 +83,9 @@ public final class PagePrefaulter {
             done = doneNext;
             doneNext = 0;
         }
-        // An fsync write-protects the prefaulted pages, so start over, but only for a fast writer.
-        // A slow writer's pages would be zeroed and written to disk several times.
+        // An fsync write-protects the prefaulted pages, so prefault them again, but only for a fast
+        // writer. A slow writer would not reach the pages before the next fsync, so they would be
+        // zeroed and written to disk several times.
         if (durable != log.durablePosition() && ahead > AHEAD_BYTES_MIN) {
             durable = log.durablePosition();
             done = 0;

@@ -273,8 +273,8 @@ public final class Reclaimer implements Task {
                 log.fsyncSealed(segment);
             }
         } catch (IOException e) {
-            // Ignored, because the store's data is safe in tables. At worst, the hold's consumer
-            // finds the segment corrupt after a power loss.
+            // Ignored, because the store's data is safe in tables. At worst, the change feed or
+            // backup finds the segment corrupt after a power loss.
         }
     }
 

@@ -116,7 +116,7 @@ final class SegmentMaker {
         return forRate(Math.min(space.fullSegmentBytes(usual.bytes()), longest), usual);
     }
 
-    /** Reduces a segment length to the maximum for the write rate. */
+    /** Returns {@code bytes}, capped at the maximum segment length for the recent write rate. */
     private long forRate(long bytes, Usual usual) {
         return Math.min(bytes, space.segmentBytesAt(usual.bytesPerSecond()));
     }

@@ -73,7 +73,9 @@ public final class SegmentSupply implements Task {
     /** The disk budget that sizes segments and reserves free space. Engine threads only. */
     public interface Space {
 
-        /** Returns the length of a segment whose predecessor is full, or will be. */
+        /**
+         * Returns the length of the next segment if the previous segment is full or will fill up.
+         */
         long fullSegmentBytes(long previousBytes) throws IOException;
 
         /** Returns the length of a segment whose predecessor was sealed with little data. */
@@ -127,7 +129,10 @@ public final class SegmentSupply implements Task {
 
     private long nextNumber;
 
-    /** The length from which the next segment is sized: that of the latest typical segment. */
+    /**
+     * The length of the latest segment of {@linkplain SegmentMaker#isUsual typical} size. The next
+     * segment is sized from this length.
+     */
     private long activeBytes;
 
     /** The average number of log bytes per entry. */
@@ -346,7 +351,10 @@ public final class SegmentSupply implements Task {
         return Scheduler.UNTIL_WOKEN;
     }
 
-    /** Answers a request with the prepared segment if it fits, and otherwise with a new segment. */
+    /**
+     * Answers a request with the prepared segment if that segment suits the requested length and
+     * purpose, and otherwise with a new segment.
+     */
     private void meet(Demand wanted) throws IOException {
         Ready prepared;
         long number;

@@ -96,7 +96,11 @@ public final class SpaceWait {
         told = false;
     }
 
-    /** Returns how many more bytes the last rejected writer needs, or 0. */
+    /**
+     * Returns how many more bytes of free space the last rejected writer needs. Returns 0 if there
+     * is no shortage, or if no writer waits and the rejection is older than {@link
+     * #SHORTAGE_MILLIS}.
+     */
     public synchronized long wantedBytes() {
         boolean isAbandoned =
                 waiting == null && scheduler.millis() - refusedMillis > SHORTAGE_MILLIS;

@@ -162,10 +162,10 @@ public final class StarvationGuard {
         }
 
         /**
-         * Starts this turn's timeout, holds back new writers, and pauses for the writes that have
-         * already passed the guard. The pause is a fraction of one attempt, or of the previous turn
-         * if that was shorter: attempts that compete for the processors take longer than an attempt
-         * with priority.
+         * Starts this turn's timeout, holds back new writers, and pauses so that writes that have
+         * already passed the guard can finish. The pause is a fraction of {@code attemptMillis} or
+         * of the previous turn's duration, whichever is shorter. {@code attemptMillis} alone can be
+         * too high, because it was measured while other writers competed for the processors.
          */
         private void start(long attemptMillis) {
             long millis = TURN_MILLIS_MIN + TURN_ATTEMPTS * attemptMillis;

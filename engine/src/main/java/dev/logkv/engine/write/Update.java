@@ -35,7 +35,8 @@ public final class Update implements Mutation {
         /**
          * Returns the expiry in epoch milliseconds, or {@link Operation#NEVER}.
          *
-         * @param present the expiry of the present value; null if it has none or is absent
+         * @param present the expiry of the present value; null if the key is absent or never
+         *     expires
          */
         long apply(@Nullable Instant present);
     }

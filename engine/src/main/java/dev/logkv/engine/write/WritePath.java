@@ -231,8 +231,8 @@ public final class WritePath {
 
     /**
      * Marks the store closed, then waits for the write in progress; no write starts afterwards.
-     * Marking comes first because it stops the readers: virtual threads that read in a loop could
-     * otherwise keep a writer on another virtual thread from finishing.
+     * Marking comes first because it stops the readers. Otherwise, virtual threads that read in a
+     * loop could occupy all carrier threads, and a writer on a virtual thread could never finish.
      */
     public void close() {
         health.close();
@@ -246,9 +246,10 @@ public final class WritePath {
     }
 
     /**
-     * Appends a {@linkplain Appender#mark mark} unless a log record already stores the position
-     * that the last fsync reached. Also lets the active segment append buffered records with write
-     * calls, beginning with the mark.
+     * Appends an empty record (a {@linkplain Appender#mark mark}) that stores the position of the
+     * last fsync, unless another record already stores that position. Before that, prepares the
+     * active segment so that buffered records, including the mark, can be appended with write
+     * system calls instead of through the memory mapping.
      */
     void leaveWitness() {
         lock.lock();

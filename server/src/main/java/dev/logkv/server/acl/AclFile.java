@@ -75,9 +75,10 @@ public final class AclFile {
     }
 
     /**
-     * Replaces a file durably and atomically, with the same permissions. Its comments are lost.
+     * Replaces a file durably and atomically, with the same permissions. The old file's comments
+     * are lost.
      *
-     * @throws IllegalArgumentException if it would be too large to read
+     * @throws IllegalArgumentException if the new file would exceed the size limit for ACL files
      * @throws UncheckedIOException if it cannot be written
      */
     static void write(Path file, List<User> users) {

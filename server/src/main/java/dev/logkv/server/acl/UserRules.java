@@ -110,7 +110,7 @@ final class UserRules {
     private void applyInSelector(Selector selector, String word) {
         open = word.endsWith(")") ? null : selector;
         String rule = open == null ? word.substring(0, word.length() - 1) : word;
-        // A pattern may not end in a parenthesis. ACL SAVE writes a selector's patterns before its
+        // A pattern must not end in a parenthesis. ACL SAVE writes a selector's patterns before its
         // commands, so ACL LOAD would take that parenthesis for the selector's end.
         if (rule.endsWith(")")) {
             throw invalid(

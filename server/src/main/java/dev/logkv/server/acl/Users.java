@@ -18,14 +18,17 @@ import org.jspecify.annotations.Nullable;
 public final class Users {
 
     /**
-     * A dummy hash that matches no password. It keeps authentication equally slow for users that
-     * are unknown or have no password.
+     * A dummy hash that matches no password. It is checked for users that are unknown or have no
+     * password, so that the duration of a login does not reveal these cases.
      */
     private static final List<String> NO_HASHES = List.of("-".repeat(64));
 
     private final Map<String, User> byName = new TreeMap<>();
 
-    /** Creates the set of users. The fallback is the default user, unless {@code users} has one. */
+    /**
+     * Creates the set of users. If {@code users} has no default user, {@code fallback} becomes the
+     * default user.
+     */
     Users(Collection<User> users, User fallback) {
         byName.put(fallback.name(), fallback);
         users.forEach(user -> byName.put(user.name(), user));
@@ -70,8 +73,8 @@ public final class Users {
     }
 
     /**
-     * Returns the user if it is on and the password is right, or null. Hashes are compared in
-     * constant time, also for a user that is unknown or off.
+     * Returns the user if it is enabled and the password is right, and otherwise null. Hashes are
+     * compared in constant time, even for an unknown or disabled user.
      */
     public @Nullable User authenticate(byte[] name, byte[] password) {
         User user = find(name);

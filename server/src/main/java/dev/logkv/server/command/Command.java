@@ -215,8 +215,9 @@ public final class Command {
         if (flags.contains(Flag.WRITE)) {
             categories.add(Category.WRITE);
         }
-        // Scripts are not in @read, because each command that they call is checked separately. As
-        // in Redis, neither are commands that read function libraries or list a slot's keys.
+        // Exclude scripts from the @read category, because each command that they call is checked
+        // separately. As in Redis, also exclude the commands that read function libraries or list a
+        // slot's keys.
         if (flags.contains(Flag.READONLY)
                 && !flags.contains(Flag.RUNS_SCRIPT)
                 && !flags.contains(Flag.ON_LIBRARIES)

@@ -73,7 +73,10 @@ public final class AwaitedData {
         return keyspace.equals(used) && (precedesLoads || !loads.isEmpty());
     }
 
-    /** Discards the reads and the rank tree's build, which are valid only for one round. */
+    /**
+     * Forgets the awaited disk reads and rank tree. They are valid only for one round (the commands
+     * that are committed as one batch).
+     */
     public void clear() {
         division = null;
         precedesLoads = false;

@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Client implements Transport.Receiver {
 
-    /** The unread output above which a client may have to read before it runs more requests. */
+    /**
+     * The bytes of unread output above which a client can have a {@linkplain #hasBacklog backlog},
+     * which pauses its requests.
+     */
     private static final long BACKLOG_BYTES = 256 << 10;
 
     /**
@@ -249,7 +252,10 @@ public final class Client implements Transport.Receiver {
                 && fanout == null;
     }
 
-    /** Returns whether this client has a complete request that only the server is delaying. */
+    /**
+     * Returns whether this client has a complete request that waits for the server. The result is
+     * false if the client must first read its replies.
+     */
     boolean awaitsServer() {
         return !hasBacklog() && (input.hasPending() || (state != Plain.IDLE && !isBlocked()));
     }
@@ -301,7 +307,8 @@ public final class Client implements Transport.Receiver {
      */
     public void wake() {
         if (input.hasEnded() && waitsFor(Reason.KEYS)) {
-            // The peer has probably gone, and an element that was popped for it would be lost.
+            // Disconnect, because the peer has probably gone. Otherwise its blocked command could
+            // pop an element that no client receives.
             disconnect(null);
         }
         if (fanout != null) {
@@ -403,7 +410,8 @@ public final class Client implements Transport.Receiver {
     }
 
     /**
-     * Makes the latency of a request that waits for the disk count from when it was first queued.
+     * Saves the time at which a request was first queued, so that its measured latency includes its
+     * wait for the disk.
      */
     public void keepQueuedTime(long nanos) {
         parkedSinceNanos = nanos;
@@ -522,10 +530,10 @@ public final class Client implements Transport.Receiver {
     }
 
     /**
-     * Returns whether this client must read its replies before it runs more requests. Some clients
-     * send a whole pipeline before they read, so there is no backlog while the queued input exceeds
-     * the unread output. The threshold is higher during a turn, because other clients would wait
-     * too.
+     * Returns whether this client has a backlog: so much unread output that its next requests must
+     * wait. There is no backlog while the queued input exceeds the unread output, because some
+     * clients send a whole pipeline before they read. More unread output is allowed during a turn,
+     * because pausing then would also delay the lane's other clients.
      */
     boolean hasBacklog() {
         return hasUnread(isMidTurn ? clients.limits().commandBytesMax() / 4 : 0);
