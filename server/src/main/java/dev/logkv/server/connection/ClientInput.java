@@ -135,7 +135,8 @@ public final class ClientInput {
      * Passes the next requests to a visitor without consuming them, parsing ahead if needed. The
      * client must be authenticated.
      *
-     * @param visitor returns false for a request that must run before the next is parsed
+     * @param visitor returns false to stop, as it must if the visited request has to run before the
+     *     next request is parsed
      */
     public void peek(int countMax, Predicate<Parsed> visitor) {
         int count = 0;
@@ -270,8 +271,8 @@ public final class ClientInput {
     }
 
     /**
-     * Pauses or resumes reading from the socket. A client that cannot run is still read, up to its
-     * memory limit, so that the server notices a disconnect.
+     * Pauses or resumes reading from the socket. Even while the client's requests cannot run,
+     * reading continues up to the memory limit, so that the server notices a disconnect.
      */
     void updateReading(boolean canRun, boolean hasMemory) {
         boolean reads = hasMemory && (!canRun || queuedBytes() < QUEUED_BYTES_MAX);

@@ -84,7 +84,7 @@ public final class Clients {
     /**
      * Registers a connection. If it cannot be served, it gets an error and is closed.
      *
-     * @param user null if it must authenticate
+     * @param user null if the client has yet to authenticate
      */
     public Client connect(Transport transport, @Nullable User user, Intake intake) {
         var _ = clock.read(System.nanoTime());
@@ -354,7 +354,8 @@ public final class Clients {
     /** Queues output for a client. Clients that leave too much unread are disconnected. */
     void write(Client client, byte[] bytes, int from, int count) {
         if (client.branch() != null) {
-            // A branch's output is counted when it reaches the real connection.
+            // This internal client runs one shard's part of a pipeline. Do not count its output
+            // here: the output is counted when it reaches the real connection.
             client.transport().write(bytes, from, count);
             return;
         }
@@ -366,7 +367,8 @@ public final class Clients {
     /** Queues a large reply like any other output. */
     void write(Client client, LargeReply reply) {
         Branch branch = client.branch();
-        // A client's large replies are sent one after the other, so only one needs buffers.
+        // A client's large replies are sent one after the other, so count the buffer memory only if
+        // no earlier large reply is in progress.
         long bytes = reply.bytes() - (receiving.contains(client) ? LargeReply.BUFFER_BYTES : 0);
         if (branch != null) {
             branch.fanout().receive(branch, reply);

@@ -27,9 +27,9 @@ final class InputQueue {
     private static final int SCARCE_PART = 32;
 
     /**
-     * The largest socket read. This much of a waiting client's input is left out of its claim.
-     * Otherwise the first reads of many waiting clients would use up the shared memory, and only
-     * the head of the queue would ever be read.
+     * The largest socket read. This much of a waiting client's input does not count toward the
+     * memory reserved for that client. Otherwise the first reads of many waiting clients would use
+     * up the shared memory, and only the head of the queue would ever be read.
      */
     private static final long READ_BYTES = 64 << 10;
 
@@ -174,8 +174,9 @@ final class InputQueue {
                 leave(client);
             }
         }
-        // Move a slow head to the back, so that it does not keep the head's large allowance while
-        // other clients wait. Do so only if the reservations nearly fit into the shared memory.
+        // Move a slow client from the head of the queue to the back, so that it does not keep the
+        // head's higher memory limit while other clients wait. Do so only if all reserved memory
+        // totals at most 1.5 times the shared memory.
         Map.Entry<Client, Place> first = places.firstEntry();
         if (hasWaiting
                 && first != null

@@ -186,7 +186,8 @@ public final class LargeReply {
             } finally {
                 closeParts();
             }
-            // Send the last piece after closing the snapshots, since it may wait for the client.
+            // Send the last piece only after closing the snapshots, because sending may block until
+            // the client reads.
             send();
         }
 
@@ -222,7 +223,8 @@ public final class LargeReply {
         private void use(long size) {
             long more = size - workingBytes;
             if (more > 0) {
-                // Take a permit, so that allocation cannot outrun the event loop's accounting.
+                // Take a permit until the event loop has counted this memory, so that the producer
+                // cannot allocate far more than has been counted.
                 awaitRoom();
                 workingBytes = size;
                 post(

@@ -98,7 +98,8 @@ public final class Outbox {
     /**
      * Creates an outbox.
      *
-     * @param ordersSubscriptions whether the confirmations of subscriptions pass through it
+     * @param ordersSubscriptions whether the confirmations of subscriptions pass through this
+     *     outbox
      * @param isSentinel whether the clients find the leader through Sentinel
      */
     public Outbox(
@@ -169,7 +170,10 @@ public final class Outbox {
                 });
     }
 
-    /** Queues the reply that starts at a position and has deferred reads. */
+    /**
+     * Queues a reply that has deferred reads. Its buffered bytes start at offset {@code from} in
+     * {@link #replies}.
+     */
     public void endLarge(Client client, int from, List<LargeReply.Part> deferred) {
         byte[] rest = Arrays.copyOfRange(replies.backingArray(), from, replies.position());
         replies.truncate(from);
@@ -188,8 +192,8 @@ public final class Outbox {
     }
 
     /**
-     * Queues an action to run after the commit. It receives the error reply if it depends on a
-     * commit that failed, and otherwise null.
+     * Queues an action to run after the commit. The action's argument is the error reply if the
+     * action depends on the commit and the commit has failed; otherwise the argument is null.
      */
     public void afterCommit(Consumer<@Nullable String> action) {
         outputs.add(new Action(action, dependence));
@@ -320,9 +324,9 @@ public final class Outbox {
     }
 
     /**
-     * Sends the replies of those clients that do not depend on the commit, in the middle of a
-     * round. These clients may then move to another lane. It does nothing if other output is
-     * queued.
+     * Sends replies early, in the middle of a round, to each client that has no reply that depends
+     * on the commit. These clients may then move to another lane. Does nothing if the outbox holds
+     * anything other than ordinary replies.
      */
     public void sendIndependent() {
         var waiting = new HashSet<Client>();
@@ -409,7 +413,10 @@ public final class Outbox {
         return ++messages <= clients.limits().clientOutputBytesMax() / MESSAGE_BYTES;
     }
 
-    /** Queues a reply. A muted reply is queued as empty, because it may mark a protocol change. */
+    /**
+     * Queues a reply. A reply muted by {@code CLIENT REPLY} is still queued, without its bytes,
+     * because it may mark the client's switch between RESP2 and RESP3.
+     */
     private void add(Client client, int from, int to, boolean muted, @Nullable Dependence basis) {
         if (muted) {
             replies.truncate(from);

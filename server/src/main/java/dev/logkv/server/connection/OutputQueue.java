@@ -83,7 +83,8 @@ public final class OutputQueue {
             woken = null;
         } else if (!hasRoom()
                 && request.gather() == null
-                // A postponed blocking pop might take an element for a disconnected client.
+                // Never postpone a blocking command: its client could disconnect meanwhile, and the
+                // retry would pop an element that no client receives.
                 && !request.command().has(Flag.BLOCKING)
                 && request.place() != Retry.Place.THREAD
                 && !request.runs(
@@ -175,9 +176,9 @@ public final class OutputQueue {
     }
 
     /**
-     * Closes the overdue clients with the most unread output (over half as much as the worst), then
-     * further overdue clients until the largest reply fits. Clients with {@code CLIENT NO-EVICT}
-     * come last, and are closed only for lack of room.
+     * Closes each overdue client that has over half as much unread output as the worst overdue
+     * client. Then closes further overdue clients until there is room for the largest possible
+     * reply. Clients with {@code CLIENT NO-EVICT} come last, and are closed only to make that room.
      */
     private void closeOverdue() {
         List<Client> overdue = new ArrayList<>(dueBytes.keySet());

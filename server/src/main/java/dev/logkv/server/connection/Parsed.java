@@ -25,7 +25,8 @@ public final class Parsed {
     private @Nullable AwaitedData awaited;
 
     /**
-     * The number of the first prefetch that has covered this request, or 0; see {@link #isNewTo}.
+     * The number that identifies the first prefetch to cover this request, or 0 if no prefetch has
+     * covered it; see {@link #isNewTo}.
      */
     private long prefetch;
 
@@ -76,7 +77,7 @@ public final class Parsed {
     }
 
     /** Returns the hash slot of one of the request's keys. */
-    @SuppressWarnings("ReferenceEquality") // an equal name gets the same slot
+    @SuppressWarnings("ReferenceEquality") // == only detects the cached key
     public int slotOf(byte[] name) {
         if (slotName == null) {
             slot = Slots.of(name);

@@ -6,12 +6,15 @@ package dev.logkv.server.connection;
  * state, except for {@link #giveUp}.
  */
 public final class Retry {
-    /** The thread on which a single-shard request must run. It only changes to a later constant. */
+    /**
+     * The thread on which a single-shard request must run. A request's place can only advance, in
+     * the order in which the constants are declared.
+     */
     public enum Place {
         ANY,
         /**
-         * On the event loop, because the writes exceed a shard thread's memory limit. Applies only
-         * if the writes fit into one commit.
+         * On the event loop, because the writes exceed a shard thread's memory limit. The request
+         * stays on the loop only if its writes fit into one commit.
          */
         LOOP_IF_SMALL,
         /** On a shard thread, because the event loop must not wait for several commits. */

@@ -17,8 +17,8 @@ public final class TurnBounds {
     public static final int BYTES_MAX = 16 << 10;
 
     /**
-     * The positions at which future turns should end. Each is the start of a socket read that did
-     * not fit into one turn with the reads before it.
+     * The positions at which future turns should end. A position is added when a socket read would
+     * make a turn too large, and marks the start of that read.
      */
     private final ArrayDeque<Long> cuts = new ArrayDeque<>(0);
 
@@ -98,7 +98,10 @@ public final class TurnBounds {
         }
     }
 
-    /** Shortens the turn to end by the given position, after which no request is complete. */
+    /**
+     * Makes the turn end no later than the given position. The input after that position contains
+     * no complete request.
+     */
     void endBy(long position) {
         end = Math.min(end, position);
     }

@@ -232,7 +232,10 @@ public final class Backups implements AutoCloseable {
                         List.of(status.lag(), Duration.ofNanos(System.nanoTime() - seen)));
     }
 
-    /** Returns a warning about a problem that still lets the newest state be restored, or "". */
+    /**
+     * Returns a warning about a backup problem that does not prevent restoring the newest state, or
+     * an empty string if there is no such problem.
+     */
     private synchronized String notice() {
         return oneLine(
                         running.values().stream()
@@ -378,7 +381,10 @@ public final class Backups implements AutoCloseable {
         replicas.forEach(replica -> firstSeenNanos.putIfAbsent(replica.shard(), System.nanoTime()));
     }
 
-    /** Passes the topology to each duty, and counts the shards without a leader or a backup. */
+    /**
+     * Passes the topology to each {@link BackupDuty}, and counts the shards that lack a leader or
+     * lack a backup.
+     */
     private synchronized void observeAll(Topology topology) {
         for (Running each : running.values()) {
             if (each.duty != null) {

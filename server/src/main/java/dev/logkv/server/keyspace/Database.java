@@ -188,8 +188,8 @@ public final class Database {
     }
 
     /**
-     * Visits key names like {@link #scan}. If no key has a deadline, it reads only the values of
-     * keys with long names, because only the value has the full name.
+     * Visits key names like {@link #scan}. If no key has a deadline, values are not read, except
+     * for keys with long names, whose full name is stored only in the value.
      */
     public long scanNames(
             long cursor, long count, Predicate<byte[]> wanted, Consumer<byte[]> visitor) {
@@ -364,9 +364,9 @@ public final class Database {
      * Visits keys without reading their entries, until the visitor returns false.
      *
      * @param byDeadline whether to visit only keys with a deadline, the earliest first
-     * @param after an index key from which to continue, exclusive
-     * @param visitor gets the index key and the key of the entry
-     * @return true if no keys are left, false if the visitor has stopped the scan
+     * @param after the resume point after which to continue
+     * @param visitor gets a resume point to pass as {@code after}, and the entry key @return true
+     *     if no keys are left, false if the visitor has stopped the scan
      */
     boolean visitKeys(boolean byDeadline, byte[] after, BiPredicate<byte[], byte[]> visitor) {
         Range rest = partitionRange().after(inPartition(after));

@@ -186,7 +186,10 @@ public final class Item {
         return elementsIn(Layout.SCORES);
     }
 
-    /** Returns the rank queries of a large sorted set, which are valid until the set changes. */
+    /**
+     * Returns an object that answers rank queries on this large sorted set. The object is valid
+     * until the set changes.
+     */
     public KeyRanks ranks() {
         long setId = id;
         return new KeyRanks(

@@ -217,15 +217,17 @@ public final class Keyspace {
     }
 
     /**
-     * Returns how many databases the clients of a cluster may use. A node that supports only format
-     * 1 would neither expire nor flush any database but 0.
+     * Returns how many databases the clients of a cluster may use. More than one requires a single
+     * shard and cluster format 2 or later, because a node that supports only format 1 expires and
+     * flushes keys only in database 0.
      */
     public static int databasesOf(Topology topology) {
         return topology.shards().size() == 1 && topology.format() >= 2 ? DATABASES : 1;
     }
 
     /**
-     * Returns whether every node that may get this data can read version 2 of the {@link Layout}.
+     * Returns whether version 2 of the {@link Layout} may be written, which requires that every
+     * node that could receive the data can read that version.
      */
     public boolean mayRaiseLayout() {
         return mayRaiseLayout;
@@ -262,7 +264,10 @@ public final class Keyspace {
         return databases.get(index);
     }
 
-    /** Returns the store's keyed hash of a name, which is also valid as a cursor. */
+    /**
+     * Returns the store's keyed hash of a name. The hash has {@link #CURSOR_BITS} bits, so it can
+     * serve as a scan cursor.
+     */
     public long hash(byte[] name) {
         if (hash == null) {
             hash = Layout.hash(overlay);

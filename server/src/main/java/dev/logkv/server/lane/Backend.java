@@ -41,7 +41,8 @@ public interface Backend {
     }
 
     /**
-     * Returns whether the store is read-only, so that an application may refresh it at any time.
+     * Returns whether the store was opened read-only. The application can refresh such a store at
+     * any time, which changes the data that the lane sees.
      */
     default boolean isRefreshed() {
         return false;
@@ -83,7 +84,10 @@ public interface Backend {
         overlay.isolateRound();
     }
 
-    /** Begins the round of the lane's rank index, and returns the rank trees that commands use. */
+    /**
+     * Tells the lane's {@link RankIndex} that a round begins. Returns the rank trees (position
+     * indexes of large sorted sets) that the round's commands use.
+     */
     default RankView beginRankRound(RankIndex own) {
         own.beginRound(!isFollower() && !isRefreshed());
         return own;

@@ -108,7 +108,8 @@ final class DeferredReads {
 
     private void defer(Execution execution, Call call, long seed) {
         Overlay overlay = keyspace.overlay();
-        // Assume that the deferred read will see an expired key; it runs too late to report that.
+        // Record now that the round has seen expired data, in case the deferred read does. That
+        // read runs after the commit, which is too late to record it.
         var _ = overlay.noteExpiry(true);
         View view = execution.view();
         boolean isNew = view == null || view.writes() != overlay.writes();

@@ -141,8 +141,8 @@ final class Dispatcher {
         Branch branch = client.branch();
         long branchBytes = branch == null ? Long.MAX_VALUE : branch.nextReplyBytesMax();
         OutputQueue queue = work.clients().outputQueue();
-        // A blocked command that resumes must not wait again, or another command could take the
-        // element that woke it.
+        // Do not postpone a blocked command that has just been woken (readyKey is set). While it
+        // waited for reply memory, another command could take the element that woke it.
         long roomBytes = readyKey == null ? queue.replyBytesMax(client, request) : Long.MAX_VALUE;
         Attempt attempt =
                 attempt(client, null, request, readyKey, Math.min(branchBytes, roomBytes));
@@ -191,8 +191,8 @@ final class Dispatcher {
         long misses = keyspace.misses();
         Retry retry = request.retry();
         long seed = retry == null ? seeds.nextLong() : retry.seed();
-        // A blocked command that resumes must not wait again, or another command could take the
-        // element that woke it.
+        // Do not park a blocked command that has just been woken (readyKey is set). While it waited
+        // for the disk, another command could take the element that woke it.
         boolean mayPark = readyKey == null && Parking.mayPark(request);
         var execution = new Execution(work, savepoints, client, copy, request, seed, mayPark);
         int from = reply.begin(execution.session().isResp3());
@@ -267,8 +267,9 @@ final class Dispatcher {
                                         || (roundHasWrites && !execution.deferred().isEmpty()))
                         ? Dependence.PENDING_WRITES
                         : onLeader;
-        // If the round has only deleted expired keys, the reply stays valid after a failed commit.
-        // The expiry events do not, so they get the full dependence below.
+        // If the round's only writes are deletions of expired keys, the reply is valid without
+        // those writes, and depends only on the leadership check. The expiry events do need the
+        // writes, so the dependence is set again for them below.
         outbox.setDependence(roundHasWrites ? dependence : onLeader);
         CompletableFuture<Consumer<ReplyBuffer>> later = execution.laterReply();
         Gather gather = request.gather();
@@ -309,8 +310,9 @@ final class Dispatcher {
     private void block(Client client, Run request, Wait wait) {
         work.blocked().block(client, request.with(wait.request()).withoutRetry(), wait);
         if (wait.request() != request.arguments()) {
-            // The handler has rewritten the arguments from uncommitted data, so end the wait with
-            // an error if the commit fails.
+            // The handler has replaced the arguments with which the command will resume. The new
+            // arguments may be based on uncommitted data, so end the wait with an error if the
+            // commit fails.
             ClientState begun = client.state();
             outbox.afterCommit(
                     error -> {

@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Execution implements ClientCaller {
     /**
-     * A request no longer parks after this many commands, because repeating them for each cache
-     * miss would take too long.
+     * Once a transaction or script has run this many commands, it no longer parks, because
+     * repeating the commands after each cache miss would take too long.
      */
     private static final int PARKING_COMMANDS_MAX = 1 << 14;
 
@@ -179,8 +179,9 @@ public final class Execution implements ClientCaller {
     }
 
     /**
-     * Passes the pop's receipt, if any, to {@link Deliveries}, which awaits the client's
-     * confirmation. The command's reply must have been queued.
+     * If a blocking pop has stored a receipt (see {@link #wantsReceipt}), passes the receipt to
+     * {@link Deliveries}, which awaits the client's confirmation. Call this only after the
+     * command's reply has been queued.
      */
     void trackReceipt() {
         if (receiptKey != null) {
@@ -320,7 +321,10 @@ public final class Execution implements ClientCaller {
         mayPark = false;
     }
 
-    /** Returns the request to retry after this attempt was postponed, with the same random seed. */
+    /**
+     * Returns the request with which to retry this postponed attempt. The retry uses the same
+     * random seed.
+     */
     Run postponed() {
         Run next = request.retry() == null ? request.with(new Retry(seed)) : request;
         if (nextPlace != null || isOffloaded) {

@@ -79,7 +79,7 @@ final class ExpirySweep implements Chore {
         Arrays.fill(skipped, Bytes.EMPTY);
     }
 
-    /** Deletes a bounded number of keys. */
+    /** Deletes a bounded number of expired keys, and returns whether more work remains. */
     @Override
     public boolean sweep(Dispatcher dispatcher) {
         boolean hasMore = !isReading && isDue() && run(dispatcher);
@@ -153,7 +153,8 @@ final class ExpirySweep implements Chore {
             rehearse(miss, own -> own.database(index).visitDue(after, before, _ -> --left[0] > 0));
         } catch (RuntimeException e) {
             work.failures().ofCommand(e);
-            // The index itself is unreadable, up to an unknown position.
+            // Part of the expiry index is unreadable, and the end of that part is unknown. Skip all
+            // entries that were due before the previous run.
             skipped[index] = Bytes.ofLong(previousRunMillis);
             distrust();
         }
@@ -172,8 +173,8 @@ final class ExpirySweep implements Chore {
         }
         int index = database.index();
         try {
-            // Skip a failed entry in later runs, unless earlier entries have missed the cache: they
-            // would be skipped too.
+            // If the deletion fails, make later runs start after this entry. Do not do so if
+            // earlier entries have missed the cache, because those entries would be skipped too.
             if (!dispatcher.runInternal(() -> nameBytes += database.expire(due, this::sweepFields))
                     && reads.isEmpty()) {
                 skipped[index] = due;

@@ -169,7 +169,7 @@ public final class Lane implements Scheduler {
 
     /**
      * Schedules the periodic sweep, a round of {@link Chores} such as expiry. Unlike other rounds,
-     * it lets the server become idle.
+     * a sweep does not by itself keep the server from becoming idle.
      */
     public void tick() {
         if (busy) {

@@ -36,9 +36,9 @@ public record LocalBackend(LogKV store, Committer committer) implements Backend 
     }
 
     /**
-     * Returns almost a command's whole memory limit, since only one shard thread runs at a time.
-     * Staying one byte below it sends an oversized request back to the event loop, which reports
-     * the error.
+     * Returns one byte less than a command's memory limit. The limit need not be divided, since
+     * only one shard thread runs at a time. An oversized request hits this lower limit first, and
+     * so moves back to the event loop, which reports the error.
      */
     @Override
     public long offloadBytesMax(Limits limits) {

@@ -170,9 +170,9 @@ final class Lookups {
             }
         }
         keyspace.overlay().readPlanned();
-        // Followers do not prepare rank trees. A parked pipeline blocks no other client there, and
-        // the snapshot may contain only part of a large command, which would give a new tree a
-        // wrong size.
+        // Followers do not prepare rank trees. There is no need, since a parked pipeline blocks no
+        // other client on a follower. Also, a follower's snapshot may contain only part of a large
+        // command, which would give a new tree a wrong size.
         if (!backend.isFollower()) {
             prepareRanks();
         }

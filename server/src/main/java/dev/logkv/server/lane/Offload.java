@@ -45,7 +45,10 @@ final class Offload {
         /** Whether the client's turn has further requests, which need the event loop. */
         private boolean isCut;
 
-        /** Whether a request of the client's turn has run, here or before the offload. */
+        /**
+         * Whether any request of this turn has run, either on the shard thread or before the
+         * offload began.
+         */
         private boolean hasBegun;
 
         /** An exception that the shard thread has caught outside a handler, or null. */
@@ -140,7 +143,8 @@ final class Offload {
         work.memory().hold(work.clients().limits().shareBytes());
         for (Turn turn : turns) {
             if (turn.client.hasEnded()) {
-                // Skip a closed client's requests: it may have been told that they were refused.
+                // Skip a closed client's requests, because the client may already have been told
+                // that they were refused.
                 turn.requests.clear();
             }
         }

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Parking {
     /**
-     * How often a single command may park. A rehearsal loads all that the command reads, so it
-     * misses again only after a cache eviction.
+     * The most times that a single command may park. A rehearsal loads all data that the command
+     * reads, so the command misses the cache again only if that data has been evicted.
      */
     private static final int PARKS_MAX = 4;
 
@@ -52,7 +52,8 @@ final class Parking {
     private static final long UNDONE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
     /**
-     * How long the retry of a request whose data is loaded may be delayed in favor of new requests.
+     * The longest time for which new requests may run ahead of a parked request whose data has been
+     * loaded.
      */
     private static final long YIELD_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(3);
 
@@ -75,7 +76,8 @@ final class Parking {
     /**
      * Creates an instance without starting any threads.
      *
-     * @param syncs whether commits wait for an fsync, which all retries should then share
+     * @param syncs whether commits wait for an fsync. If so, retries are not delayed in favor of
+     *     new requests, so that the retries share one fsync
      * @param laneOfKey returns the lane that has a key or a bucket, or null if there is none
      */
     Parking(
@@ -187,9 +189,9 @@ final class Parking {
     }
 
     /**
-     * Adds a rehearsal of a queued command to the reads, if it reads more than its keys' entries.
-     * After one miss that {@link Lookups} could not predict, the client's next commands will
-     * probably miss too.
+     * Adds a rehearsal of a queued command to {@code reads}, if the command needs more data than
+     * its keys' entries. After one cache miss that {@link Lookups} could not predict, the client's
+     * next commands will probably miss too.
      */
     private void rehearse(@Nullable Step step, List<Runnable> reads) {
         if (step == null || !step.readsFurther()) {

@@ -64,8 +64,9 @@ final class Round {
      */
     void plan(LongSupplier writeDelay) {
         startNanos = work.timer().restart();
-        // Do not stall right after a sweep that has written. A sweep runs first after each stall,
-        // so the writing clients would starve.
+        // Do not stall writing clients right after a sweep that has written. Each stall is followed
+        // by a sweep, so stalls and sweeps could otherwise alternate forever, and starve those
+        // clients.
         boolean followsSweep = chores.isSweep() && hasEffects;
         chores.chooseRound(turns.isStopped());
         if (!followsSweep) {
@@ -85,7 +86,7 @@ final class Round {
         keyspace.follow(backend.topology());
         dispatcher.updateExpiry();
         if (backend.isFollower()) {
-            backend.isolate(keyspace.overlay()); // replication changes the store meanwhile
+            backend.isolate(keyspace.overlay()); // replication writes during the round
             work.blocked().rerouteAll();
         } else if (backend.isRefreshed()) {
             backend.isolate(keyspace.overlay());
@@ -170,7 +171,7 @@ final class Round {
             chores.setDue(false);
             work.ranks().discardRound();
             if (hasEffects) {
-                work.blocked().recheckAll(); // elements that the round had popped are back
+                work.blocked().recheckAll(); // the failed commit has undone the round's pops
             }
         }
         return turns.hasWork()
