@@ -33,8 +33,8 @@ final class Turns {
     // previous one would still fit.
     private static final int ROUND_COMMANDS_MAX = 1024;
 
-    // A round with fewer than FEW_COMMANDS commands may exceed its time limit by this factor, so
-    // that slow commands still share a commit.
+    // A round with fewer than FEW_COMMANDS commands may take FEW_COMMANDS_TIME_FACTOR times its
+    // time limit, so that slow commands still share a commit.
     private static final int FEW_COMMANDS = 8;
     private static final int FEW_COMMANDS_TIME_FACTOR = 50;
 
@@ -108,8 +108,9 @@ final class Turns {
         client.beginQueueing(roundTimer.nanos());
         client.pin(lane);
         if (client.input().awaitsThread()) {
-            // A request that needs a shard thread goes first, so that no earlier reply has to wait
-            // for the end of its long round.
+            // Put a request that needs a shard thread first in the queue. Its round will be long,
+            // and requests that ran before it in that round would get their replies only at the
+            // end.
             ready.addFirst(client);
         } else {
             ready.add(client);
@@ -140,8 +141,9 @@ final class Turns {
     }
 
     /**
-     * Counts one tick of the server's periodic timer, and releases a holder that has waited too
-     * long for replies to be read. Call this before a round.
+     * Counts one tick of the server's periodic timer. If the holder has waited too many ticks for
+     * clients to read their replies, it loses the lane, so that other clients can run. Call this
+     * before a round.
      */
     void tick() {
         Client client = holder;
@@ -248,7 +250,7 @@ final class Turns {
                 ready.addFirst(holder);
             }
             work.lookups().beforeTurn(ready);
-            timer.restart(); // the lookups are not the first command's time
+            timer.restart(); // do not count the lookups as command time
             Client client = ready.remove();
             if (client.state() instanceof Queued(long sinceNanos)) {
                 runTurn(client, sinceNanos);
@@ -260,8 +262,8 @@ final class Turns {
     }
 
     /**
-     * Returns whether a queued client may run. It first releases the holder if it has disconnected
-     * or the lane has become a follower.
+     * Returns whether a queued client can take a turn now. First releases the holder if that client
+     * has disconnected, or if the lane has become a follower.
      */
     private boolean hasNextTurn() {
         if (holder != null && (holder.hasEnded() || lane.isFollower())) {
@@ -479,9 +481,9 @@ final class Turns {
     }
 
     /**
-     * Returns whether the round has room for another request of a turn, which may use twice the
-     * round's time. A blocked client resumes on the same condition, so that no request overtakes
-     * it.
+     * Returns whether the round has room for another request of a turn that has begun. For this
+     * check, the round's time limit is doubled. Blocked clients resume under the same condition, so
+     * that no request overtakes them.
      */
     private boolean hasRoom() {
         return isWithin((timer.nanos() - roundStartNanos) / 2, roundBytesMax);

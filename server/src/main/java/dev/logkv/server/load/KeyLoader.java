@@ -31,7 +31,7 @@ import java.util.SplittableRandom;
  * that has passed. The server that gets the store expires them.
  */
 public final class KeyLoader {
-    /** A batch ends after the key with which its writes reach this size. */
+    /** The size of pending writes at which a batch ends, once the current key is complete. */
     private static final long BATCH_BYTES = 256 << 10;
 
     private final LogKV store;

@@ -62,7 +62,9 @@ public final class Statistics {
     public enum CommandCounter {
         /** Executions, including those that failed. */
         CALLS,
-        /** The time of the executions, including parsing but neither waiting nor the commit. */
+        /**
+         * The total execution time in nanoseconds. It includes parsing, but not waits or commits.
+         */
         NANOS,
         /** Requests that were refused before their execution. */
         REJECTED_CALLS,
@@ -97,7 +99,9 @@ public final class Statistics {
         return latencies;
     }
 
-    /** Returns null unless latencies are measured. */
+    /**
+     * Returns the latency histograms, or null unless {@link #measureLatencies} has enabled them.
+     */
     public @Nullable Latencies latencies() {
         return latencies;
     }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class SupervisedLoop extends SingleThreadIoEventLoop {
     private static final System.Logger LOG = System.getLogger(SupervisedLoop.class.getName());
 
-    /** The time after which {@link #runNested} starts no further task. */
+    /** How long one call of {@link #runNested} keeps starting further tasks. */
     private static final long NESTED_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final List<Consumer<OutOfMemoryError>> repairs = new CopyOnWriteArrayList<>();
@@ -40,7 +40,7 @@ public final class SupervisedLoop extends SingleThreadIoEventLoop {
 
     private volatile Consumer<@Nullable Throwable> onEnd = _ -> {};
 
-    // Confined to the loop.
+    // The next three fields are confined to the loop's thread.
     private @Nullable OutOfMemoryError repairing;
     private @Nullable Runnable polled;
     private boolean isNested;

@@ -20,7 +20,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The server's current users. It authenticates clients, and checks and logs their requests. */
+/**
+ * The server's access control list. It holds the current users, authenticates clients, checks their
+ * requests, and logs denials.
+ */
 public final class Acl {
 
     /** Where a command comes from, which determines the error if it is denied. */
@@ -167,7 +170,7 @@ public final class Acl {
     public CompletableFuture<Users> save() {
         CompletableFuture<Users> result =
                 fileAccess
-                        // Read the users on the loop, so never in the middle of a transaction.
+                        // Read the users on the event loop, so that no transaction is half applied.
                         .handleAsync((_, _) -> users, loop)
                         .thenApplyAsync(
                                 saved -> {

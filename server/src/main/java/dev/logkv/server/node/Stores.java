@@ -21,7 +21,11 @@ public final class Stores {
     private volatile @Nullable LogKV standalone;
     private final List<Replica> replicas = new CopyOnWriteArrayList<>();
 
-    /** Creates the registry with a standalone server's store, or null if there is no such store. */
+    /**
+     * Creates the registry of stores.
+     *
+     * @param standalone a standalone server's store; null on a cluster node, or while loading
+     */
     public Stores(@Nullable LogKV standalone) {
         this.standalone = standalone;
     }
@@ -53,7 +57,10 @@ public final class Stores {
         replicas.remove(replica);
     }
 
-    /** Returns why the keys of the replicas cannot be divided among more shards, or null. */
+    /**
+     * Returns the reason why the replicas' keys cannot be divided among more shards, or null if
+     * they can.
+     */
     public @Nullable String objectionToSplit() {
         for (Replica replica : replicas) {
             var overlay = new Overlay(replica.store(), Long.MAX_VALUE);

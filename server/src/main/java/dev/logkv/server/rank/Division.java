@@ -102,8 +102,8 @@ public final class Division {
     }
 
     /**
-     * Returns a task that reads the keys of the next step on any overlay, to bring them into the
-     * cache.
+     * Returns a task that prefetches the keys that the next step will scan into the cache. The task
+     * accepts any overlay of the store.
      */
     public Consumer<Overlay> readAhead() {
         Span leaf = largeLeaf();

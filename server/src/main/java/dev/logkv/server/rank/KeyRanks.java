@@ -27,8 +27,8 @@ public record KeyRanks(
     public static final int STEPS_MAX = 32;
 
     /**
-     * A query that passes at most this many keys scans them without building a tree, so a set that
-     * is used as a queue never needs one.
+     * The most keys that a query skips by scanning instead of building a tree. A set that is used
+     * as a queue is read only near its ends, and so never needs a tree.
      */
     private static final int TREELESS_STEPS_MAX = 512;
 

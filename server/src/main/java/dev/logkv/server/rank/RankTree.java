@@ -178,9 +178,9 @@ final class RankTree {
     }
 
     /**
-     * Frees memory by doubling the size of the leaves. Drops the tree instead if the new leaf size
-     * would exceed the number of leaves. A recently used tree is skipped once. The caller holds the
-     * cache's monitor.
+     * Frees memory by doubling the number of keys per leaf. Drops the tree instead if it would then
+     * have fewer leaves than keys per leaf. Does neither if a query has reused the tree since the
+     * previous call. The caller holds the cache's monitor.
      */
     void shrink() {
         if (isReused) {

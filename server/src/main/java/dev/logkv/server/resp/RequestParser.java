@@ -38,7 +38,7 @@ public final class RequestParser {
     private int lineFrom;
     private int lineTo;
 
-    // The request in progress, which has 'expected' arguments; 0 between requests.
+    // The request being parsed. 'expected' is its declared argument count, or 0 between requests.
     private byte[][] arguments = NO_ARGUMENTS;
     private int expected;
     private int parsed;

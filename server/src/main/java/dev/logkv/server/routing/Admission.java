@@ -152,8 +152,8 @@ public final class Admission implements Intake {
             gather.fail(busy);
             return new Pending(new Request.Gathered(gather), current == null ? home() : current);
         }
-        // Check again if the user has changed. A multi-shard request is checked only once, so that
-        // it is not refused halfway.
+        // Repeat the permission check when the client's user has changed. A multi-shard request is
+        // checked only once, so that it is not refused halfway.
         boolean isChecked = run.user() != null && run.user() == client.session().user();
         if ((!isChecked && gather == null) || busy != null) {
             return checkAndRoute(client, run.command(), run.parsed(), current);
@@ -220,7 +220,8 @@ public final class Admission implements Intake {
     private void checkBusy(Client client, Command command) {
         String busy = lanes.busyError();
         ClientSession session = client.session();
-        // A subscriber's RESET must not overtake the messages that wait for the script's commit.
+        // Refuse commands such as RESET from a subscribed or tracking client: the reply would
+        // overtake messages that are held until the script commits.
         boolean isAllowed =
                 command.has(Flag.WHILE_BUSY)
                         && (command.route() != Route.HOME_LANE

@@ -36,11 +36,12 @@ final class FollowerReads {
     private final Set<Client> waiting = new LinkedHashSet<>();
     private boolean isCatchingUp;
 
-    // The number and result of the last completed catch-up.
+    // The serial number (see 'begun') and the result of the last completed catch-up.
     private long ended;
     private Freshness freshness = Freshness.BEHIND;
 
-    // The number and result of the last catch-up completed before the current round's snapshot.
+    // The serial number and the result of the last catch-up that completed before the current round
+    // took its snapshot.
     private long endedBeforeRound;
     private Freshness freshnessBeforeRound = Freshness.BEHIND;
 

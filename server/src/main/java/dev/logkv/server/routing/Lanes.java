@@ -211,7 +211,10 @@ public final class Lanes {
         }
     }
 
-    /** Refuses connections, and lets {@link #stop} complete without the abandoned lanes. */
+    /**
+     * Refuses new connections, and completes the future of {@link #stop} without waiting for the
+     * {@linkplain #abandon abandoned} lanes.
+     */
     public void halt() {
         node.clients().refuseNew();
         stopped.complete(null);
@@ -366,7 +369,8 @@ public final class Lanes {
             return command.route() != Route.HOME_LANE
                     || (!session.isSubscribed() && session.tracker() == null);
         }
-        // A pipelined read must wait, or the large command would take effect within its pipeline.
+        // Let a read overtake only if no more input follows it. Otherwise the large command could
+        // take effect between two requests of the client's pipeline.
         return command.isDeferrable()
                 && !command.has(Flag.BLOCKING)
                 && session.tracker() == null

@@ -44,7 +44,7 @@ public final class Roles {
     }
 
     public Member self() {
-        // A node that was just removed is no longer listed.
+        // Fall back to the first member if this node has just been removed from the cluster.
         return members.getOrDefault(topology.self(), topology.members().getFirst());
     }
 
@@ -122,7 +122,7 @@ public final class Roles {
                 && (hasRole(shard, member, Role.FOLLOWER) || hasRole(shard, member, Role.LEADER));
     }
 
-    /** Returns whether a node has replicas, and all are online. */
+    /** Returns whether a node hosts at least one shard, and is online for every shard it hosts. */
     public boolean isOnline(Member member) {
         List<Shard> held =
                 topology.shards().stream().filter(shard -> copy(shard, member) != null).toList();

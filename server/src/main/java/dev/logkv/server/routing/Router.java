@@ -185,7 +185,10 @@ final class Router {
         return null;
     }
 
-    /** Routes a command on all keys to the shards that this node covers, one after the other. */
+    /**
+     * Routes a whole-keyspace command, such as {@code KEYS}, to each shard for which this node
+     * answers, one shard after the other.
+     */
     private @Nullable Pending routeToAllKeys(
             Topology topology, Client client, Run request, @Nullable Owner current) {
         Gather gather = request.gather();
@@ -194,8 +197,8 @@ final class Router {
             return routeNextPart(topology, client, request, gather, current);
         }
         Command command = request.command();
-        // Wait for the election of a local shard without a leader. No node would answer for that
-        // shard, so the merged replies would be incomplete.
+        // If a shard of this node has no leader, wait until one is elected. Until then no node
+        // answers for that shard, so a client that merges all nodes' replies would miss its keys.
         Optional<Topology.Shard> leaderless =
                 topology.shards().stream()
                         .filter(
@@ -205,8 +208,8 @@ final class Router {
                                                         || shard.assigned()
                                                                 .contains(topology.self())))
                         .findFirst();
-        // Only a READONLY read on a node that leads no shard skips the wait. A master answers only
-        // for the shards that it leads, so it must wait.
+        // Skip the wait only for a read from a READONLY client, on a node that leads no shard. A
+        // node that leads shards answers only for those, so it must learn who wins the election.
         if (leaderless.isPresent()
                 && (!(client.session().isReadOnly() && command.has(Flag.READONLY))
                         || topology.shards().stream()
@@ -256,8 +259,8 @@ final class Router {
     }
 
     /**
-     * Redirects a command on all keys to any leader, or waits for an election, when this node
-     * answers for no shard. Running it in one lane would give a partial result.
+     * Redirects a whole-keyspace command to any leader, or waits for an election. It is used when
+     * this node answers for no shard, where running the command would give a partial result.
      */
     private @Nullable Pending redirectAllKeys(Client client, Run request) {
         for (Topology.Shard shard : cluster.topology().shards()) {

@@ -180,7 +180,8 @@ public final class Scripts {
     public void run(Call call, String sha, List<byte[]> keys, List<byte[]> arguments) {
         Compiled compiled = find(sha);
         if (compiled == null) {
-            // Retry on the event loop: an EVAL's script may have just been evicted or flushed.
+            // On a shard thread, retry on the event loop instead of failing. An EVAL's script may
+            // have just been evicted or flushed, and only the loop can add it again.
             Execution.of(call).requireLoop();
 
             throw new CommandException("NOSCRIPT No matching script. Please use EVAL.");

@@ -33,7 +33,8 @@ public interface Replica extends Committer {
     @Nullable Lead beginRound(long millis);
 
     /**
-     * Advances the current round's commit timestamp to a later time that its requests have used.
+     * Advances the current round's commit timestamp to {@code millis}, because a request of the
+     * round has run at that later time.
      */
     default void advanceRound(long millis) {}
 
@@ -98,7 +99,9 @@ public interface Replica extends Committer {
      */
     interface Observer {
         /**
-         * Reports the changes that will be the store's next write after the given sequence number.
+         * Reports changes that are about to be written to the store.
+         *
+         * @param sequence the store's sequence number just before that write
          */
         void beforeApply(long sequence, List<Effects.Changes> changes);
 

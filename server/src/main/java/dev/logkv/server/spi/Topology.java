@@ -81,7 +81,10 @@ public record Topology(
             boolean isStopping,
             long fsyncMillis,
             List<String> unreached) {
-        /** The fsync time from which a disk counts as slow. Its node leads only if no other can. */
+        /**
+         * The fsync duration from which a disk counts as slow. A node with a slow disk leads a
+         * shard only if no other node can.
+         */
         public static final long SLOW_FSYNC_MILLIS = 500;
 
         /** The duration of an unfinished fsync from which a disk counts as hung. */

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 public final class BucketView {
 
     /**
-     * The most keys that are deleted individually. More keys get a range tombstone, which is not
-     * used for fewer because every later read must check it.
+     * The most keys that are deleted one by one; above this, one range tombstone deletes them all.
+     * Small deletions avoid a range tombstone, because every later read must check it.
      */
     public static final int POINT_DELETES_MAX = 32;
 

@@ -210,9 +210,9 @@ public final class Overlay {
     }
 
     /**
-     * Limits the number of writes in the savepoint that was just opened, however small they are. If
-     * it exceeds the limit, the caller must let it spill, which is faster than buffering that many
-     * writes.
+     * Limits the number of writes, however small, in the savepoint that was just opened. If the
+     * savepoint exceeds that limit, the caller must let it spill, which is faster than buffering
+     * that many writes.
      */
     public void overflowEarly() {
         budget.limitUndoCount((long) undoLog.size() + EARLY_OVERFLOW_WRITES);
@@ -340,14 +340,20 @@ public final class Overlay {
         }
     }
 
-    /** Fails the current command at once if writes of at least this size cannot fit. */
+    /**
+     * Fails the current command early if writing {@code size} bytes would exceed the {@link
+     * Budget}. Does nothing while the savepoint is spilling.
+     */
     public void expectWrites(long size) {
         if (!isSpilling) {
             budget.checkWrites(size);
         }
     }
 
-    /** Fails the current command at once if this many writes to different keys cannot fit. */
+    /**
+     * Fails the current command early if writes to {@code count} different keys would exceed the
+     * {@link Budget}.
+     */
     public void expectEntries(long count) {
         budget.checkUndoCount(undoLog.size() + count);
         expectWrites(count * Write.OVERHEAD_BYTES);

@@ -34,12 +34,15 @@ public final class MemberElements {
 
     private static final long HASHES = 1L << Keyspace.CURSOR_BITS;
 
-    /** The mean number of members in a window of {@link #randomName}. */
+    /**
+     * The mean number of members per window, a range of hashes that {@link #randomName} samples.
+     */
     private static final int WINDOW_MEAN = 4;
 
     /**
-     * The number of slots that {@link #randomName} draws from in a window. Fewer than 1 % of the
-     * members are in a window with more members than this.
+     * The number of slots per window (a range of hashes) from which {@link #randomName} draws. Each
+     * slot stands for at most one member. Fewer than 1 % of all members are in a window that has
+     * more members than slots.
      */
     private static final int WINDOW_SLOTS = 10;
 
@@ -94,7 +97,10 @@ public final class MemberElements {
         elements.put(keyOf(name), value);
     }
 
-    /** Returns the name of a new member, and stores the member if the name is shortened. */
+    /**
+     * Returns the name (stored form) of a new member. If the name is shortened, this also stores
+     * the full member.
+     */
     byte[] register(byte[] member) {
         byte[] name = Names.stored(member);
         if (Names.isLong(name.length)) {

@@ -145,7 +145,7 @@ public abstract class MemberTable {
     /** Returns the offset in the inline body at which a new member belongs. */
     protected abstract int inlineOffset(byte[] member, byte[] value);
 
-    /** Writes the elements of a new member, which the size does not count yet. */
+    /** Writes the elements of a new member. The table's size does not include that member yet. */
     protected abstract void link(byte[] name, byte[] value);
 
     /** Removes a name from the type's index. Returns false if it is not a member. */
