@@ -29,9 +29,10 @@ final class BackupFollower implements AutoCloseable {
      * The intervals and retention limits of a continuous backup.
      *
      * @param every the interval between new backups
-     * @param keep the number of backups that are kept at any age
-     * @param retention the age up to which all backups are kept. If null, only their number counts,
-     *     and an idle store gets backups too
+     * @param keep the number of backups that are kept regardless of their age
+     * @param retention the age up to which all backups are kept. Null prunes by count alone. With a
+     *     retention, a due backup is skipped if the store has not changed; without one, every due
+     *     backup is made
      * @param heldBytes the maximum size of the log that the store retains for the backup
      * @param copyMillis the interval at which the log is copied
      */

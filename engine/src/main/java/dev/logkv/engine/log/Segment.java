@@ -386,11 +386,12 @@ public final class Segment {
     }
 
     /**
-     * Rolls back the last records, which may be in the file entirely, partly or not at all.
+     * Rolls back the last records by overwriting them with zeros. They may be in the file entirely,
+     * partly or not at all.
      *
      * <p>On a full disk, some of their pages may reject the zeros. The log still ends before these
      * records, because {@link #write} writes the first page last. The segment then accepts no more
-     * records, since the leftover bytes would follow them.
+     * records, since the leftover bytes would follow the new records.
      *
      * @param end the end offset of the last record to keep
      * @param checksum the checksum of that record

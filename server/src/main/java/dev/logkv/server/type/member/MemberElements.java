@@ -40,9 +40,10 @@ public final class MemberElements {
     private static final int WINDOW_MEAN = 4;
 
     /**
-     * The number of slots per window (a range of hashes) from which {@link #randomName} draws. Each
-     * slot stands for at most one member. Fewer than 1 % of all members are in a window that has
-     * more members than slots.
+     * The bound of the random index with which {@link #randomName} picks a member of a window (a
+     * range of hashes). If the window has no member at that index, it tries another window, so that
+     * sparse windows are not favored. Members of windows larger than this bound are picked less
+     * often, which affects fewer than 1 % of all members.
      */
     private static final int WINDOW_SLOTS = 10;
 
