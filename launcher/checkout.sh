@@ -89,6 +89,10 @@ build() {
     before=$(mktemp "${TMPDIR:-/tmp}/logkv-stamp.XXXXXX")
     # Adding the extensions leaves the other jars in place.
     is_newest "$core_stamp" "$all_jars" || discard_jars
+    # Maven may still rewrite one of them. It gets copies, so that a running command keeps its open files intact.
+    for jar in $core_jars; do
+        [ ! -f "$root/$jar" ] || { cp -p "$root/$jar" "$root/$jar.new" && mv "$root/$jar.new" "$root/$jar"; }
+    done
     package </dev/null 2>&1 | tee "$log" | show_progress >&2
     if grep -q '^logkv: packaged$' "$log"; then
         echo "logkv: preparing a fast start" >&2

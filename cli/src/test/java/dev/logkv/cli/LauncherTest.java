@@ -268,6 +268,20 @@ class LauncherTest {
         assertThat(checkout.resolve(JARS.getFirst())).content().contains("launcher=core");
     }
 
+    @Test
+    void build_ofTheExtensions_leavesTheJarOfARunningCommandIntact() throws Exception {
+        Files.delete(checkout.resolve(STAMPS.getLast()));
+        Path jar = create(checkout.resolve(JARS.getLast()), "old");
+        installMaven("echo new >" + JARS.getLast());
+
+        try (var open = Files.newInputStream(jar)) {
+            run(Map.of(), "serve");
+
+            assertThat(jar).hasContent("new");
+            assertThat(open).hasContent("old");
+        }
+    }
+
     private void installMaven(String script) throws IOException {
         Path maven = create(checkout.resolve("mvnw"), "#!/bin/sh\n" + script);
         assertThat(maven.toFile().setExecutable(true)).isTrue();
