@@ -54,9 +54,10 @@ public interface ClusterBackups {
     }
 
     /**
-     * Returns the numbers of the repository's shards, or an empty list if its data was a standalone
-     * store at that time, which {@link Backup#restore(Path)} restores. A repository has both kinds
-     * of backups after a store has become a cluster.
+     * Returns the numbers of all the repository's shards, including those of later splits, or an
+     * empty list if its data was a standalone store at that time, which {@link
+     * Backup#restore(Path)} restores. A repository has both kinds of backups after a store has
+     * become a cluster.
      *
      * @param time the point in time, or null for the newest state
      */
@@ -70,13 +71,18 @@ public interface ClusterBackups {
     boolean needsAnotherKey(Backup repository);
 
     /**
-     * Returns a message for each shard location that holds another shard's backups, and for the
-     * first slot that has no backup. This method reads only metadata; {@link Backup#verify} checks
-     * a shard's content. Manual backups of a node need not have all shards, and yield no message.
+     * Returns a message for each shard location that holds another shard's backups, for the first
+     * slot that has no backup, or for a repository without shards. This method reads only metadata;
+     * {@link Backup#verify} checks a shard's content. Manual backups of a node need not have all
+     * shards, and yield no message.
      */
     List<String> problems(Backup repository);
 
-    /** Returns the periods that the backups of all the cluster's shards cover, oldest first. */
+    /**
+     * Returns the periods that the backups of all the cluster's current shards cover, oldest first,
+     * or none if there are {@link #problems}. A time before the last split is not included, but may
+     * also be restorable.
+     */
     List<Period> commonPeriods(Backup repository);
 
     /**
@@ -85,8 +91,9 @@ public interface ClusterBackups {
      * that data. After an outage of object storage, the same call reuses the files that were
      * already downloaded.
      *
-     * @param target a new or empty directory
-     * @param time the point in time, or null for each shard's newest state
+     * @param target a directory without a store or shards; it is created if necessary
+     * @param time the point in time, or null for each shard's newest state. The time of a write is
+     *     when the uploading replica applied it, which can be after its acknowledgement
      * @param warnings receives a message for each shard that is omitted, or is older than requested
      * @return the restored stores, in the order of their new shard numbers
      * @throws IllegalArgumentException if the target has a store, or the backups do not cover the

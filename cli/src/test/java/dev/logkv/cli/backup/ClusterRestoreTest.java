@@ -196,8 +196,12 @@ class ClusterRestoreTest {
         List<String> warnings = new ArrayList<>();
         Supplier<List<Backup.Restored>> restore =
                 () -> backups.restore(repository, target, null, StaleSlots.REFUSE, warnings::add);
+        assertThat(backups.problems(repository)).singleElement().asString().contains("no backups");
+        assertThatThrownBy(restore::get).hasMessageContaining("Backup.restore");
+
         backUp(1, 0, 0, 8_191);
         assertThat(backups.problems(repository)).singleElement().asString().contains("slot 8192");
+        assertThat(backups.commonPeriods(repository)).isEmpty();
         assertThatThrownBy(restore::get)
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("slot 8192");

@@ -52,7 +52,7 @@ public final class ShardSurvey implements ClusterBackups {
 
     @Override
     public List<Period> commonPeriods(Backup repository) {
-        if (repository.shard(0).isEmpty()) {
+        if (!problems(repository).isEmpty()) {
             return List.of();
         }
         Optional<UUID> cluster = repository.shard(0).cluster();
@@ -68,6 +68,9 @@ public final class ShardSurvey implements ClusterBackups {
 
     @Override
     public List<String> problems(Backup repository) {
+        if (repository.shards().isEmpty()) {
+            return List.of(noCluster(repository));
+        }
         List<String> problems = new ArrayList<>();
         var covered = new BitSet();
         UUID cluster = null;
@@ -103,7 +106,15 @@ public final class ShardSurvey implements ClusterBackups {
             @Nullable Instant time,
             StaleSlots staleSlots,
             Consumer<String> warnings) {
+        if (repository.shards().isEmpty()) {
+            throw new IllegalArgumentException(noCluster(repository));
+        }
         return new ClusterRestore(repository, target, time, staleSlots, warnings).run();
+    }
+
+    private static String noCluster(Backup repository) {
+        return repository.location()
+                + " has no backups of a cluster; Backup.restore restores a standalone store";
     }
 
     /**
