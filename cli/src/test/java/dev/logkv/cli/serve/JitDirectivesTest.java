@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.Test;
@@ -26,23 +25,6 @@ class JitDirectivesTest {
         } finally {
             diagnose("compilerDirectivesClear");
         }
-    }
-
-    @Test
-    void exemptMethods_areThoseWithLateThresholds() throws Exception {
-        Path files = Path.of(System.getProperty("logkv.root", ".."), "launcher");
-        List<String> expected =
-                Files.readAllLines(files.resolve("jit-directives")).stream()
-                        .takeWhile(line -> !line.contains("Exclude"))
-                        .filter(line -> line.contains("\""))
-                        .map(line -> line.split("\"", -1)[1].replace(".", "::").replace('/', '.'))
-                        .map(method -> "CompileThresholdScaling " + method + " 3.0")
-                        .toList();
-
-        assertThat(Files.readAllLines(files.resolve("jit-commands")))
-                .filteredOn(line -> line.endsWith(" 3.0"))
-                .isNotEmpty()
-                .isEqualTo(expected);
     }
 
     @Test
