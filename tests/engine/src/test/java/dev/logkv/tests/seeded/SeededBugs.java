@@ -310,8 +310,8 @@ public final class SeededBugs {
                         "merged tables are deleted before the edit is durable",
                         "tree/TableSet.java",
                         """
-                        shown = false;
-                        try {""",
+                        try {
+                            manifest.install(outcome.edit());""",
                         """
                         Version next = manifest.version().apply(outcome.edit());
                         for (long number : open.keySet()) {
@@ -320,8 +320,8 @@ public final class SeededBugs {
                                 directory.delete(TableFiles.name(number));
                             }
                         }
-                        shown = false;
-                        try {""",
+                        try {
+                            manifest.install(outcome.edit());""",
                         "crash merges down the levels"),
                 SeededBug.of(
                         "checksums of tables are not looked at",
