@@ -105,8 +105,10 @@ class Pod(threading.Thread):
                 self.report(not self.is_ready)
 
     def report(self, is_ready):
-        change(f"{NAMESPACE}/pods/{self.name}/status", "PATCH",
-               {"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": str(is_ready)}]}})
+        # A rolling update waits until the pod is available, which the controller derives from the time of the transition.
+        now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+        ready = {"type": "Ready", "status": str(is_ready), "lastTransitionTime": now}
+        change(f"{NAMESPACE}/pods/{self.name}/status", "PATCH", {"status": {"phase": "Running", "conditions": [ready]}})
         self.is_ready = is_ready
 
     def value_of(self, entry):
