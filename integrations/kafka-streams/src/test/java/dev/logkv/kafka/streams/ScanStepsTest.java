@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A read of a timed store visits about as many entries as it returns. */
-class ScanCostTest {
+class ScanStepsTest {
 
     private static final Duration DAY = Duration.ofDays(1);
     private static final long NOW = 1_700_000_000_000L;
