@@ -123,9 +123,14 @@ class FindJdkTest {
 
     @Test
     void runtime_withoutACompiler_isPassedOver() throws Exception {
-        Files.delete(jdk(usual.resolve("jre-25"), "25").resolve("bin/javac"));
+        Path first = jdk(usual.resolve("a-25"), "25");
+        Path second = jdk(usual.resolve("b-25"), "25");
+        assertThat(find(Map.of()).home()).as("with a compiler").isEqualTo(first);
 
-        assertThat(find(Map.of()).status()).isEqualTo(1);
+        Files.delete(first.resolve("bin/javac"));
+
+        assertThat(find(Map.of()).home()).isEqualTo(second);
+        assertThat(find(Map.of("JAVA_HOME", first.toString())).home()).isEqualTo(second);
     }
 
     @Test
