@@ -94,10 +94,9 @@ public final class Benchmarks {
                 Fills run to completion; the report marks a workload that --seconds has ended with *. seek+50
                 scans 50 entries, readrandom-2 has two threads, and batch-100 fills in atomic batches. YCSB has a
                 Zipf constant of 0.99: A has 50 %% updates, B 5 %% and C none; D inserts and reads the latest keys,
-                E inserts and scans up to 100 entries, and F reads, modifies and writes. The engine "limit" is the
-                hardware's baseline, an array in a mapped file. LogKV reclaims an empty log only after a minute,
-                so pass --rest 65 for its settled space. With eight threads, MVStore can fail the check of the
-                transactions' counters.""");
+                E inserts and scans up to 100 entries, and F reads, modifies and writes. LogKV reclaims an empty
+                log only after a minute, so pass --rest 65 for its settled space. With eight threads, MVStore can
+                fail the check of the transactions' counters.""");
         lines.add(
                 "\nMemory-limited workloads run under benchmarks/limited.sh, and slow-device under benchmarks/slow-device.sh. Relative paths are resolved against the repository root.");
         lines.add(

@@ -65,46 +65,10 @@ record Preset(String name, String description, Map<String, String> defaults) {
                                     + " --engines logkv-lz4,rocksdb-lz4,rocksdb-lz4-16k,logkv"
                                     + " --warm-up 1 --seconds 1"),
                     of(
-                            "copies",
-                            "Checkpoints, backups and a read-only second process during writes."
-                                    + " LMDB's copy is not durable when it returns.",
-                            "--workloads copies --engines logkv,rocksdb,lmdb --entries 2000000"
-                                    + " --puts-per-second 50000"),
-                    of(
-                            "load",
-                            "Bulk loads of an empty store, sorted and in random order."
-                                    + " RocksDB writes its files on one thread, and LogKV on several.",
-                            "--workloads load-sorted,load-random,load-puts"
-                                    + " --engines logkv,rocksdb,lmdb --entries 20000000"
-                                    + " --rounds 3 --heap 1g"),
-                    of(
-                            "feed",
-                            "What a change feed costs a writer.",
-                            "--workloads feed --engines logkv --entries 1000000 --spans 6"
-                                    + " --span-seconds 4"),
-                    of(
-                            "get-all",
-                            "One getAll of 100 keys compared with 100 gets.",
-                            "--workloads get-all --engines logkv --operations 2000000"),
-                    of(
-                            "contention",
-                            "Commits among many open transactions, and synced updates of one key.",
-                            "--workloads contention --engines logkv --spans 7"),
-                    of(
-                            "many-stores",
-                            "Threads, memory, disk space and CPU time of many idle stores.",
-                            "--workloads many-stores --engines logkv"
-                                    + " --span-seconds 6 --heap 256m"),
-                    of(
                             "slow-device",
                             "JVM pauses during cold reads from a throttled disk. Needs root.",
                             "--workloads slow-device --engines logkv,rocksdb --entries 200000"
-                                    + " --span-seconds 8 --heap 64m"),
-                    of(
-                            "syscalls",
-                            "System calls of a writer in the steady state. Needs strace.",
-                            "--workloads syscalls --engines logkv --entries 2000000"
-                                    + " --operations 100000 --heap 512m"));
+                                    + " --span-seconds 8 --heap 64m"));
 
     private static Preset of(String name, String description, String options) {
         return new Preset(name, description, OptionLine.parse(options));

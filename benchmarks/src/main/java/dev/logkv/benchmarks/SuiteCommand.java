@@ -117,23 +117,11 @@ final class SuiteCommand implements Callable<Integer> {
             description = "Size of the larger-than-memory store, in multiples of --memory-limit.")
     private double memoryMultiple = 4;
 
-    @Option(names = "--spans", paramLabel = "N", description = "Measured intervals of each kind.")
-    private int spans = 5;
-
     @Option(
             names = "--span-seconds",
             paramLabel = "SECONDS",
-            description = "Length of an interval.")
+            description = "Duration of each read workload of slow-device.")
     private double spanSeconds = 2;
-
-    @Option(
-            names = "--puts-per-second",
-            paramLabel = "N",
-            description = "The writer's rate limit, 0 for none.")
-    private long putsPerSecond;
-
-    @Option(names = "--stores", paramLabel = "N", description = "Stores to open.")
-    private int stores = 200;
 
     @Option(
             names = "--read-kib",
@@ -207,10 +195,7 @@ final class SuiteCommand implements Callable<Integer> {
                 memoryLimit << 20,
                 new ShapePlan(Integer.parseInt(sizes[0]), Integer.parseInt(sizes[1]), cpuSeconds),
                 new StandalonePlan(
-                        positive("--spans", spans),
                         spanSeconds,
-                        putsPerSecond,
-                        positive("--stores", stores),
                         positive("--read-kib", readKiB),
                         memoryMultiple,
                         tradesFile(),

@@ -24,15 +24,6 @@ public enum Capability {
     /** Keeps a snapshot open for any number of writes. */
     SNAPSHOT,
 
-    /** Takes a checkpoint while other threads write. */
-    CHECKPOINT,
-
-    /** Takes incremental backups while other threads write. */
-    BACKUP,
-
-    /** Has a bulk-load API for sorted entries. */
-    BULK_LOAD,
-
     /** Compacts the whole store on request. */
     COMPACT,
 

@@ -1,7 +1,6 @@
 package dev.logkv.benchmarks.engine;
 
 import dev.logkv.LogKV;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -84,20 +83,6 @@ public interface Engine extends AutoCloseable {
      */
     default void compact() {
         throw new UnsupportedOperationException("no compaction");
-    }
-
-    /**
-     * Takes a checkpoint into an existing, empty directory. Needs {@link Capability#CHECKPOINT}.
-     *
-     * @return the nanoseconds spent syncing earlier writes, or 0 if the engine does not report that
-     */
-    default long copy(Path target) {
-        throw new UnsupportedOperationException("no copies");
-    }
-
-    /** Adds a backup to an existing backup directory. Needs {@link Capability#BACKUP}. */
-    default void backUp(Path backups) {
-        throw new UnsupportedOperationException("no backups");
     }
 
     /** Returns totals of its writes, stalls and background work by name; none once it is closed. */

@@ -1,6 +1,5 @@
 package dev.logkv.benchmarks.engine;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -64,27 +63,6 @@ public abstract class EngineKind {
         return Set.of();
     }
 
-    /**
-     * Returns whether this is the hardware baseline, which runs only the families with {@code
-     * Family.hasLimit}.
-     */
-    public boolean isLimit() {
-        return false;
-    }
-
     /** Opens the store in an existing directory, creating it if necessary. */
     public abstract Engine open(Path directory, Scale scale);
-
-    /** Like {@link #open}, but keeps the engine's periodic background sync if it has one. */
-    public Engine openWithBackgroundSync(Path directory, Scale scale) {
-        return open(directory, scale);
-    }
-
-    /**
-     * Creates a store, loads it, makes it durable and closes it. Needs {@link
-     * Capability#BULK_LOAD}.
-     */
-    public void load(Path directory, BulkEntries entries) throws IOException {
-        throw new UnsupportedOperationException("no bulk loads");
-    }
 }

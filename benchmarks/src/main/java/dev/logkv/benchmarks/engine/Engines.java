@@ -2,7 +2,6 @@ package dev.logkv.benchmarks.engine;
 
 import dev.logkv.Compression;
 import dev.logkv.LogKV;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +18,6 @@ public final class Engines {
         kinds.add(logkv(LogKVEngine.WATCH));
         kinds.add(new LogKVKind("logkv-lz4", "LogKV LZ4", LogKVEngine.WATCH, Compression.LZ4));
         ServiceLoader.load(EngineKind.class).forEach(kinds::add);
-        kinds.add(new LimitKind());
         return List.copyOf(kinds);
     }
 
@@ -40,14 +38,14 @@ public final class Engines {
                         .formatted(name, all().stream().map(EngineKind::name).toList()));
     }
 
-    /** Adapts a LogKV store that is open in a directory. Closing the engine closes the store. */
-    public static Engine of(LogKV db, Path directory) {
-        return of(db, directory, LogKVEngine.WATCH);
+    /** Adapts an open LogKV store. Closing the engine closes the store. */
+    public static Engine of(LogKV db) {
+        return of(db, LogKVEngine.WATCH);
     }
 
     /** Adapts an open store, which counts as settled after it has been idle for this long. */
-    public static Engine of(LogKV db, Path directory, Duration watch) {
-        return new LogKVEngine(db, directory, watch);
+    public static Engine of(LogKV db, Duration watch) {
+        return new LogKVEngine(db, watch);
     }
 
     /** Returns LogKV, whose {@link Engine#settle} returns after it has been idle for this long. */

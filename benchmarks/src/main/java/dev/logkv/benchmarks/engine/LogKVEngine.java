@@ -1,6 +1,5 @@
 package dev.logkv.benchmarks.engine;
 
-import dev.logkv.Backup;
 import dev.logkv.Cursor;
 import dev.logkv.Latencies;
 import dev.logkv.Latencies.Cause;
@@ -8,7 +7,6 @@ import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.Stats;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -29,13 +27,11 @@ final class LogKVEngine implements Engine {
     static final Duration WATCH = Duration.ofMillis(2_300);
 
     private final LogKV db;
-    private final Path directory;
     private final long idlePolls;
     private volatile boolean closed;
 
-    LogKVEngine(LogKV db, Path directory, Duration watch) {
+    LogKVEngine(LogKV db, Duration watch) {
         this.db = db;
-        this.directory = directory;
         this.idlePolls = Math.ceilDiv(watch.toNanos(), POLL_NANOS);
     }
 
@@ -124,16 +120,6 @@ final class LogKVEngine implements Engine {
     public void compact() {
         db.flush();
         db.compact();
-    }
-
-    @Override
-    public long copy(Path target) {
-        return db.checkpoint(target).syncDuration().toNanos();
-    }
-
-    @Override
-    public void backUp(Path backups) {
-        Backup.in(backups).create(directory);
     }
 
     @Override

@@ -73,23 +73,6 @@ sealed class LogKVKind extends EngineKind permits LogKVBuild {
                                 Math.min(Options.defaults().memoryBudget(), scale.memoryBytes()))
                         .durability(scale.synced() ? Durability.SYNC : Durability.BUFFERED)
                         .build();
-        return new LogKVEngine(LogKV.open(directory, options), directory, watch);
-    }
-
-    @Override
-    public Engine openWithBackgroundSync(Path directory, Scale scale) {
-        return new LogKVEngine(LogKV.open(directory), directory, watch);
-    }
-
-    @Override
-    public void load(Path directory, BulkEntries entries) {
-        try (LogKV db = LogKV.open(directory)) {
-            db.load(
-                    load -> {
-                        while (entries.next()) {
-                            load.put(entries.key(), entries.value());
-                        }
-                    });
-        }
+        return new LogKVEngine(LogKV.open(directory, options), watch);
     }
 }

@@ -122,19 +122,6 @@ public final class Connection implements Closeable {
         };
     }
 
-    /** Reads an integer, or discards an array of bulk strings and returns its length. */
-    long readCount() throws IOException {
-        String line = readLine();
-        if (!line.startsWith(":") && !line.startsWith("*")) {
-            throw new IOException("unexpected reply: " + line);
-        }
-        long count = Long.parseLong(line.substring(1));
-        for (long left = line.startsWith("*") ? count : 0; left > 0; left--) {
-            in.skipNBytes(Long.parseLong(readLine().substring(1)) + 2);
-        }
-        return count;
-    }
-
     @Override
     public void close() throws IOException {
         out.close();

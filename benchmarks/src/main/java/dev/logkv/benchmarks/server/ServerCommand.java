@@ -21,7 +21,6 @@ public final class ServerCommand {
         add(server, "mix", Rates.mix(), "16 commands in turn, beside Valkey.", "rates");
         add(server, "latency", new ServerLatency(), "Latency at a fixed rate, from the start on.");
         add(server, "synced", Rates.synced(), "SET with an fsync before each reply.");
-        add(server, "queues", new Queues(), "A queue on a list and on a sorted set, over time.");
         add(
                 server,
                 "leaderboard",
@@ -30,8 +29,6 @@ public final class ServerCommand {
         add(server, "bullmq", new BullMq(), "BullMQ's jobs, over time. Needs node and npm.");
         add(server, "large", new Large(), "More data than memory, and restarts. Needs root.");
         add(server, "beyond-memory", new BeyondMemory(), "Cold reads beside Kvrocks. Needs root.");
-        add(server, "results", new LargeResults(), "The CPU time of commands with large results.");
-        add(server, "reply", new LargeReply(), "One large reply in little memory. Needs root.");
         return server;
     }
 

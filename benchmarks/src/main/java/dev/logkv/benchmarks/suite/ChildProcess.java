@@ -153,7 +153,7 @@ public final class ChildProcess {
         return (long)
                 (300
                         + family.dataBytes(plan) / Plan.ENTRY_BYTES / FILL_ENTRIES_PER_SECOND_MIN
-                        + 4 * plan.standalone().spanSeconds() * (plan.standalone().spans() + 1)
+                        + 4 * plan.standalone().spanSeconds()
                         + plan.limitSeconds() * (4 + 2 * family.workloads().size())
                         + plan.restSeconds() * family.workloads().size()
                         + 4 * plan.shapes().cpuSeconds() * family.workloads().size()

@@ -134,7 +134,6 @@ public final class Suite {
     private static boolean takesPart(EngineKind kind, Family family) {
         return kind.capabilities().containsAll(family.needs())
                 && family.valueBytes() >= kind.valueBytesMin()
-                && (!kind.isLimit() || family.hasLimit())
                 && family.needs().containsAll(kind.variantFor());
     }
 

@@ -16,9 +16,6 @@ public final class Families {
                     new SyncedPuts(),
                     new Transactions(),
                     new Deletes(),
-                    new Tombstones(),
-                    new OneThread(),
-                    new Lifecycle("lifecycle", false),
                     new ApplicationShapes(),
                     new LargeValues("1k", 1 << 10, 250),
                     new LargeValues("4k", 4 << 10, 75),
@@ -31,23 +28,9 @@ public final class Families {
                     new SustainedOverwrite(),
                     new LargerThanMemory());
 
-    /** The families that need their own sizes or tools, and run only when they are named. */
-    private static final List<Family> STANDALONE =
-            List.of(
-                    new Lifecycle("limited-lifecycle", true),
-                    new Copies(),
-                    new BulkLoad("load-sorted", true, false),
-                    new BulkLoad("load-random", false, false),
-                    new BulkLoad("load-puts", false, true),
-                    new FeedCost(),
-                    new GetAll(),
-                    new Contention(),
-                    new ManyStores(),
-                    new SlowDevice(),
-                    new SystemCalls());
-
+    /** Adds {@code slow-device}, which needs root and runs only when it is named. */
     private static final List<Family> ALL =
-            Stream.concat(SUITE.stream(), STANDALONE.stream()).toList();
+            Stream.concat(SUITE.stream(), Stream.of(new SlowDevice())).toList();
 
     private Families() {}
 

@@ -52,11 +52,6 @@ public abstract class Family {
         return false;
     }
 
-    /** Returns whether the hardware baseline, the engine {@code limit}, also runs it. */
-    public boolean hasLimit() {
-        return false;
-    }
-
     /** Returns the command that a step's JVM runs under, such as a tracer; empty for none. */
     public List<String> launcher(Plan plan, Path directory, int step) {
         return List.of();

@@ -39,11 +39,6 @@ final class LargeValues extends Family {
     }
 
     @Override
-    public boolean hasLimit() {
-        return true;
-    }
-
-    @Override
     public void run(Session session, int step) {
         Plan plan = session.plan();
         int entries = entries(plan);

@@ -34,14 +34,7 @@ public record Measured(
 
     /** Creates a result that has only metrics. */
     public static Measured figures(String workload, Map<String, Double> figures) {
-        return total(workload, 0, 0, figures);
-    }
-
-    /** Creates a result whose operations were timed as a whole, so it has no latencies. */
-    static Measured total(
-            String workload, long operations, double seconds, Map<String, Double> figures) {
-        return new Measured(
-                workload, operations, seconds, Map.of(), figures, List.of(), 0, List.of());
+        return new Measured(workload, 0, 0, Map.of(), figures, List.of(), 0, List.of());
     }
 
     /** Returns a copy with additional metrics and the given disk space samples. */

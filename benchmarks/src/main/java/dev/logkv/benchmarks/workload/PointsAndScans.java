@@ -32,11 +32,6 @@ final class PointsAndScans extends Family {
     }
 
     @Override
-    public boolean hasLimit() {
-        return true;
-    }
-
-    @Override
     public void run(Session session, int step) {
         Plan plan = session.plan();
         int entries = plan.entries();

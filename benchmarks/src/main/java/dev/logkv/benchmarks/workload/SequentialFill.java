@@ -10,11 +10,6 @@ final class SequentialFill extends Family {
     }
 
     @Override
-    public boolean hasLimit() {
-        return true;
-    }
-
-    @Override
     public void run(Session session, int step) {
         int entries = session.plan().entries();
         try (Subject subject = Subject.open(session, false, Plan.VALUE_BYTES, entries)) {

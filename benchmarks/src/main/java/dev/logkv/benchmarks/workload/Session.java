@@ -25,7 +25,7 @@ public final class Session {
     private static final long SLICE_NANOS = 100_000_000;
 
     /** A time limit that is never reached. */
-    static final double UNLIMITED_SECONDS = 1e9;
+    private static final double UNLIMITED_SECONDS = 1e9;
 
     /** Overwrites and deletes get this multiple of a workload's time limit. */
     private static final int PREPARE_FACTOR = 6;
@@ -75,11 +75,6 @@ public final class Session {
         Engine engine = kind.open(directory, scale);
         opened = engine;
         return engine;
-    }
-
-    /** Opens the store for the plan's entries, keeping the engine's background sync. */
-    Engine openWithBackgroundSync() {
-        return kind.openWithBackgroundSync(directory, scale(plan.entries(), Plan.VALUE_BYTES));
     }
 
     /** Fills an empty store completely, even if the fill is not a selected workload. */
@@ -199,7 +194,7 @@ public final class Session {
         return (System.nanoTime() - nanoTime) / 1e6;
     }
 
-    static void sleep(double seconds) {
+    private static void sleep(double seconds) {
         long end = System.nanoTime() + (long) (seconds * 1e9);
         for (long left = end - System.nanoTime(); left > 0; left = end - System.nanoTime()) {
             LockSupport.parkNanos(left);

@@ -64,7 +64,7 @@ public final class SteppedEngine {
         }
         this.subject =
                 Subject.of(
-                        Engines.of(LogKV.open(directory, options.build()), directory, WATCH),
+                        Engines.of(LogKV.open(directory, options.build()), WATCH),
                         Plan.VALUE_BYTES,
                         capacity,
                         SEED);

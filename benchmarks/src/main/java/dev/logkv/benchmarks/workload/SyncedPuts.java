@@ -20,11 +20,6 @@ final class SyncedPuts extends Family {
     }
 
     @Override
-    public boolean hasLimit() {
-        return true;
-    }
-
-    @Override
     public void run(Session session, int step) {
         Plan plan = session.plan();
         int puts = Math.min(PUTS_MAX, plan.operations() / 50);

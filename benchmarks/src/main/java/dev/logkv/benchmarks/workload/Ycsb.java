@@ -47,11 +47,6 @@ final class Ycsb extends Family {
     }
 
     @Override
-    public boolean hasLimit() {
-        return true;
-    }
-
-    @Override
     public void run(Session session, int step) {
         Plan plan = session.plan();
         // Leaves room for D and E, in which 5% of the operations are inserts.

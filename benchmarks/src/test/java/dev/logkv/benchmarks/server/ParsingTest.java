@@ -54,15 +54,6 @@ class ParsingTest {
     }
 
     @Test
-    void isPopReply_otherElementOrScore_isFalse() {
-        assertThat(Queues.Kind.LIST.isPopReply("job:12", 12)).isTrue();
-        assertThat(Queues.Kind.LIST.isPopReply("job:12", 1)).isFalse();
-        assertThat(Queues.Kind.ZSET.isPopReply("job:100000 1e+05", 100_000)).isTrue();
-        assertThat(Queues.Kind.ZSET.isPopReply("job:12 13", 12)).isFalse();
-        assertThat(Queues.Kind.ZSET.isPopReply("", 12)).isFalse();
-    }
-
-    @Test
     void parseCpuTicks_nameWithSpaces_sumsOwnAndChildrenTimes() {
         assertThat(Server.parseCpuTicks("7 (a) b) S 1 7 7 0 -1 4194304 9 9 9 9 1000 200 30 4 20 0"))
                 .isEqualTo(1_234);

@@ -117,19 +117,6 @@ class TablesTest {
                 .withMessageContaining("did not begin");
     }
 
-    @Test
-    void queueRow_slowingQueue_showsTheSlowdown() {
-        List<Double> rates = IntStream.range(0, 10).mapToObj(i -> 1_000.0 - 100 * i).toList();
-
-        assertThat(Queues.row(Queues.Kind.ZSET, ServerKind.LOGKV, rates))
-                .hasSize(14)
-                .startsWith("zset", "LogKV", "1,000")
-                .endsWith("100", "0.10", "0.38");
-        assertThat(Queues.row(Queues.Kind.ZSET, ServerKind.LOGKV, rates.subList(0, 9)))
-                .hasSize(14)
-                .endsWith("200", "-", "-", "-");
-    }
-
     /** Returns a round with one request in each second. */
     private static Pacing.Round round(int... millis) {
         int[] micros = IntStream.of(millis).map(each -> 1_000 * each).toArray();

@@ -40,7 +40,7 @@ public final class InlineWorkMeter implements WorkMeter {
                         Arena::allocate);
         Options options = Options.builder().syncInterval(Duration.ZERO).build();
         LogKV db = StoreOpener.open(environment, directory, options, tree(options));
-        try (var store = new Fixture(Engines.of(db, directory), clock, steps)) {
+        try (var store = new Fixture(Engines.of(db), clock, steps)) {
             IntConsumer step = Shapes.named(shape).setup().apply(store);
             long visitsBefore = counter.visits();
             long bytesBefore = counter.bytes();

@@ -22,7 +22,7 @@ class ReportTest {
     void shapes_cutRunShowsItsSteps_missingShapeShowsDashes() {
         addShape("logkv", "queue", 2.5, 5_000);
         addShape("logkv", "take-first", 3, 5_000);
-        addShape("limit", "queue", 400, 1_280);
+        addShape("logkv-lz4", "queue", 400, 1_280);
 
         var table = new ShapeTable(results, new ShapePlan(10, 5_000, 20), Engines.all());
 
@@ -44,14 +44,14 @@ class ReportTest {
     void summary_threeRounds_hasMediansRangesAndRatios() {
         for (long rate : new long[] {400, 900, 600}) {
             add("logkv", "fillrandom", rate);
-            add("limit", "fillrandom", rate == 900 ? 100 : 200);
+            add("logkv-lz4", "fillrandom", rate == 900 ? 100 : 200);
         }
 
         List<List<String>> rows = new Summary(Engines.all(), results).rates();
 
         assertThat(rows)
                 .containsExactly(
-                        List.of("operations per second", "LogKV", "limit", "LogKV / limit"),
+                        List.of("operations per second", "LogKV", "LogKV LZ4", "LogKV / LogKV LZ4"),
                         List.of(
                                 "fillrandom",
                                 "600 (400 to 900) \\*",
@@ -62,7 +62,7 @@ class ReportTest {
     @Test
     void summary_lossAndMissingPeer_areBoldAndADash() {
         add("logkv", "readrandom", 123_456);
-        add("limit", "readrandom", 246_912);
+        add("logkv-lz4", "readrandom", 246_912);
         add("logkv", "readseq", 5);
 
         assertThat(new Summary(Engines.all(), results).rates())

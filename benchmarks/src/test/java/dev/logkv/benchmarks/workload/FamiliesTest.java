@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -35,13 +34,16 @@ class FamiliesTest {
     @MethodSource("families")
     @Tag("long")
     void family_logkv_reportsAllItsWorkloads(String name) throws IOException {
-        reportsAllItsWorkloads(LOGKV, Families.named(name));
-    }
+        Family family = Families.named(name);
+        List<String> workloads =
+                family.workloads().stream().filter(workload -> !workload.contains("kill")).toList();
 
-    @ParameterizedTest
-    @MethodSource("familiesWithLimit")
-    void family_limit_reportsAllItsWorkloads(String name) throws IOException {
-        reportsAllItsWorkloads(Engines.named("limit"), Families.named(name));
+        List<Measured> measured = run(family, plan(60, workloads));
+
+        assertThat(measured)
+                .extracting(Measured::workload)
+                .containsExactlyInAnyOrderElementsOf(workloads);
+        assertThat(measured).allMatch(m -> m.operations() > 0 || !m.figures().isEmpty());
     }
 
     @ParameterizedTest
@@ -49,7 +51,7 @@ class FamiliesTest {
     void fill_workloadTimeLimitExceeded_stillCompletes(String name) throws IOException {
         Family family = Families.named(name);
 
-        List<Measured> measured = run(LOGKV, family, plan(1e-9, family.workloads().subList(0, 1)));
+        List<Measured> measured = run(family, plan(1e-9, family.workloads().subList(0, 1)));
 
         assertThat(measured.getFirst().operations()).isEqualTo(ENTRIES);
     }
@@ -57,7 +59,7 @@ class FamiliesTest {
     @Test
     void costs_afterACompactedFill_countOnlyTheWorkloadsOwnWork() throws IOException {
         List<Measured> measured =
-                run(LOGKV, Families.named("points"), plan(60, List.of("readrandom", "overwrite")));
+                run(Families.named("points"), plan(60, List.of("readrandom", "overwrite")));
 
         assertThat(measured.getFirst().figures()).containsOnlyKeys(Costs.CPU);
         assertThat(measured.getLast().figures())
@@ -66,37 +68,11 @@ class FamiliesTest {
                 .containsEntry("compaction MB", 0.0);
     }
 
-    @Test
-    void systemCalls_trace_countsOnlyBetweenTheMarks() {
-        List<String> trace =
-                List.of(
-                        "mmap()",
-                        "access(steady-state-begins)",
-                        "futex(1)",
-                        "futex(2)",
-                        "access(steady-state-ends)",
-                        "close(3)");
-
-        assertThat(SystemCalls.count(trace)).isEqualTo(Map.of("all calls", 2.0, "futex", 2.0));
-    }
-
-    private void reportsAllItsWorkloads(EngineKind kind, Family family) throws IOException {
-        List<String> workloads =
-                family.workloads().stream().filter(name -> !name.contains("kill")).toList();
-
-        List<Measured> measured = run(kind, family, plan(60, workloads));
-
-        assertThat(measured)
-                .extracting(Measured::workload)
-                .containsExactlyInAnyOrderElementsOf(workloads);
-        assertThat(measured).allMatch(m -> m.operations() > 0 || !m.figures().isEmpty());
-    }
-
     /** Stops before a step that is killed, because its store would stay open in this JVM. */
-    private List<Measured> run(EngineKind kind, Family family, Plan plan) throws IOException {
+    private List<Measured> run(Family family, Plan plan) throws IOException {
         var measured = new ArrayList<Measured>();
         for (int step = 0; step < family.steps() && !family.isKilled(step); step++) {
-            family.run(new Session(kind, directory, plan, measured::add), step);
+            family.run(new Session(LOGKV, directory, plan, measured::add), step);
         }
         return measured;
     }
@@ -113,15 +89,11 @@ class FamiliesTest {
                 64 << 20,
                 64 << 10,
                 new ShapePlan(20, 150, 60),
-                new StandalonePlan(1, 0.01, 1_000, 2, 1, 4, "", true, true),
+                new StandalonePlan(0.01, 1, 4, "", true, true),
                 workloads);
     }
 
-    static List<String> familiesWithLimit() {
-        return Families.all().stream().filter(Family::hasLimit).map(Family::name).toList();
-    }
-
-    /** Leaves out the families that need root or strace. */
+    /** Leaves out the families that need root. */
     static List<String> families() {
         return Families.all().stream()
                 .filter(family -> family.launcher(plan(1, List.of()), Path.of(""), 0).isEmpty())

@@ -200,12 +200,6 @@ final class LmdbEngine implements Engine {
     }
 
     @Override
-    public long copy(Path target) {
-        env.copy(target.toFile());
-        return 0;
-    }
-
-    @Override
     public void settle() {
         // There is no background work.
     }

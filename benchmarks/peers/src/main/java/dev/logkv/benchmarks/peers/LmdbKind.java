@@ -1,6 +1,5 @@
 package dev.logkv.benchmarks.peers;
 
-import dev.logkv.benchmarks.engine.BulkEntries;
 import dev.logkv.benchmarks.engine.Capability;
 import dev.logkv.benchmarks.engine.Engine;
 import dev.logkv.benchmarks.engine.EngineKind;
@@ -19,11 +18,7 @@ public final class LmdbKind extends EngineKind {
                 "lmdb",
                 "LMDB",
                 EnumSet.complementOf(
-                        EnumSet.of(
-                                Capability.BACKUP,
-                                Capability.SNAPSHOT,
-                                Capability.COMPACT,
-                                Capability.LOGKV_API)));
+                        EnumSet.of(Capability.SNAPSHOT, Capability.COMPACT, Capability.LOGKV_API)));
     }
 
     @Override
@@ -72,10 +67,5 @@ public final class LmdbKind extends EngineKind {
     @Override
     public Engine open(Path directory, Scale scale) {
         return new LmdbEngine(directory, scale);
-    }
-
-    @Override
-    public void load(Path directory, BulkEntries entries) {
-        BulkLoads.lmdb(directory, entries);
     }
 }

@@ -3,15 +3,9 @@ package dev.logkv.benchmarks.peers;
 import dev.logkv.benchmarks.engine.Engine;
 import dev.logkv.benchmarks.engine.EntryCursor;
 import dev.logkv.benchmarks.engine.Scale;
-import java.io.BufferedOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
-import java.util.zip.Deflater;
-import java.util.zip.ZipOutputStream;
 import org.h2.mvstore.Cursor;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVMap;
@@ -105,21 +99,6 @@ final class MvStoreEngine implements Engine {
     @Override
     public EntryCursor scan(byte @Nullable [] from, boolean reversed) {
         return new Scan(map.cursor(from, null, reversed));
-    }
-
-    @Override
-    public long copy(Path target) {
-        try (ZipOutputStream zip =
-                new ZipOutputStream(
-                        new BufferedOutputStream(
-                                Files.newOutputStream(target.resolve("copy.zip"))))) {
-            zip.setLevel(Deflater.NO_COMPRESSION);
-            store.commit();
-            store.getFileStore().backup(zip);
-            return 0;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     @Override

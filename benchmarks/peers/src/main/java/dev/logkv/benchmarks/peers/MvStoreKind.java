@@ -18,8 +18,6 @@ public final class MvStoreKind extends EngineKind {
                 "MVStore",
                 EnumSet.complementOf(
                         EnumSet.of(
-                                Capability.BACKUP,
-                                Capability.BULK_LOAD,
                                 Capability.RANGES,
                                 Capability.SNAPSHOT,
                                 Capability.COMPACT,

@@ -11,13 +11,9 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.BackupEngine;
-import org.rocksdb.BackupEngineOptions;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
-import org.rocksdb.Checkpoint;
 import org.rocksdb.CompressionType;
-import org.rocksdb.Env;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
@@ -204,26 +200,6 @@ class RocksDbEngine implements Engine {
     public void compact() {
         try {
             db.compactRange();
-        } catch (RocksDBException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    @Override
-    public long copy(Path target) {
-        try (Checkpoint checkpoint = Checkpoint.create(db)) {
-            checkpoint.createCheckpoint(target.resolve("copy").toString());
-            return 0;
-        } catch (RocksDBException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    @Override
-    public void backUp(Path backups) {
-        try (BackupEngineOptions options = new BackupEngineOptions(backups.toString());
-                BackupEngine engine = BackupEngine.open(Env.getDefault(), options)) {
-            engine.createNewBackup(db);
         } catch (RocksDBException e) {
             throw new IllegalStateException(e);
         }

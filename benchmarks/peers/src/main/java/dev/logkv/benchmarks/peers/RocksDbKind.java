@@ -1,12 +1,10 @@
 package dev.logkv.benchmarks.peers;
 
-import dev.logkv.benchmarks.engine.BulkEntries;
 import dev.logkv.benchmarks.engine.Capability;
 import dev.logkv.benchmarks.engine.Engine;
 import dev.logkv.benchmarks.engine.EngineKind;
 import dev.logkv.benchmarks.engine.Scale;
 import dev.logkv.benchmarks.engine.Setting;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
@@ -73,10 +71,5 @@ public class RocksDbKind extends EngineKind {
     @Override
     public Engine open(Path directory, Scale scale) {
         return new RocksDbEngine(directory, scale, RocksDbEngine.COMMON);
-    }
-
-    @Override
-    public void load(Path directory, BulkEntries entries) throws IOException {
-        BulkLoads.rocksDb(directory, entries);
     }
 }
