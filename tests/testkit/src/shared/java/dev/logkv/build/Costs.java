@@ -89,7 +89,7 @@ public final class Costs {
             throw new AssertionError(
                     String.format(
                             Locale.ROOT,
-                            "%s differs from tests/costs.txt:%n  %s%nIf that is intended, run: %s",
+                            "%s differs from tests/costs.txt:\n  %s\nIf that is intended, run: %s",
                             title,
                             String.join("\n  ", differences),
                             COMMAND));
@@ -104,7 +104,8 @@ public final class Costs {
                 Map<String, String> sections = sections(old);
                 sections.put(title, format());
                 String text = HEADER + "\n" + String.join("\n", sections.values());
-                byte[] bytes = text.replace("\n", old.contains("\r") ? "\r\n" : "\n").getBytes(UTF_8);
+                byte[] bytes =
+                        text.replace("\n", old.contains("\r") ? "\r\n" : "\n").getBytes(UTF_8);
                 Channels.newOutputStream(channel.position(0)).write(bytes);
                 channel.truncate(bytes.length);
             }
@@ -140,7 +141,8 @@ public final class Costs {
     }
 
     private String format() {
-        int nameWidth = rows.keySet().stream().mapToInt(String::length).reduce(title.length(), Math::max);
+        int nameWidth =
+                rows.keySet().stream().mapToInt(String::length).reduce(title.length(), Math::max);
         StringBuilder text = new StringBuilder(line(title, nameWidth, columns));
         rows.forEach((name, counts) -> text.append(line(name, nameWidth, numbers(counts))));
         return text.toString();
