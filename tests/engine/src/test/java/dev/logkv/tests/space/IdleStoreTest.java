@@ -77,7 +77,10 @@ class IdleStoreTest {
         fs.limit(1L << 30);
         long free = store.db().stats().freeBytes();
         put(store, 0, 40_000);
-        store.scheduler().advance(MINUTE_MILLIS + 5_000);
+        store.scheduler().advance(MINUTE_MILLIS - 5_000);
+        assertThat(free - store.db().stats().freeBytes()).isGreaterThan(2 * 40_000L * 150);
+
+        store.scheduler().advance(10_000);
 
         assertThat(free - store.db().stats().freeBytes()).isBetween(40_000L * 100, 40_000L * 150);
     }
