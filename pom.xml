@@ -71,13 +71,13 @@
 
         <jspecify.version>1.0.1</jspecify.version>
         <picocli.version>4.7.7</picocli.version>
-        <jline.version>4.5.0</jline.version>
+        <jline.version>4.6.0</jline.version>
         <fastcsv.version>4.4.0</fastcsv.version>
-        <jackson.version>3.2.4</jackson.version>
+        <jackson.version>3.3.0</jackson.version>
         <hash4j.version>0.31.0</hash4j.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <jmh.version>1.37</jmh.version>
-        <lz4.version>1.13.0</lz4.version>
+        <lz4.version>1.14.1</lz4.version>
         <!-- Keep distribution/src/copyright in sync. -->
         <aws.version>2.59.7</aws.version>
         <tink.version>1.24.0</tink.version>
@@ -98,8 +98,8 @@
         <assertj.version>3.27.7</assertj.version>
         <guava.version>33.8.0-jre</guava.version>
         <errorprone.version>2.45.0</errorprone.version>
-        <nullaway.version>0.14.3</nullaway.version>
-        <google-java-format.version>1.28.0</google-java-format.version>
+        <nullaway.version>0.14.4</nullaway.version>
+        <google-java-format.version>1.36.1</google-java-format.version>
 
         <!-- Every default Error Prone check fails the build, except:
              StringSplitter, which suggests a library that LogKV does not use;
@@ -335,12 +335,12 @@
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-resources-plugin</artifactId>
-                    <version>3.4.0</version>
+                    <version>3.5.0</version>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-jar-plugin</artifactId>
-                    <version>3.5.0</version>
+                    <version>3.5.1</version>
                     <configuration>
                         <archive>
                             <manifest>
@@ -352,22 +352,22 @@
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-install-plugin</artifactId>
-                    <version>3.1.4</version>
+                    <version>3.2.0</version>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-deploy-plugin</artifactId>
-                    <version>3.1.4</version>
+                    <version>3.2.0</version>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-site-plugin</artifactId>
-                    <version>3.21.0</version>
+                    <version>3.22.0</version>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-dependency-plugin</artifactId>
-                    <version>3.9.0</version>
+                    <version>3.11.0</version>
                 </plugin>
             </plugins>
         </pluginManagement>
@@ -378,7 +378,7 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-enforcer-plugin</artifactId>
-                <version>3.6.2</version>
+                <version>3.7.0</version>
                 <executions>
                     <execution>
                         <id>require-jdk</id>
@@ -403,7 +403,7 @@
             <plugin>
                 <groupId>com.diffplug.spotless</groupId>
                 <artifactId>spotless-maven-plugin</artifactId>
-                <version>3.0.0</version>
+                <version>3.11.0</version>
                 <configuration>
                     <java>
                         <includes>
@@ -420,7 +420,7 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-compiler-plugin</artifactId>
-                <version>3.14.1</version>
+                <version>3.16.0</version>
                 <configuration>
                     <proc>none</proc>
                     <compilerArgs>
@@ -492,7 +492,7 @@
             <plugin>
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>flatten-maven-plugin</artifactId>
-                <version>1.7.3</version>
+                <version>1.9.0</version>
                 <configuration>
                     <flattenMode>ossrh</flattenMode>
                     <pomElements>
@@ -516,7 +516,7 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
-                <version>3.5.4</version>
+                <version>3.6.1</version>
                 <configuration>
                     <useModulePath>false</useModulePath>
                     <reuseForks>true</reuseForks>

@@ -33,12 +33,12 @@
         <dependency>
             <groupId>com.h2database</groupId>
             <artifactId>h2-mvstore</artifactId>
-            <version>2.4.240</version>
+            <version>2.5.252</version>
         </dependency>
         <dependency>
             <groupId>org.mapdb</groupId>
             <artifactId>mapdb</artifactId>
-            <version>3.0.10</version>
+            <version>3.1.0</version>
             <exclusions>
                 <!-- MapDB declares version ranges, which make Maven query repositories that no longer exist.
                      Fixed versions follow below. Xodus needs a current Kotlin, which suits both. -->
@@ -88,7 +88,7 @@
         <dependency>
             <groupId>org.jetbrains.kotlin</groupId>
             <artifactId>kotlin-stdlib</artifactId>
-            <version>2.2.20</version>
+            <version>2.4.21</version>
         </dependency>
         <dependency>
             <groupId>net.openhft</groupId>
@@ -104,7 +104,7 @@
         <dependency>
             <groupId>org.xerial</groupId>
             <artifactId>sqlite-jdbc</artifactId>
-            <version>3.53.4.0</version>
+            <version>3.54.1.0</version>
             <scope>runtime</scope>
         </dependency>
     </dependencies>

@@ -119,7 +119,7 @@
             <id>hosts</id>
             <properties>
                 <spring-boot.version>4.2.0</spring-boot.version>
-                <hibernate.version>7.4.15.Final</hibernate.version>
+                <hibernate.version>7.4.17.Final</hibernate.version>
                 <h2.version>2.5.252</h2.version>
             </properties>
             <dependencies>
