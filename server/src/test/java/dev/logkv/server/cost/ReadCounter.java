@@ -1,0 +1,73 @@
+package dev.logkv.server.cost;
+
+import dev.logkv.Bucket;
+import dev.logkv.BucketReader;
+import dev.logkv.Cursor;
+import dev.logkv.LogKV;
+import dev.logkv.Snapshot;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the entries that are read through a view of a store: one for each key that is looked up,
+ * each seek, and each step of a cursor. Thread-safe.
+ */
+final class ReadCounter {
+    private static final Set<Class<?>> READERS =
+            Set.of(Bucket.class, BucketReader.class, Snapshot.class, Cursor.class);
+
+    private final LongAdder entries = new LongAdder();
+
+    LogKV viewOf(LogKV store) {
+        return (LogKV) wrap(LogKV.class, store);
+    }
+
+    long entries() {
+        return entries.sum();
+    }
+
+    private Object wrap(Class<?> type, Object target) {
+        return Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, new View(target));
+    }
+
+    private final class View implements InvocationHandler {
+        private final Object target;
+
+        View(Object target) {
+            this.target = target;
+        }
+
+        @Override
+        public @Nullable Object invoke(
+                Object proxy, Method method, @Nullable Object @Nullable [] arguments)
+                throws Throwable {
+            if (arguments != null
+                    && arguments[0] instanceof Proxy bucket
+                    && Proxy.getInvocationHandler(bucket) instanceof View view) {
+                arguments[0] = view.target; // a snapshot accepts only the store's own buckets
+            }
+            Object result;
+            try {
+                result = method.invoke(target, arguments);
+            } catch (InvocationTargetException e) {
+                throw e.getTargetException();
+            }
+            entries.add(
+                    switch (method.getName()) {
+                        case "get", "read", "entry", "scan", "next" -> 1;
+                        case "first", "last", "floor", "ceiling" -> 2;
+                        case "getAll", "peekAll" -> ((List<?>) result).size();
+                        default -> 0;
+                    });
+            Class<?> type = method.getReturnType();
+            return result != null && READERS.contains(type) ? wrap(type, result) : result;
+        }
+    }
+}
