@@ -81,10 +81,11 @@ final class Families {
 
     private static Family counters() {
         Shape counter = shape("a counter", 1, 0, 0, "SET key n");
+        // Writes to one key merge within a round, so more of them would count only the rounds.
         List<Pipelined> pipelined =
                 List.of(
                         new Pipelined(counter, SEVERAL_TURNS, false),
-                        new Pipelined(counter, SEVERAL_TURNS, true));
+                        new Pipelined(counter, LONG, true));
         return new Family("counters", MEMORY_BYTES, List.of(counter), pipelined);
     }
 
@@ -151,6 +152,7 @@ final class Families {
 
     private static Family ranks() {
         List<Shape> shapes = new ArrayList<>(List.of(sortedSet(SMALL), sortedSet(500)));
+        // At this size, the member in the middle is as many steps from either end as are allowed.
         shapes.add(sortedSet(2 * TREELESS_STEPS));
         shapes.add(sortedSet(2 * TREELESS_STEPS + 2));
         shapes.addAll(around(DIVISION_KEYS, Families::sortedSet));

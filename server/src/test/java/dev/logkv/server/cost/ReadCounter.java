@@ -22,6 +22,12 @@ final class ReadCounter {
     private static final Set<Class<?>> READERS =
             Set.of(Bucket.class, BucketReader.class, Snapshot.class, Cursor.class);
 
+    /** The methods of these types that read no further entry. */
+    private static final Set<String> FREE =
+            Set.of(
+                    "close name reader sequence expiry key keySegment value valueSegment estimateCount put delete deleteRange load"
+                            .split(" "));
+
     private final LongAdder entries = new LongAdder();
 
     LogKV viewOf(LogKV store) {
@@ -35,6 +41,14 @@ final class ReadCounter {
     private Object wrap(Class<?> type, Object target) {
         return Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, new View(target));
+    }
+
+    /** Returns 0. An unknown way to read must not pass as a saving. */
+    private static int requireNoRead(Method method) {
+        if (READERS.contains(method.getDeclaringClass()) && !FREE.contains(method.getName())) {
+            throw new AssertionError("ReadCounter does not know the reads of " + method);
+        }
+        return 0;
     }
 
     private final class View implements InvocationHandler {
@@ -64,7 +78,7 @@ final class ReadCounter {
                         case "get", "read", "entry", "scan", "next" -> 1;
                         case "first", "last", "floor", "ceiling" -> 2;
                         case "getAll", "peekAll" -> ((List<?>) result).size();
-                        default -> 0;
+                        default -> requireNoRead(method);
                     });
             Class<?> type = method.getReturnType();
             return result != null && READERS.contains(type) ? wrap(type, result) : result;

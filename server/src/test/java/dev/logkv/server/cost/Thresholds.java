@@ -6,7 +6,7 @@ import dev.logkv.server.type.string.StringValue;
 import java.lang.reflect.Field;
 
 /**
- * The sizes at which the server changes a layout or an algorithm. They are read from its constants,
+ * The sizes at which the server changes a layout or an algorithm. Most are read from its constants,
  * including private ones, so that the counted values stay on both sides of a threshold that moves.
  */
 final class Thresholds {
@@ -23,7 +23,9 @@ final class Thresholds {
     static final int NODE_ENTRIES = (int) new StreamNodeLimits().entriesMax();
     static final int NODE_BYTES = (int) new StreamNodeLimits().bytesMax();
     static final int PURGED_ENTRIES = read("type.stream.PendingEntries", "PURGED_MAX");
-    static final int BUFFERED_REPLY_BYTES = read("lane.DeferredReads", "BUFFERED_BYTES_MIN");
+
+    /** The longest reply that is buffered even if the memory for replies is scarce. */
+    static final int BUFFERED_REPLY_BYTES = 256 << 10;
 
     private Thresholds() {}
 
