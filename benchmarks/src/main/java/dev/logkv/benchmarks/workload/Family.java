@@ -52,7 +52,7 @@ public abstract class Family {
         return false;
     }
 
-    /** Returns the command that a step's JVM runs under, such as a tracer; empty for none. */
+    /** Returns the command that a step's JVM runs under, as in a control group; empty for none. */
     public List<String> launcher(Plan plan, Path directory, int step) {
         return List.of();
     }

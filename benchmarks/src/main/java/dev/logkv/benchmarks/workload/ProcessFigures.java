@@ -9,23 +9,17 @@ import java.nio.file.Path;
  * The memory and I/O counters of this process, from {@code /proc}. All zero on systems other than
  * Linux.
  *
- * @param residentBytes resident memory, including mapped page cache
  * @param anonymousBytes resident memory outside the page cache: heap, memtables and the JVM itself
  * @param writtenBytes bytes dirtied in the page cache, also through mappings, or written directly
- * @param readBytes bytes read from disk
  */
-record ProcessFigures(long residentBytes, long anonymousBytes, long writtenBytes, long readBytes) {
+record ProcessFigures(long anonymousBytes, long writtenBytes) {
 
     private static final Path MEMORY = Path.of("/proc/self/smaps_rollup");
     private static final Path IO = Path.of("/proc/self/io");
 
     /** Returns the current counters. */
     static ProcessFigures now() {
-        return new ProcessFigures(
-                figure(MEMORY, "Rss:") * 1024,
-                figure(MEMORY, "Anonymous:") * 1024,
-                figure(IO, "write_bytes:"),
-                figure(IO, "read_bytes:"));
+        return new ProcessFigures(figure(MEMORY, "Anonymous:") * 1024, figure(IO, "write_bytes:"));
     }
 
     /** Returns the counters after the JVM has had three chances to release unused heap. */
