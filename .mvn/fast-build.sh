@@ -24,13 +24,18 @@ keep_if_unchanged() {
 
 # Deletes all classes in the build directory $1 that may be stale. Maven recompiles a module for a changed
 # dependency only if the same build compiled that dependency, and it keeps deleted resources. So a module's
-# checksums cover its own sources and those of every module before it.
+# checksums cover its own sources and the main checksums of its dependencies.
 discard_stale() {
-    main_sum=$(checksum "${JAVA_HOME:-}" pom.xml)
-    test_sum=$(checksum "$main_sum" tests/testkit/src/shared)
+    main_sums=">logkv-parent< $(checksum "${JAVA_HOME:-}" pom.xml)" # a line for each artifact so far
     for module in $(all_modules); do
-        main_sum=$(checksum "$main_sum" "$module/pom.xml" "$module/src/main")
-        test_sum=$(checksum "$test_sum" "$module/pom.xml" "$module/src")
+        artifacts=$(grep -o '>logkv[a-z0-9-]*<' "$module/pom.xml") # its parent, itself, and its dependencies
+        own_artifact=$(printf '%s\n' "$artifacts" | sed -n 2p)
+        # Some modules compile test sources of another module, which their POMs name.
+        borrowed=$(sed -n 's|.*multiModuleProjectDirectory}/\(.*/src/test\)/.*|\1|p' "$module/pom.xml")
+        inherited=$(printf '%s\n' "$main_sums" | grep -F "$artifacts")
+        main_sum=$(checksum "$inherited" "$module/pom.xml" "$module/src/main")
+        test_sum=$(checksum "$main_sum" tests/testkit/src/shared "$module/src" ${borrowed:+"$borrowed"})
+        main_sums=$(printf '%s\n' "$main_sums" "$own_artifact $main_sum")
         keep_if_unchanged "$module/$1" "$module/$1/main.sum" "$main_sum" &&
             keep_if_unchanged "$module/$1/test-classes" "$module/$1/test.sum" "$test_sum" || return
     done

@@ -57,7 +57,9 @@ class DevScriptTest {
         var pom = new StringBuilder();
         for (String module : MODULES) {
             pom.append("<module>").append(module).append("</module>\n");
-            create(module + "/pom.xml", "");
+            String artifact = "<a>logkv-" + module.replace('/', '-') + "</a>";
+            String dependency = module.equals("engine") ? "" : "<a>logkv-engine</a>";
+            create(module + "/pom.xml", "<a>logkv-parent</a>" + artifact + dependency);
             create(module + "/src/main/java/Main.java", "");
         }
         create("pom.xml", pom.toString());
@@ -113,6 +115,36 @@ class DevScriptTest {
         create("engine/src/main/java/Main.java", "another constant");
         dev("test", "RuleTest");
         assertThat(List.of(engine, server)).noneMatch(Files::exists);
+    }
+
+    @Test
+    void test_afterAChange_keepsTheClassesThatDoNotDependOnIt() throws Exception {
+        dev("test", "RuleTest");
+        Path server = create("server/target/dev/classes/A.class", "");
+        Path laterTest = create("tests/engine/target/dev/test-classes/A.class", "");
+
+        create("server/src/main/java/Main.java", "changed");
+        create("engine/src/test/java/style/RuleTest.java", "changed");
+        dev("test", "RuleTest");
+        assertThat(server).doesNotExist();
+        assertThat(laterTest).exists();
+
+        create("pom.xml", Files.readString(checkout.resolve("pom.xml")) + "changed");
+        dev("test", "RuleTest");
+        assertThat(laterTest).doesNotExist();
+    }
+
+    @Test
+    void test_afterAChangeOfBorrowedSources_discardsTheTestClasses() throws Exception {
+        String borrowed = "<root>${maven.multiModuleProjectDirectory}/server/src/test/java</root>";
+        create("tests/engine/pom.xml", "<a>logkv-parent</a><a>logkv-tests</a>\n" + borrowed);
+        dev("test", "RuleTest");
+        Path copy = create("tests/engine/target/dev/test-classes/KillTest.class", "");
+
+        create("server/src/test/java/a/KillTest.java", "changed");
+        dev("test", "RuleTest");
+
+        assertThat(copy).doesNotExist();
     }
 
     @Test
