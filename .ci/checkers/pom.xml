@@ -13,7 +13,7 @@
 
     <artifactId>logkv-checkers</artifactId>
     <packaging>pom</packaging>
-    <description>The checkers of the profile "lint", which .ci/lint-java puts on Maven's own class path.</description>
+    <description>The checkers of the profile "lint", which .ci/mvnw-lint puts on Maven's own class path.</description>
 
     <dependencies>
         <dependency>
