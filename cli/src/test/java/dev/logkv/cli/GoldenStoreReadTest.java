@@ -3,6 +3,7 @@ package dev.logkv.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKV;
+import dev.logkv.build.Releases;
 import dev.logkv.testkit.GoldenKind;
 import dev.logkv.testkit.GoldenStore;
 import java.io.IOException;
@@ -26,7 +27,7 @@ class GoldenStoreReadTest {
     @ParameterizedTest
     @EnumSource(mode = Mode.EXCLUDE, names = "LZ4")
     void readingCommands_onAStoreOfARelease_showWhatItHolds(GoldenKind kind) throws IOException {
-        for (Path archive : GoldenStore.archives(kind)) {
+        for (Path archive : Releases.tested(GoldenStore.archives(kind))) {
             Path store = root.resolve(String.valueOf(archive.getFileName()));
             GoldenStore golden = GoldenStore.unpack(kind, archive, store);
 

@@ -2,6 +2,7 @@ package dev.logkv.lz4;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Releases;
 import dev.logkv.testkit.GoldenKind;
 import dev.logkv.testkit.GoldenStore;
 import java.io.IOException;
@@ -20,7 +21,7 @@ class Lz4GoldenStoreTest {
 
     @Test
     void open_storeOfARelease_holdsEverythingForAllItsLife() throws IOException {
-        List<Path> archives = GoldenStore.archives(GoldenKind.LZ4);
+        List<Path> archives = Releases.tested(GoldenStore.archives(GoldenKind.LZ4));
         assertThat(archives).isNotEmpty();
         for (Path archive : archives) {
             Path directory = root.resolve(String.valueOf(archive.getFileName()));

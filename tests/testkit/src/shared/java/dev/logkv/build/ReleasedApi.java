@@ -48,7 +48,7 @@ public final class ReleasedApi {
     public static List<String> breaksSinceReleases()
             throws IOException, ReflectiveOperationException {
         List<String> all = new ArrayList<>();
-        for (String file : Releases.goldenFiles("api")) {
+        for (String file : Releases.allGoldenFiles("api")) {
             breaks(Files.readAllLines(GoldenArchive.DIRECTORY.resolve(file)))
                     .forEach(change -> all.add(file + ": " + change));
         }

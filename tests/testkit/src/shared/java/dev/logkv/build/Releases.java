@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -24,27 +23,51 @@ public final class Releases {
         }
     }
 
+    /** Returns the {@link #tested} golden files {@code KIND-COMMIT.*} of the module under test. */
+    public static List<String> goldenFiles(String kind) throws IOException {
+        return names(tested(filesOf(kind)));
+    }
+
+    /** Like {@link #goldenFiles}, but of every release. */
+    static List<String> allGoldenFiles(String kind) throws IOException {
+        return names(requireLast(filesOf(kind)));
+    }
+
     /**
-     * Returns the names of the golden files {@code KIND-COMMIT.*} of the module under test.
+     * Selects the last release's golden files, or in the suite {@code releases} those of all
+     * earlier releases. A new release thus does not make {@code verify} and CI slower.
      *
      * @throws IllegalStateException if the last release has none
      */
-    public static List<String> goldenFiles(String kind) throws IOException {
+    public static List<Path> tested(List<Path> files) {
+        boolean wantsLast = !InSuite.Condition.isRunning("releases");
+        return requireLast(files).stream().filter(file -> isOfLast(file) == wantsLast).toList();
+    }
+
+    private static List<Path> filesOf(String kind) throws IOException {
         Pattern name = Pattern.compile(Pattern.quote(kind) + "-[0-9a-f]{7,}\\.[a-z]+");
-        List<String> names;
         try (Stream<Path> files = Files.list(GoldenArchive.DIRECTORY)) {
-            names =
-                    files.map(file -> name.matcher(String.valueOf(file.getFileName())))
-                            .filter(Matcher::matches)
-                            .map(Matcher::group)
-                            .sorted()
-                            .toList();
+            return files.filter(file -> name.matcher(nameOf(file)).matches()).sorted().toList();
         }
-        String newest = kind + "-" + last();
-        if (names.stream().noneMatch(file -> file.startsWith(newest + "."))) {
+    }
+
+    private static List<Path> requireLast(List<Path> files) {
+        if (files.stream().noneMatch(Releases::isOfLast)) {
             throw new IllegalStateException(
-                    "the golden file " + newest + " is missing: run tests/make-golden.sh");
+                    "none of " + names(files) + " is of " + last() + ": run tests/make-golden.sh");
         }
-        return names;
+        return files;
+    }
+
+    private static boolean isOfLast(Path file) {
+        return nameOf(file).contains("-" + last());
+    }
+
+    private static List<String> names(List<Path> files) {
+        return files.stream().map(Releases::nameOf).toList();
+    }
+
+    private static String nameOf(Path file) {
+        return String.valueOf(file.getFileName());
     }
 }

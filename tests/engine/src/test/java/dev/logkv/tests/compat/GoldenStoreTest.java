@@ -9,6 +9,7 @@ import dev.logkv.Compression;
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
+import dev.logkv.build.Releases;
 import dev.logkv.testkit.GoldenKind;
 import dev.logkv.testkit.GoldenStore;
 import java.io.IOException;
@@ -40,7 +41,7 @@ class GoldenStoreTest {
     @ParameterizedTest
     @EnumSource(mode = Mode.EXCLUDE, names = "LZ4")
     void open_storeOfARelease_holdsEverythingForAllItsLife(GoldenKind kind) throws IOException {
-        List<Path> archives = GoldenStore.archives(kind);
+        List<Path> archives = Releases.tested(GoldenStore.archives(kind));
         assertThat(archives).isNotEmpty();
         for (Path archive : archives) {
             Path directory = root.resolve(String.valueOf(archive.getFileName()));
@@ -52,7 +53,7 @@ class GoldenStoreTest {
     @CsvSource({"CLOSED, LZ4, 2", "LZ4, LZ4, 2", "LZ4, NONE, 1"})
     void compact_storeOfARelease_convertsEveryTable(
             GoldenKind kind, Compression compression, byte version) throws IOException {
-        for (Path archive : GoldenStore.archives(kind)) {
+        for (Path archive : Releases.tested(GoldenStore.archives(kind))) {
             Path directory = root.resolve(String.valueOf(archive.getFileName()));
             GoldenStore.unpack(kind, archive, directory).convert(compression);
 
