@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Compiles the Java samples of the README and the manual for Java 21. {@link TutorialsTest}
  * compiles those of the tutorials.
  */
+@Tag("slow")
 class JavaSamplesTest {
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 

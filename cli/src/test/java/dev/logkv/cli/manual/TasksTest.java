@@ -175,7 +175,7 @@ class TasksTest {
     private static void follow(String story, Path directory) throws IOException {
         Files.createDirectories(directory.resolve("bucket/orders"));
         String transcript = new Ports().replaceIn(transcript(story)).replace("s3://", "");
-        try (var terminal = new Terminal(directory, ROOT.resolve("examples"), true)) {
+        try (var terminal = new Terminal(directory, ROOT.resolve("examples"))) {
             new Operator(terminal).follow(Step.parse(transcript));
         }
     }

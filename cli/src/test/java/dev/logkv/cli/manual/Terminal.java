@@ -39,10 +39,7 @@ final class Terminal implements AutoCloseable {
     private final Path bin;
     private final Process shell;
 
-    /**
-     * Without {@code realRedis}, a LogKV server and a small client stand in for Redis's programs.
-     */
-    Terminal(Path directory, Path examples, boolean realRedis) throws IOException {
+    Terminal(Path directory, Path examples) throws IOException {
         this.directory = directory;
         bin = Files.createDirectory(directory.resolve("bin"));
         Path jdk = Path.of(System.getProperty("java.home"), "bin");
@@ -52,14 +49,7 @@ final class Terminal implements AutoCloseable {
                 "javac",
                 quoted(jdk + "/javac")
                         + " -J-XX:TieredStopAtLevel=1 --release 21 -Xlint:all,-path,-classfile -Werror");
-        if (realRedis) {
-            install(
-                    "redis-cli",
-                    "env PATH=" + quoted(System.getenv("PATH")) + " redis-cli --no-raw");
-        } else {
-            install("redis-cli", jvm(RedisCliStandIn.class));
-            install("redis-server", "logkv serve redis-data");
-        }
+        install("redis-cli", "env PATH=" + quoted(System.getenv("PATH")) + " redis-cli --no-raw");
         var builder = new ProcessBuilder("sh").directory(directory.toFile());
         Map<String, String> environment = builder.environment();
         environment.keySet().removeIf(name -> name.startsWith("LOGKV_"));

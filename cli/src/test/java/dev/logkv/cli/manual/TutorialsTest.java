@@ -17,16 +17,16 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /**
  * Types the {@code console} blocks of each tutorial into a shell, with other ports, and compares
- * the output with the page. The last steps need Redis or take long, and run only in {@code ./dev
- * suite tutorials}.
+ * the output with the page. CI types the first tutorial; the others need Redis or take long, and
+ * run only in {@code ./dev suite tutorials}.
  */
 @Tag("slow")
 class TutorialsTest {
     static final List<String> TUTORIALS =
             List.of("embed", "inventory", "market", "replace-redis", "three-nodes");
 
-    private static final boolean IN_FULL = InSuite.Condition.isRunning("tutorials");
-    private static final String SUITE_ONLY = "<!-- The rest runs only in";
+    static final List<String> TYPED =
+            InSuite.Condition.isRunning("tutorials") ? TUTORIALS : TUTORIALS.subList(0, 1);
 
     private final Ports ports = new Ports();
 
@@ -46,7 +46,7 @@ class TutorialsTest {
     }
 
     @ParameterizedTest
-    @FieldSource("TUTORIALS")
+    @FieldSource("TYPED")
     @DisabledOnOs(OS.WINDOWS)
     void commands_onThePage_printWhatItShows(String name) throws IOException {
         Path example = Files.createDirectories(temp.resolve("examples/" + name));
@@ -54,11 +54,9 @@ class TutorialsTest {
             Files.writeString(
                     example.resolve(file.getFileName()), ports.replaceIn(Files.readString(file)));
         }
-        Page page = page(name);
-        Page part = IN_FULL ? page : new Page(page.file(), page.text().split(SUITE_ONLY)[0]);
-        String transcript = ports.replaceIn(String.join("", part.blocks("console")));
+        String transcript = ports.replaceIn(String.join("", page(name).blocks("console")));
 
-        try (var terminal = new Terminal(temp, example.getParent(), IN_FULL)) {
+        try (var terminal = new Terminal(temp, example.getParent())) {
             for (Step step : Step.parse(transcript)) {
                 assertThat(terminal.type(step.command()))
                         .as(() -> step.command() + terminal.logs())
