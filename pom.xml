@@ -130,6 +130,8 @@
         <included.groups>any() | none()</included.groups>
         <!-- Whether SlowTestReporter names the classes that have outgrown their tags. -->
         <test.timed>false</test.timed>
+        <!-- Whether the core tests may leave some cases to CI. -->
+        <test.quick>false</test.quick>
         <!-- The heap of every test JVM. The profile "linux" sets its pages. -->
         <test.memory>-Xmx1g -XX:+UseSerialGC ${test.pages}</test.memory>
         <test.pages/>
@@ -526,6 +528,7 @@
                         <!-- The directory of this pom, for tests that read the sources. -->
                         <logkv.root>${maven.multiModuleProjectDirectory}</logkv.root>
                         <logkv.test.timed>${test.timed}</logkv.test.timed>
+                        <logkv.test.quick>${test.quick}</logkv.test.quick>
                     </systemPropertyVariables>
                 </configuration>
                 <executions>
@@ -545,6 +548,7 @@
                         </goals>
                         <configuration>
                             <skip>${locales.skip}</skip>
+                            <forkCount>1</forkCount>
                             <groups>(${locales.groups}) &amp; (${included.groups})</groups>
                             <excludedGroups>${omitted.groups}</excludedGroups>
                             <failIfNoTests>false</failIfNoTests>
@@ -678,12 +682,14 @@
                 <locales.only>text</locales.only>
                 <omitted.groups>long,slow &amp; !core</omitted.groups>
                 <test.timed>true</test.timed>
+                <test.quick>true</test.quick>
             </properties>
         </profile>
         <!-- Adds the slow tests that verify leaves to CI. -->
         <profile>
             <id>slow</id>
             <properties>
+                <test.quick>false</test.quick>
                 <omitted.groups>long</omitted.groups>
             </properties>
         </profile>
@@ -692,6 +698,7 @@
         <profile>
             <id>long</id>
             <properties>
+                <test.quick>false</test.quick>
                 <test.timed>false</test.timed>
                 <included.groups>long</included.groups>
                 <omitted.groups>no-such-tag</omitted.groups>
@@ -702,6 +709,7 @@
         <profile>
             <id>all</id>
             <properties>
+                <test.quick>false</test.quick>
                 <test.timed>false</test.timed>
                 <omitted.groups>no-such-tag</omitted.groups>
             </properties>
@@ -711,6 +719,7 @@
         <profile>
             <id>java-21</id>
             <properties>
+                <test.quick>false</test.quick>
                 <test.timed>false</test.timed>
                 <omitted.groups>long &amp; !jvm</omitted.groups>
                 <locales.only/>
@@ -822,6 +831,7 @@
         <profile>
             <id>locales</id>
             <properties>
+                <test.quick>false</test.quick>
                 <test.timed>false</test.timed>
                 <omitted.groups>no-such-tag</omitted.groups>
                 <locales.groups>any() | none()</locales.groups>

@@ -20,6 +20,8 @@
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <locales.skip>false</locales.skip>
+        <!-- This module ends the build, and one JVM would leave a core idle. -->
+        <forkCount>2</forkCount>
         <!-- In Git Bash, picocli would color the help although it is captured. -->
         <test.jvm.args>-Dpicocli.ansi=false</test.jvm.args>
     </properties>

@@ -54,6 +54,7 @@ class BenchmarksTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
+    @Tag("long")
     void compare_anotherBuild_runsOnThatBuildsClasses(@TempDir Path directory) throws IOException {
         Path build = directory.resolve("broken");
         Files.createDirectories(build.resolve("dev/logkv"));

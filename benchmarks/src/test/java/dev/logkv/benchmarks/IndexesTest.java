@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 class IndexesTest {
 
     @Test
+    @Tag("long")
     void indexes_typedAndManualTables_returnTheSameRecords(
             @TempDir Path directory, @TempDir Path report) {
         var out = new StringWriter();

@@ -12,12 +12,14 @@ import dev.logkv.testkit.RespClient;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests scripts on a store whose reads always miss the cache. */
 @Timeout(120)
 @Needs(LUA)
+@Tag("slow")
 class CacheMissTest {
     private final LogKV store = LogKV.inMemory();
     private final LogKVServer server =

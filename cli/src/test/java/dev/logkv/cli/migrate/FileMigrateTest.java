@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code migrate} from the snapshots that {@code golden/rdb/make.sh} has made. */
+@Tag("slow")
 class FileMigrateTest {
     private static final Path GOLDEN =
             Path.of(System.getProperty("logkv.root"), "server/src/test/resources/golden/rdb");

@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that what the system puts into a node's directories is neither in the way nor deleted. */
+@Tag("slow")
 class SystemFilesInNodeTest {
     @TempDir Path root;
 

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a server whose host has no memory or no threads for a while. */
 @Timeout(120)
+@Tag("slow")
 class ShortageTest {
     private static final Allocations LOADER = new Allocations();
     private static final long SEED = Long.getLong("logkv.shortage.seed", 1);

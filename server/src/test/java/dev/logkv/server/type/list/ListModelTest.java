@@ -16,7 +16,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compares random list commands with a model, across the limits of chunks and nodes. */
 @Tag("slow")
-@Tag("core")
 class ListModelTest {
 
     @RegisterExtension final TestServer server = new TestServer();

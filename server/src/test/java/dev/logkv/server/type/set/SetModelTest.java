@@ -16,7 +16,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compares random set commands with a model, on both sides of the inline limit. */
 @Tag("slow")
-@Tag("core")
 class SetModelTest {
     @RegisterExtension final TestServer server = new TestServer();
 

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
  * list of all operations.
  */
 @Tag("slow")
-@Tag("core")
 final class CompactionModelTest {
 
     private static final int STEPS_MAX = 500;

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that prefaulting, which zeroes the mapped pages ahead of the log writer, never overwrites
  * the writer's bytes.
  */
+@Tag("slow")
 class PrefaultGuardTest {
 
     private static final int BYTES = 16 << 20;

@@ -27,7 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * sorted set.
  */
 @Tag("slow")
-@Tag("core")
 class TableModelTest {
 
     private static final int BUCKETS = 4;

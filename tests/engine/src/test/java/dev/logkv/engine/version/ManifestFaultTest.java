@@ -25,7 +25,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * until the next edit succeeds, which discards it. A successful edit is never lost.
  */
 @Tag("slow")
-@Tag("core")
 class ManifestFaultTest {
 
     private static final int EDITS = 22;

@@ -16,10 +16,12 @@ import jdk.jfr.FlightRecorder;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the JDK Flight Recorder events that a store emits. */
+@Tag("slow")
 class FlightRecorderTest {
 
     private static final byte[] KEY = {1};

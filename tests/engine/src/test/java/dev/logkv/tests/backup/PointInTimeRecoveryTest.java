@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Test;
  * result with a model.
  */
 @Tag("slow")
-@Tag("core")
 class PointInTimeRecoveryTest {
 
     private static final long SEED = Effort.seed(1);

@@ -38,7 +38,6 @@ import org.junit.jupiter.api.Test;
  * a range that the stats report as corrupt.
  */
 @Tag("slow")
-@Tag("core")
 class CorruptionModelTest {
 
     private static final long FIRST_SEED = Effort.seed(1);

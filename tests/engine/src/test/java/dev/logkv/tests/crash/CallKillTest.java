@@ -40,7 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
  * child's output must also match the simulation of the same seed, line by line.
  */
 @Tag("slow")
-@Tag("core")
 @Tag("jvm")
 @Needs(PROC)
 class CallKillTest {

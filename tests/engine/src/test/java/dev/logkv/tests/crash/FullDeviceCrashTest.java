@@ -33,7 +33,6 @@ import org.junit.jupiter.api.Test;
  * must survive, whichever files the store deleted to free space.
  */
 @Tag("slow")
-@Tag("core")
 class FullDeviceCrashTest {
 
     /** The process dies at one in this many manifest operations. */

@@ -42,7 +42,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * the simulation's assumptions about the page cache and the writeback of memory mappings.
  */
 @Tag("slow")
-@Tag("core")
 @Needs(PROC)
 @EnabledForJreRange(minVersion = 22, disabledReason = "jfuse needs Java 22")
 class PowerLossTest {
@@ -95,6 +94,7 @@ class PowerLossTest {
         "the name of a new table is not synced before the manifest lists it, POWER",
         "a force that fails is tried again and believed, SYNC_THEN_POWER"
     })
+    @Tag("long")
     void recovery_fromWhatAWriterWithAMistakeLeaves_isNoticed(String name, LossyDisk.Fault fault)
             throws IOException {
         SimulatedRun rehearsal = SimulatedRun.of(CrashWorkloads.named("flushes", SEED));

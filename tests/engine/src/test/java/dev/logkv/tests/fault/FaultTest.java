@@ -41,7 +41,6 @@ import org.junit.jupiter.api.Test;
  * workloads in turn. No acknowledged write may be lost.
  */
 @Tag("slow")
-@Tag("core")
 class FaultTest {
 
     private static final long FIRST_SEED = Effort.seed(3);

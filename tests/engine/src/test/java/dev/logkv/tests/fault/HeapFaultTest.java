@@ -9,7 +9,6 @@ import org.junit.jupiter.api.condition.EnabledForJreRange;
 
 /** Runs {@link ShortageRun} on an engine whose allocations and thread starts can fail. */
 @Tag("slow")
-@Tag("core")
 @EnabledForJreRange(minVersion = 25, disabledReason = "it needs the class-file API")
 class HeapFaultTest {
 

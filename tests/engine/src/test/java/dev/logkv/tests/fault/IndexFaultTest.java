@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
  * permanent failure that is not a shortage makes the store read-only, with the reason.
  */
 @Tag("slow")
-@Tag("core")
 class IndexFaultTest {
 
     private static final List<StoreAction> ACTIONS = MemoryFaultRun.writes();

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * listed classes serve only typed buckets.
  */
 @Tag("jvm")
+@Tag("slow")
 class StaticInitializersTest {
 
     @TempDir private Path temp;

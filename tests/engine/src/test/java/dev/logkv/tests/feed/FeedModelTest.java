@@ -37,7 +37,6 @@ import org.junit.jupiter.api.Test;
  * loss.
  */
 @Tag("slow")
-@Tag("core")
 class FeedModelTest {
 
     private static final int STEPS = 6_000;

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Test;
 
 /** Runs {@link OperatorYear} for consecutive seeds; the odd ones turn compression on and off. */
 @Tag("slow")
-@Tag("core")
 class OperatorYearTest {
 
     private static final int DAYS = Effort.of(120, OperatorYear.DAYS);

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 
 /** Compacts random ranges between random writes and snapshots, and compares with a map. */
 @Tag("slow")
-@Tag("core")
 public class RangeCompactionModelTest {
 
     private static final int KEYS = 600;

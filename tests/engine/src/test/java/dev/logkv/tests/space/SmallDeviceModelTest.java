@@ -31,7 +31,6 @@ import org.junit.jupiter.api.Test;
  * store must still accept deletions, and be usable again after them.
  */
 @Tag("slow")
-@Tag("core")
 class SmallDeviceModelTest {
 
     private static final long DEVICE_BYTES_MIN = 4 << 20;

@@ -77,6 +77,7 @@ class UnreservedSpaceTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void put_onFullBtrfs_isOutOfSpaceAndResumes(Durability durability) throws IOException {
         try (SmallDevice device = SmallDevice.mountBtrfs(32 << 20)) {
             fillAndFree(new DiskFileSystem(), device.root(), durability);
@@ -134,6 +135,7 @@ class UnreservedSpaceTest {
 
     /** The group commit is larger than the free space, so it is partly written. */
     @Test
+    @Tag("long")
     void put_manySyncedWritersOnFullBtrfs_isOutOfSpaceAndResumes() throws IOException {
         Options options =
                 Options.builder()

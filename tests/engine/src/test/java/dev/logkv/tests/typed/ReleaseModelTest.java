@@ -48,7 +48,6 @@ import org.junit.jupiter.api.Test;
  * nothing. A second test compares an installation that skips releases with one that takes each.
  */
 @Tag("slow")
-@Tag("core")
 @SuppressWarnings({
     "NullAway.Init",
     "UnusedVariable"

@@ -9,29 +9,33 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A few faults that need no privileges. */
+/** A few faults that need no privileges. {@code verify} only kills the leader. */
 @DisabledOnOs(OS.WINDOWS)
 @Tag("slow")
 @Tag("core")
 class LoopbackFaultTest {
     private static final long SEED = Effort.seed(1);
+    private static final List<Fault> FAULTS =
+            List.of(
+                    Fault.SPLIT,
+                    Fault.KILL_LEADER,
+                    Fault.PAUSE_LEADER,
+                    Fault.CLOCK_FORWARD,
+                    Fault.WIPE);
 
     @RegisterExtension final TestCluster cluster = new TestCluster();
 
     @Test
-    void history_underSplitKillPauseClockJumpAndWipe_isLinearizable() {
+    void history_underFaults_isLinearizable() {
         cluster.start(3, 1);
 
         try (var run = new FaultRun(cluster, null, SEED)) {
-            run.assertQuietPhaseIsLinearizable();
-            run.assertSurvives(
-                    List.of(
-                                    Fault.SPLIT,
-                                    Fault.KILL_LEADER,
-                                    Fault.PAUSE_LEADER,
-                                    Fault.CLOCK_FORWARD,
-                                    Fault.WIPE)
-                            .iterator());
+            if (Effort.isQuick()) {
+                run.assertSurvives(List.of(Fault.KILL_LEADER).iterator());
+            } else {
+                run.assertQuietPhaseIsLinearizable();
+                run.assertSurvives(FAULTS.iterator());
+            }
         }
     }
 }

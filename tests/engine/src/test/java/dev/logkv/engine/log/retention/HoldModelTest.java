@@ -30,7 +30,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the log that it lost.
  */
 @Tag("slow")
-@Tag("core")
 class HoldModelTest {
 
     private static final int STEPS = 80;

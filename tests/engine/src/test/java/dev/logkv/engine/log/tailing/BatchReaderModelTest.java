@@ -29,7 +29,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * reopens. The reader must return every batch once, in order, and only after it is durable.
  */
 @Tag("slow")
-@Tag("core")
 public class BatchReaderModelTest {
 
     private static final int STEPS = 600;
