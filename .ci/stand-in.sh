@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Runs 'verify' with test JVMs that imitate WINDOWS or MACOS. Further arguments go to Maven.
+# Runs 'verify', the slow tests that are tagged "portable", and the files of all releases, with test JVMs that imitate
+# WINDOWS or MACOS. Further arguments go to Maven.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 case ${1:-} in
@@ -26,5 +27,6 @@ cat >"$work/options" <<TEXT
 "-Djava.io.tmpdir=$work/var/T/"
 -Djava.nio.file.spi.DefaultFileSystemProvider=dev.logkv.build.standin.StandInProvider
 TEXT
-./mvnw -B "-Dtest.jit=@$work/options" "${@:2}" verify
+./mvnw -B "-Dtest.jit=@$work/options" '-Domitted.groups=long,slow & !core & !portable' -Dtest.quick=false \
+    -Dlogkv.releases=all "${@:2}" verify
 echo "1 passed, 0 failed"

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @Needs(LUA)
 @Tag("slow")
+@Tag("portable")
 class CacheMissTest {
     private final LogKV store = LogKV.inMemory();
     private final LogKVServer server =

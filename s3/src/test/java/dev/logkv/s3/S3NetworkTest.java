@@ -34,6 +34,7 @@ import software.amazon.awssdk.regions.Region;
 
 /** Tests private authorities, proxies and web identities, with servers on loopback. */
 @Tag("slow")
+@Tag("portable")
 class S3NetworkTest {
     static {
         System.setProperty("aws.disableEc2Metadata", "true");

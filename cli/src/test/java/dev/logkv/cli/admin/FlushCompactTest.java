@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the {@code flush} and {@code compact} commands. */
 @Tag("slow")
+@Tag("portable")
 class FlushCompactTest {
 
     @TempDir Path store;

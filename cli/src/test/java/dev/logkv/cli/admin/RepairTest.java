@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the {@code repair} command, with a target directory and in place. */
 @Tag("slow")
+@Tag("portable")
 class RepairTest {
 
     @TempDir Path temp;

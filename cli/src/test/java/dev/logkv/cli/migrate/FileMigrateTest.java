@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code migrate} from the snapshots that {@code golden/rdb/make.sh} has made. */
 @Tag("slow")
+@Tag("portable")
 class FileMigrateTest {
     private static final Path GOLDEN =
             Path.of(System.getProperty("logkv.root"), "server/src/test/resources/golden/rdb");

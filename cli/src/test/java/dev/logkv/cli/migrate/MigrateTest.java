@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what {@code migrate} copies, between two LogKV servers in this JVM. */
 @Tag("slow")
+@Tag("portable")
 class MigrateTest {
 
     @RegisterExtension final Servers servers = new Servers();

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The interactive shell, on a dumb terminal. */
 @Tag("slow")
+@Tag("portable")
 class ConversationTest {
 
     @TempDir Path temp;

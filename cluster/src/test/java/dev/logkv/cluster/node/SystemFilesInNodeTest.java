@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that what the system puts into a node's directories is neither in the way nor deleted. */
 @Tag("slow")
+@Tag("portable")
 class SystemFilesInNodeTest {
     @TempDir Path root;
 

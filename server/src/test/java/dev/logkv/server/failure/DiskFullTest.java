@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * of an empty file system of 32 MiB.
  */
 @Tag("slow")
+@Tag("portable")
 class DiskFullTest extends StoreFailureSuite {
     private static final String SMALL_DISK = System.getProperty("logkv.smallDisk");
     private static final long DISK_BYTES = Effort.of(8, 32) << 20;

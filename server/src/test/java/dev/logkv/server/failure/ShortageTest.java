@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests a server whose host has no memory or no threads for a while. */
 @Timeout(120)
 @Tag("slow")
+@Tag("portable")
 class ShortageTest {
     private static final Allocations LOADER = new Allocations();
     private static final long SEED = Long.getLong("logkv.shortage.seed", 1);

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what queries read, and that the trees stay exact within any budget. */
 @Tag("slow")
+@Tag("portable")
 class RankCacheTest {
     private static final int SIZE = 70_000;
 

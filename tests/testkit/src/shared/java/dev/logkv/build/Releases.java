@@ -34,14 +34,14 @@ public final class Releases {
     }
 
     /**
-     * Selects the last release's golden files, or in the suite {@code releases} those of all
-     * earlier releases. A new release thus does not make {@code verify} and CI slower.
+     * Selects the last release's golden files, or all with {@code -Dlogkv.releases=all}. A new
+     * release thus does not make {@code verify} and CI slower.
      *
      * @throws IllegalStateException if the last release has none
      */
     public static List<Path> tested(List<Path> files) {
-        boolean wantsLast = !InSuite.Condition.isRunning("releases");
-        return requireLast(files).stream().filter(file -> isOfLast(file) == wantsLast).toList();
+        boolean wantsAll = "all".equals(System.getProperty("logkv.releases"));
+        return requireLast(files).stream().filter(file -> wantsAll || isOfLast(file)).toList();
     }
 
     private static List<Path> filesOf(String kind) throws IOException {

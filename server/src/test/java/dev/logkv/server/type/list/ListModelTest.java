@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compares random list commands with a model, across the limits of chunks and nodes. */
 @Tag("slow")
+@Tag("portable")
 class ListModelTest {
 
     @RegisterExtension final TestServer server = new TestServer();

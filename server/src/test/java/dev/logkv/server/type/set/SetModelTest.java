@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compares random set commands with a model, on both sides of the inline limit. */
 @Tag("slow")
+@Tag("portable")
 class SetModelTest {
     @RegisterExtension final TestServer server = new TestServer();
 

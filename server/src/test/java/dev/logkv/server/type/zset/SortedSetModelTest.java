@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compares random sorted-set commands with a model, on both sides of the inline limit. */
 @Tag("slow")
+@Tag("portable")
 class SortedSetModelTest {
     private static final List<String> SCORES =
             List.of("0", "-0", "1", "-1", "2.5", "-2.5", "inf", "-inf", "7", "100", "-100");

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * list of all operations.
  */
 @Tag("slow")
+@Tag("portable")
 final class CompactionModelTest {
 
     private static final int STEPS_MAX = 500;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the writer's bytes.
  */
 @Tag("slow")
+@Tag("portable")
 class PrefaultGuardTest {
 
     private static final int BYTES = 16 << 20;

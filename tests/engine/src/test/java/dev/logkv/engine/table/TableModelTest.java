@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * sorted set.
  */
 @Tag("slow")
+@Tag("portable")
 class TableModelTest {
 
     private static final int BUCKETS = 4;

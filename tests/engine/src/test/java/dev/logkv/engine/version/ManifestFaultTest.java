@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * until the next edit succeeds, which discards it. A successful edit is never lost.
  */
 @Tag("slow")
+@Tag("portable")
 class ManifestFaultTest {
 
     private static final int EDITS = 22;

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the JDK Flight Recorder events that a store emits. */
 @Tag("slow")
+@Tag("portable")
 class FlightRecorderTest {
 
     private static final byte[] KEY = {1};

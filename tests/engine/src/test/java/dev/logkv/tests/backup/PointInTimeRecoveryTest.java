@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
  * result with a model.
  */
 @Tag("slow")
+@Tag("portable")
 class PointInTimeRecoveryTest {
 
     private static final long SEED = Effort.seed(1);

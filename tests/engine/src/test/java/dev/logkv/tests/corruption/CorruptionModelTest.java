@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
  * a range that the stats report as corrupt.
  */
 @Tag("slow")
+@Tag("portable")
 class CorruptionModelTest {
 
     private static final long FIRST_SEED = Effort.seed(1);

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * child's output must also match the simulation of the same seed, line by line.
  */
 @Tag("slow")
+@Tag("portable")
 @Tag("jvm")
 @Needs(PROC)
 class CallKillTest {

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
  * must survive, whichever files the store deleted to free space.
  */
 @Tag("slow")
+@Tag("portable")
 class FullDeviceCrashTest {
 
     /** The process dies at one in this many manifest operations. */

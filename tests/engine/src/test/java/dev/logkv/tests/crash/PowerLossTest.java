@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * the simulation's assumptions about the page cache and the writeback of memory mappings.
  */
 @Tag("slow")
+@Tag("portable")
 @Needs(PROC)
 @EnabledForJreRange(minVersion = 22, disabledReason = "jfuse needs Java 22")
 class PowerLossTest {

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
  * workloads in turn. No acknowledged write may be lost.
  */
 @Tag("slow")
+@Tag("portable")
 class FaultTest {
 
     private static final long FIRST_SEED = Effort.seed(3);

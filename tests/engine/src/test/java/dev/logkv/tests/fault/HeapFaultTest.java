@@ -9,6 +9,7 @@ import org.junit.jupiter.api.condition.EnabledForJreRange;
 
 /** Runs {@link ShortageRun} on an engine whose allocations and thread starts can fail. */
 @Tag("slow")
+@Tag("portable")
 @EnabledForJreRange(minVersion = 25, disabledReason = "it needs the class-file API")
 class HeapFaultTest {
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * permanent failure that is not a shortage makes the store read-only, with the reason.
  */
 @Tag("slow")
+@Tag("portable")
 class IndexFaultTest {
 
     private static final List<StoreAction> ACTIONS = MemoryFaultRun.writes();

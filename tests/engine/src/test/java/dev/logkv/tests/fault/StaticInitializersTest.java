@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("jvm")
 @Tag("slow")
+@Tag("portable")
 class StaticInitializersTest {
 
     @TempDir private Path temp;

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
  * loss.
  */
 @Tag("slow")
+@Tag("portable")
 class FeedModelTest {
 
     private static final int STEPS = 6_000;

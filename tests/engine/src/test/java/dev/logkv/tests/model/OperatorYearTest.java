@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs {@link OperatorYear} for consecutive seeds; the odd ones turn compression on and off. */
 @Tag("slow")
+@Tag("portable")
 class OperatorYearTest {
 
     private static final int DAYS = Effort.of(120, OperatorYear.DAYS);

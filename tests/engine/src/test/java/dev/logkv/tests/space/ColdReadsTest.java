@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the reads of stores that exceed memory: what they cost, and when they wait. */
 @Tag("slow")
+@Tag("portable")
 class ColdReadsTest {
 
     private static final int KEYS = 8_000;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Compacts random ranges between random writes and snapshots, and compares with a map. */
 @Tag("slow")
+@Tag("portable")
 public class RangeCompactionModelTest {
 
     private static final int KEYS = 600;

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * store must still accept deletions, and be usable again after them.
  */
 @Tag("slow")
+@Tag("portable")
 class SmallDeviceModelTest {
 
     private static final long DEVICE_BYTES_MIN = 4 << 20;

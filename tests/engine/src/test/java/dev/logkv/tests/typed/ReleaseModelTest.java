@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Test;
  * nothing. A second test compares an installation that skips releases with one that takes each.
  */
 @Tag("slow")
+@Tag("portable")
 @SuppressWarnings({
     "NullAway.Init",
     "UnusedVariable"

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the log that it lost.
  */
 @Tag("slow")
+@Tag("portable")
 class HoldModelTest {
 
     private static final int STEPS = 80;

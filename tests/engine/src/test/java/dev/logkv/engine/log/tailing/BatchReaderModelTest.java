@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * reopens. The reader must return every batch once, in order, and only after it is durable.
  */
 @Tag("slow")
+@Tag("portable")
 public class BatchReaderModelTest {
 
     private static final int STEPS = 600;
