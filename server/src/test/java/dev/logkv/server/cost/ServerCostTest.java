@@ -66,7 +66,7 @@ class ServerCostTest {
                                 .filter(command -> !counted.contains(command))
                                 .map(Command::usage))
                 .as(
-                        "commands without a pipelined row in tests/costs.txt. Add a request for each to its"
+                        "commands without a request that runs in a pipeline. Add a request for each to its"
                                 + " type's section of server/src/test/resources/dev/logkv/server/cost/%s,"
                                 + " and run ./dev test '*CostTest' -Dlogkv.costs.update=true",
                         Request.FILE)
