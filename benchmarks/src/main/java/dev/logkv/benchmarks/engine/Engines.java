@@ -38,7 +38,9 @@ public final class Engines {
                         .formatted(name, all().stream().map(EngineKind::name).toList()));
     }
 
-    /** Adapts an open LogKV store. Closing the engine closes the store. */
+    /**
+     * Wraps an open LogKV store in a benchmark adapter, which closes the store when it is closed.
+     */
     public static Engine of(LogKV db) {
         return of(db, LogKVEngine.WATCH);
     }

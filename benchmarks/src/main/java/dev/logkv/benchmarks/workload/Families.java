@@ -28,7 +28,9 @@ public final class Families {
                     new SustainedOverwrite(),
                     new LargerThanMemory());
 
-    /** Adds {@code slow-device}, which needs root and runs only when it is named. */
+    /**
+     * The default families, and {@code slow-device}, which needs root and must be selected by name.
+     */
     private static final List<Family> ALL =
             Stream.concat(SUITE.stream(), Stream.of(new SlowDevice())).toList();
 

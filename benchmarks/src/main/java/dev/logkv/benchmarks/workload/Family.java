@@ -52,7 +52,7 @@ public abstract class Family {
         return false;
     }
 
-    /** Returns the command that a step's JVM runs under, as in a control group; empty for none. */
+    /** Returns the wrapper command to which a step's java command is appended, or an empty list. */
     public List<String> launcher(Plan plan, Path directory, int step) {
         return List.of();
     }
