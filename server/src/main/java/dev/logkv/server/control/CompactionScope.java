@@ -8,7 +8,6 @@ import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.storage.Overlay;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -43,7 +42,7 @@ sealed interface CompactionScope {
         @Override
         public List<Consumer<ProgressListener>> steps(LogKV store) {
             Range range =
-                    new Keyspace(new Overlay(store, Long.MAX_VALUE), new SplittableRandom(), 0)
+                    new Keyspace(new Overlay(store, Long.MAX_VALUE), 0)
                             .database(index)
                             .partitionRange();
             return Database.BUCKETS.stream().flatMap(name -> step(store, name, range)).toList();

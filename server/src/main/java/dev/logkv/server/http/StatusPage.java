@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SplittableRandom;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -163,7 +162,7 @@ final class StatusPage {
     }
 
     private static long keysOf(LogKV store) {
-        var keyspace = new Keyspace(new Overlay(store, Long.MAX_VALUE), new SplittableRandom(), 0);
+        var keyspace = new Keyspace(new Overlay(store, Long.MAX_VALUE), 0);
         return IntStream.range(0, Keyspace.DATABASES)
                 .mapToLong(index -> keyspace.database(index).counts().keys())
                 .sum();

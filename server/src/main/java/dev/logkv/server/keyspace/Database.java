@@ -448,7 +448,7 @@ public final class Database {
 
     private Item lookedUp(Item item) {
         item.deleteIfExpired();
-        keyspace.lookedUp(item);
+        keyspace.trace().lookedUp(item);
         return item;
     }
 

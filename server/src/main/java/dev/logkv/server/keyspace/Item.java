@@ -354,7 +354,7 @@ public final class Item {
     }
 
     void markUsed() {
-        if (keyspace().marksUses()) {
+        if (keyspace().trace().marksUses()) {
             touch();
         }
     }

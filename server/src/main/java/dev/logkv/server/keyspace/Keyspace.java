@@ -12,7 +12,7 @@ import dev.logkv.server.storage.Overlay;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * Everything that a command can see: the databases on an overlay, the time and a random source. It
  * collects the events that commands cause. Commands run in <i>rounds</i>, whose writes stay in the
  * {@link Overlay} until they are committed as one batch. Not thread-safe.
+ *
+ * <p>This class has what lasts as long as the store. What lasts for a round is in a {@link
+ * RoundState}, and what lasts for one run of a command is in a {@link CommandTrace}.
  *
  * <p>A database's keys are stored under a <i>partition</i> number, so that {@code SWAPDB} only has
  * to exchange two numbers.
@@ -44,19 +47,14 @@ public final class Keyspace {
     private final Overlay overlay;
     private final int shards;
     private final List<Database> databases = new ArrayList<>();
-    private final List<KeyEvent> events = new ArrayList<>();
+    private RoundState round = RoundState.STANDALONE;
+    private CommandTrace trace = new CommandTrace(ThreadLocalRandom.current().nextLong());
     private @Nullable SipHash hash;
     private long now;
     private long earliestDeadline = Long.MAX_VALUE;
-    private SlotRange slots = SlotRange.ALL;
 
     /** The slots whose keys a {@link Census} is counting, or null if no census is in progress. */
     private @Nullable SlotRange counted;
-
-    /** The random source. It is null after {@link #seedRandom}, and is created on first use. */
-    private @Nullable RandomGenerator random;
-
-    private long seed;
 
     /**
      * The cached partition of each database, or null. The cache is bypassed while a {@code SWAPDB}
@@ -65,39 +63,44 @@ public final class Keyspace {
     private byte @Nullable [] partitions;
 
     private boolean swapPending;
-    private boolean allowsAllDatabases = true;
-    private boolean mayRaiseLayout = true;
-    private RankView ranks = RankView.NONE;
     private Predicate<KeyEvent> isObserved = _ -> true;
     private long keyBalance;
-    private boolean countsLookups;
     private boolean keepsExpired;
     private @Nullable Recency recency;
-    private boolean marksUses;
-    private long hits;
-    private long misses;
 
     /**
      * Creates the keyspace of a store that has the layout marker, or is about to get it.
      *
-     * @param random the initial random source; may be null if {@link #seedRandom} is called before
-     *     its first use
      * @param shards the number of the cluster's shards, or 0 for a standalone server
      */
-    public Keyspace(Overlay overlay, @Nullable RandomGenerator random, int shards) {
+    public Keyspace(Overlay overlay, int shards) {
         this.shards = shards;
         this.overlay = overlay;
-        this.random = random;
+
         for (int index = 0; index < DATABASES; index++) {
             databases.add(new Database(this, index));
         }
     }
 
     /** Starts a round at a time, in epoch milliseconds. */
-    public void beginRound(long time) {
+    public void beginRound(long time, RoundState state) {
         now = time;
+        round = state;
         partitions = swapPending ? null : partitions;
         swapPending = false;
+    }
+
+    public RoundState round() {
+        return round;
+    }
+
+    /**
+     * Directs the running command's events and lookups to a trace, and returns the previous one.
+     */
+    public CommandTrace switchTo(CommandTrace next) {
+        CommandTrace previous = trace;
+        trace = next;
+        return previous;
     }
 
     /** Discards the cached partition numbers, because another writer may have changed the store. */
@@ -140,45 +143,29 @@ public final class Keyspace {
      * of other slots; see {@link ForeignData}.
      */
     public SlotRange slots() {
-        return slots;
-    }
-
-    public void setSlots(SlotRange own) {
-        slots = own;
+        return round.slots();
     }
 
     public RandomGenerator random() {
-        if (random == null) {
-            random = new SplittableRandom(seed);
-        }
-        return random;
-    }
-
-    /** Restarts the random source, so that a command makes the same choices in each attempt. */
-    public void seedRandom(long newSeed) {
-        seed = newSeed;
-        random = null;
+        return trace.random();
     }
 
     /**
      * Returns a factory that creates keyspaces on other overlays of the same store, with this
-     * keyspace's current time and settings. Any thread may call the factory.
+     * keyspace's current time and round. Any thread may call the factory.
+     *
+     * @param ranks replaces the round's rank trees, which only this keyspace may use
      */
-    public Function<Overlay, Keyspace> fork() {
+    public Function<Overlay, Keyspace> fork(RankView ranks) {
         SipHash knownHash = hash;
         byte[] knownPartitions = swapPending ? null : partitions;
         long time = now;
-        SlotRange own = slots;
-        boolean allowsAll = allowsAllDatabases;
-        boolean mayRaise = mayRaiseLayout;
+        RoundState state = round.with(ranks);
         return other -> {
-            var fork = new Keyspace(other, null, shards);
+            var fork = new Keyspace(other, shards);
             fork.hash = knownHash;
             fork.partitions = knownPartitions;
-            fork.now = time;
-            fork.slots = own;
-            fork.allowsAllDatabases = allowsAll;
-            fork.mayRaiseLayout = mayRaise;
+            fork.beginRound(time, state);
             return fork;
         };
     }
@@ -193,7 +180,7 @@ public final class Keyspace {
 
     /** Returns whether other shards have some of the keys. */
     public boolean isPartial() {
-        return shards > 1 || slots.count() < Topology.SLOTS;
+        return shards > 1 || slots().count() < Topology.SLOTS;
     }
 
     /** Returns the number of databases that can have keys. */
@@ -203,17 +190,7 @@ public final class Keyspace {
 
     /** Returns whether commands may name a database other than 0. */
     public boolean allowsAllDatabases() {
-        return allowsAllDatabases && !isPartial();
-    }
-
-    /**
-     * Restricts the usable databases and the data layout to what all nodes of a cluster support.
-     *
-     * @param topology null on a standalone server, which has no restrictions
-     */
-    public void follow(@Nullable Topology topology) {
-        allowsAllDatabases = topology == null || databasesOf(topology) > 1;
-        mayRaiseLayout = topology == null || topology.format() >= 2;
+        return round.allowsAllDatabases() && !isPartial();
     }
 
     /**
@@ -230,15 +207,11 @@ public final class Keyspace {
      * node that could receive the data can read that version.
      */
     public boolean mayRaiseLayout() {
-        return mayRaiseLayout;
+        return round.mayRaiseLayout();
     }
 
     public RankView ranks() {
-        return ranks;
-    }
-
-    public void setRanks(RankView view) {
-        ranks = view;
+        return round.ranks();
     }
 
     /**
@@ -248,7 +221,7 @@ public final class Keyspace {
      * @throws CommandException while the cluster has a node that knows only version 1
      */
     public void raiseLayout() {
-        if (!mayRaiseLayout) {
+        if (!mayRaiseLayout()) {
             throw new CommandException(
                     "ERR this command is available once all nodes of the cluster are upgraded");
         }
@@ -283,13 +256,13 @@ public final class Keyspace {
         overlay.bucket(Layout.STATE).put(PARTITIONS_KEY, swapped);
         swapPending = true;
         Census.invalidate(this);
-        events.add(new KeyEvent.Replaced(first));
-        events.add(new KeyEvent.Replaced(second));
+        events().add(new KeyEvent.Replaced(first));
+        events().add(new KeyEvent.Replaced(second));
     }
 
-    /** Returns the events so far, in order. The lane removes them as it handles them. */
+    /** Returns the running command's events so far, in order. */
     public List<KeyEvent> events() {
-        return events;
+        return trace.events();
     }
 
     /** Sets the filter that selects the key events to collect. It may run off the event loop. */
@@ -306,7 +279,7 @@ public final class Keyspace {
             if (overlay.isNested()) {
                 overlay.budget().retainEvent((long) EVENT_BYTES + name.length);
             }
-            events.add(event);
+            events().add(event);
         }
     }
 
@@ -315,13 +288,6 @@ public final class Keyspace {
      */
     public long keyBalance() {
         return keyBalance;
-    }
-
-    /**
-     * Sets whether lookups count in the hit and miss statistics, as they do for read-only commands.
-     */
-    public void countLookups(boolean counts) {
-        countsLookups = counts;
     }
 
     /**
@@ -335,11 +301,6 @@ public final class Keyspace {
     /** Starts recording key accesses in a table, for LRU eviction. */
     public void trackRecency(Recency table) {
         recency = table;
-    }
-
-    /** Sets whether reading a key's value or changing it counts as a use for LRU eviction. */
-    public void markUses(boolean marks) {
-        marksUses = marks;
     }
 
     /** Returns why the keys cannot be divided among shards, or null. */
@@ -366,16 +327,16 @@ public final class Keyspace {
                 .sum();
     }
 
+    public CommandTrace trace() {
+        return trace;
+    }
+
     @Nullable SlotRange counted() {
         return counted;
     }
 
     void setCounted(@Nullable SlotRange range) {
         counted = range;
-    }
-
-    boolean marksUses() {
-        return marksUses;
     }
 
     void touch(byte[] entryKey) {
@@ -394,29 +355,6 @@ public final class Keyspace {
     /** Returns whether expired keys must stay in place, because writes are forbidden now. */
     public boolean keepsExpired() {
         return keepsExpired;
-    }
-
-    public long hits() {
-        return hits;
-    }
-
-    public long misses() {
-        return misses;
-    }
-
-    /** Resets the hit and miss counts to earlier values, so that a retry is not counted twice. */
-    public void resetLookups(long earlierHits, long earlierMisses) {
-        hits = earlierHits;
-        misses = earlierMisses;
-    }
-
-    void lookedUp(Item item) {
-        if (countsLookups && item.exists()) {
-            hits++;
-        } else if (countsLookups) {
-            misses++;
-            item.notify('m', "keymiss");
-        }
     }
 
     byte partition(int database) {

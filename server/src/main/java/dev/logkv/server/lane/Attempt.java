@@ -24,6 +24,4 @@ record Attempt(
         boolean isPostponed,
         @Nullable Wait awaited,
         boolean usedPending,
-        long hits,
-        long misses,
         long nanos) {}

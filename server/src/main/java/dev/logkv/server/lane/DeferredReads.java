@@ -119,9 +119,11 @@ final class DeferredReads {
                         + (isNew ? VIEW_BYTES + overlay.bytes() : 0);
         overlay.budget().retain(bytes);
         if (view == null || isNew) {
-            view = new View(keyspace.fork().apply(overlay.freeze()), overlay.writes());
+            view =
+                    new View(
+                            keyspace.fork(keyspace.ranks().frozen()).apply(overlay.freeze()),
+                            overlay.writes());
             view.keyspace().setKeepsExpired(true);
-            view.keyspace().setRanks(keyspace.ranks().frozen());
         }
         var read =
                 new Read(
@@ -148,24 +150,14 @@ final class DeferredReads {
             Overlay overlay = keyspace.overlay();
             overlay.budget().meterMemory(memory);
             overlay.begin();
-            keyspace.seedRandom(step.seed());
             try {
-                step.command()
-                        .run(
-                                new Call(
-                                        step.command(),
-                                        step.arguments(),
-                                        step,
-                                        keyspace,
-                                        reply,
-                                        readyKey));
+                step.run(keyspace, reply, readyKey);
             } catch (CancellationException e) {
                 throw e;
             } catch (RuntimeException | Error e) {
                 throw failures.ofCommand(e);
             } finally {
                 overlay.rollBack();
-                keyspace.events().clear();
             }
         }
 

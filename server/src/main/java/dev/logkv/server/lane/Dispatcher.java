@@ -19,6 +19,7 @@ import dev.logkv.server.connection.Request.Answer;
 import dev.logkv.server.connection.Request.Refusal;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.connection.Retry;
+import dev.logkv.server.keyspace.CommandTrace;
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.keyspace.Slots;
@@ -127,11 +128,12 @@ final class Dispatcher {
      * @throws CacheMiss if the task needs data from disk; it has then been rolled back
      */
     boolean runInternal(Runnable work) {
-        if (!savepoints.runInternal(work)) {
+        CommandTrace trace = savepoints.runInternal(work, seeds.nextLong());
+        if (trace == null) {
             return false;
         }
         outbox.setDependence(Dependence.PENDING_WRITES);
-        events.handle(null);
+        events.handle(trace.events(), null);
         return true;
     }
 
@@ -187,8 +189,7 @@ final class Dispatcher {
         }
         ReplyBuffer reply = outbox.replies();
         long accesses = keyspace.overlay().accesses();
-        long hits = keyspace.hits();
-        long misses = keyspace.misses();
+
         Retry retry = request.retry();
         long seed = retry == null ? seeds.nextLong() : retry.seed();
         // Do not park a blocked command that has just been woken (readyKey is set). While it waited
@@ -230,8 +231,6 @@ final class Dispatcher {
                 isPostponed,
                 error == null ? call.requestedWait() : null,
                 keyspace.overlay().accesses() != accesses,
-                keyspace.hits() - hits,
-                keyspace.misses() - misses,
                 endNanos - startNanos);
     }
 
@@ -252,8 +251,8 @@ final class Dispatcher {
         Wait wait = attempt.awaited();
         boolean wrote = attempt.error() == null && execution.hasWritten();
         roundHasWrites |= wrote;
-        statistics.add(Counter.KEYSPACE_HITS, attempt.hits());
-        statistics.add(Counter.KEYSPACE_MISSES, attempt.misses());
+        statistics.add(Counter.KEYSPACE_HITS, execution.trace().hits());
+        statistics.add(Counter.KEYSPACE_MISSES, execution.trace().misses());
         Dependence onLeader = dependenceOnLeader(request, wrote);
         if (onLeader != null) {
             client.session().markUsedLeader();
@@ -291,7 +290,7 @@ final class Dispatcher {
             }
         }
         outbox.setDependence(dependence);
-        events.handle(client);
+        events.handle(execution.trace().events(), client);
     }
 
     /**

@@ -8,6 +8,7 @@ import dev.logkv.server.keyspace.Recency;
 import dev.logkv.server.keyspace.Victim;
 import dev.logkv.server.keyspace.VictimSearch;
 import dev.logkv.server.node.DiskBound;
+import dev.logkv.server.rank.RankView;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.Effects;
@@ -264,7 +265,7 @@ final class Evictor implements Chore {
     }
 
     private void beginSurvey() {
-        Keyspace own = keyspace.fork().apply(new Overlay(store, Long.MAX_VALUE));
+        Keyspace own = keyspace.fork(RankView.NONE).apply(new Overlay(store, Long.MAX_VALUE));
         boolean isStarved = isStarved();
         long countedBytes = addedBytes;
         var result = new CompletableFuture<SpaceSurvey>();

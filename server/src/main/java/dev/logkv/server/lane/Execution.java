@@ -13,6 +13,7 @@ import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.connection.Retry;
 import dev.logkv.server.connection.Retry.Place;
 import dev.logkv.server.connection.WatchedKeys;
+import dev.logkv.server.keyspace.CommandTrace;
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.keyspace.Slots;
 import dev.logkv.server.node.Acl;
@@ -64,6 +65,7 @@ public final class Execution implements ClientCaller {
     private @Nullable List<Runnable> undoLog;
 
     private @Nullable CompletableFuture<Consumer<ReplyBuffer>> laterReply;
+    private @Nullable CommandTrace trace;
     private @Nullable Bytes receiptKey;
     private boolean hasWritten;
     private boolean mayPark;
@@ -397,6 +399,15 @@ public final class Execution implements ClientCaller {
 
     Step missed() {
         return Objects.requireNonNull(missed);
+    }
+
+    /** Returns the trace of the request's command, which must have ended without being undone. */
+    CommandTrace trace() {
+        return Objects.requireNonNull(trace);
+    }
+
+    void setTrace(CommandTrace ended) {
+        trace = ended;
     }
 
     void markWritten() {

@@ -12,12 +12,11 @@ import org.jspecify.annotations.Nullable;
 record KeyEvents(Workspace work, Tracking tracking) {
 
     /**
-     * Handles and removes all events.
+     * Handles the events of a command or an internal task.
      *
      * @param origin the client whose command caused them, or null for the server's own work
      */
-    void handle(@Nullable Client origin) {
-        List<KeyEvent> events = work.keyspace().events();
+    void handle(List<KeyEvent> events, @Nullable Client origin) {
         for (int i = 0; i < events.size(); i++) {
             switch (events.get(i)) {
                 case KeyEvent.Modified(Key key) -> {
@@ -48,7 +47,7 @@ record KeyEvents(Workspace work, Tracking tracking) {
                 case KeyEvent.Deferred(Runnable action) -> action.run();
             }
         }
-        events.clear();
+
         tracking.afterEvents(work.outbox());
     }
 

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -112,7 +111,7 @@ public final class LaneFactory {
             @Nullable Lane home,
             Overlay overlay,
             long roundBytesMax) {
-        var keyspace = new Keyspace(overlay, new SplittableRandom(), backend.shardCount());
+        var keyspace = new Keyspace(overlay, backend.shardCount());
         var ranks = new RankIndex(node.ranks(), overlay);
         if (backend.committer() instanceof Replica replica) {
             ranks.follow(

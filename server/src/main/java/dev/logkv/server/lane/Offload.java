@@ -27,8 +27,6 @@ import org.jspecify.annotations.Nullable;
  * client's requests stay in its input until then, so the thread may stop after any of them.
  */
 final class Offload {
-    /** An attempt, with the events that it has caused. */
-    private record Result(Attempt attempt, List<KeyEvent> events) {}
 
     /**
      * The offloaded requests of one client's turn (see {@link Turns}), and their results. The
@@ -38,7 +36,7 @@ final class Offload {
         final Client client;
         final long queuedNanos;
         private final List<Run> requests = new ArrayList<>();
-        private final List<Result> results = new ArrayList<>();
+        private final List<Attempt> results = new ArrayList<>();
         private @Nullable ClientSession session;
         private long replyBytesLeft;
 
@@ -187,13 +185,13 @@ final class Offload {
             try {
                 boolean hasMissed = false;
                 for (Run request : turn.requests) {
-                    Result result = attempt(turn, request);
-                    if (result.attempt().isPostponed()
-                            || wakesClient(result)
+                    Attempt result = attempt(turn, request);
+                    if (result.isPostponed()
+                            || (result.miss() == null && wakesClient(result))
                             || !hasRoom(++count, startNanos)) {
                         return;
                     }
-                    hasMissed = result.attempt().miss() != null;
+                    hasMissed = result.miss() != null;
                     if (hasMissed) {
                         break;
                     }
@@ -247,8 +245,7 @@ final class Offload {
      * Concludes one attempt, and returns whether it has a reply. The events are handled even if the
      * client has disconnected, because its writes are still committed.
      */
-    private boolean conclude(Client client, Result result, boolean isFirst) {
-        Attempt attempt = result.attempt();
+    private boolean conclude(Client client, Attempt attempt, boolean isFirst) {
         boolean hasReply = attempt.miss() == null && !attempt.isPostponed();
         Command command = attempt.execution().request().command();
         if (client.hasEnded()) {
@@ -269,12 +266,12 @@ final class Offload {
         if (hasReply && command.has(Flag.RUNS_TRANSACTION)) {
             client.session().endTransaction();
         }
-        keyspace.events().addAll(result.events());
+
         dispatcher.conclude(attempt);
         return hasReply;
     }
 
-    private Result attempt(Turn turn, Run request) {
+    private Attempt attempt(Turn turn, Run request) {
         Attempt attempt =
                 dispatcher.attempt(
                         turn.client,
@@ -282,20 +279,21 @@ final class Offload {
                         request,
                         null,
                         Math.min(shareBytes, turn.replyBytesLeft));
-        var result = new Result(attempt, List.copyOf(keyspace.events()));
-        turn.results.add(result);
-        keyspace.events().clear();
+        turn.results.add(attempt);
         turn.replyBytesLeft -= attempt.to() - attempt.from();
-        messageBytes += (long) result.events().size() * Outbox.MESSAGE_BYTES;
-        return result;
+        if (!attempt.isPostponed() && attempt.miss() == null) {
+            messageBytes +=
+                    (long) attempt.execution().trace().events().size() * Outbox.MESSAGE_BYTES;
+        }
+        return attempt;
     }
 
     /**
      * Returns whether an attempt may wake a blocked client. That client must be served before the
      * next command, which could take the element that it waits for.
      */
-    private boolean wakesClient(Result result) {
-        for (KeyEvent event : result.events()) {
+    private boolean wakesClient(Attempt attempt) {
+        for (KeyEvent event : attempt.execution().trace().events()) {
             if (work.blocked().mayWake(event)) {
                 return true;
             }

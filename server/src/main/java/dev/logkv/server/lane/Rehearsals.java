@@ -2,9 +2,7 @@ package dev.logkv.server.lane;
 
 import dev.logkv.CacheMiss;
 import dev.logkv.LogKV;
-import dev.logkv.server.command.Call;
 import dev.logkv.server.keyspace.Keyspace;
-import dev.logkv.server.rank.RankView;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.storage.Overlay;
@@ -44,7 +42,7 @@ final class Rehearsals {
 
     /** Returns the rehearsal of a command that has not run yet, limited to the small budget. */
     Runnable ahead(Step step) {
-        Rehearsal rehearsal = prepare((own, reply) -> run(step, own, reply));
+        Rehearsal rehearsal = prepare((own, reply) -> step.run(own, reply, null));
         return () -> rehearsal.fits(smallBytes);
     }
 
@@ -56,7 +54,7 @@ final class Rehearsals {
      * @param onTooLarge runs if the rehearsal exceeds even the large budget
      */
     Runnable after(CacheMiss miss, Step step, Runnable onTooLarge) {
-        return after(miss, prepare((own, reply) -> run(step, own, reply)), onTooLarge);
+        return after(miss, prepare((own, reply) -> step.run(own, reply, null)), onTooLarge);
     }
 
     /** Returns the rehearsal of an internal task, such as expiry, that has missed the cache. */
@@ -79,19 +77,12 @@ final class Rehearsals {
     }
 
     private Rehearsal prepare(BiConsumer<Keyspace, ReplyBuffer> work) {
-        return new Rehearsal(
-                backend.store(), keyspace.fork(), keyspace.ranks().forRehearsal(), work);
-    }
-
-    private static void run(Step step, Keyspace own, ReplyBuffer reply) {
-        own.seedRandom(step.seed());
-        step.command().run(new Call(step.command(), step.arguments(), step, own, reply, null));
+        return new Rehearsal(backend.store(), keyspace.fork(keyspace.ranks().forRehearsal()), work);
     }
 
     private record Rehearsal(
             @Nullable LogKV store,
             Function<Overlay, Keyspace> fork,
-            RankView ranks,
             BiConsumer<Keyspace, ReplyBuffer> work) {
 
         /** Runs the work, and returns whether it has stayed within a limit. */
@@ -101,9 +92,7 @@ final class Rehearsals {
             overlay.budget().limitReads(bytesMax / BYTES_PER_READ);
             overlay.begin();
             try {
-                Keyspace own = fork.apply(overlay);
-                own.setRanks(ranks);
-                work.accept(own, new ReplyBuffer(bytesMax));
+                work.accept(fork.apply(overlay), new ReplyBuffer(bytesMax));
                 return true;
             } catch (CommandException e) {
                 return !e.abortsTransaction();

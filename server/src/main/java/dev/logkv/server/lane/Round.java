@@ -2,6 +2,7 @@ package dev.logkv.server.lane;
 
 import dev.logkv.Range;
 import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.keyspace.RoundState;
 import dev.logkv.server.measure.LatencySpikes;
 import dev.logkv.server.measure.Statistics.Counter;
 import dev.logkv.server.spi.Effects;
@@ -78,29 +79,27 @@ final class Round {
     void begin() {
         dispatcher.beginRound();
         long systemMillis = work.clock().read(startNanos);
-        keyspace.beginRound(backend.beginRound(systemMillis, this::distrust));
-        work.roundClock().beginRound(keyspace.now(), systemMillis, startNanos);
+        long millis = backend.beginRound(systemMillis, this::distrust);
+        work.roundClock().beginRound(millis, systemMillis, startNanos);
         if (!backend.isOnlyWriter()) {
             keyspace.forgetStored();
         }
-        keyspace.follow(backend.topology());
         dispatcher.updateExpiry();
-        if (backend.isFollower()) {
-            backend.isolate(keyspace.overlay()); // replication writes during the round
-            work.blocked().rerouteAll();
-        } else if (backend.isRefreshed()) {
-            backend.isolate(keyspace.overlay());
+        if (backend.isFollower() || backend.isRefreshed()) {
+            backend.isolate(keyspace.overlay()); // another writer runs during the round
         } else {
             keyspace.overlay().budget().limitCommits(backend.committer().bytesMax() - marginBytes);
         }
         // Read the slots after a follower has taken its snapshot. In the other order, a shard split
         // in between could remove keys of these slots from the snapshot.
         SlotRange slots = backend.slots();
-        if (!slots.equals(keyspace.slots())) {
-            keyspace.setSlots(slots);
+        boolean hasSplit = !slots.equals(keyspace.slots());
+        keyspace.beginRound(
+                millis,
+                RoundState.of(backend.topology(), slots, backend.beginRankRound(work.ranks())));
+        if (hasSplit || backend.isFollower()) {
             work.blocked().rerouteAll();
         }
-        keyspace.setRanks(backend.beginRankRound(work.ranks()));
         undoLog.beginRound();
     }
 

@@ -7,7 +7,7 @@ import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Scope;
 import dev.logkv.server.connection.ClientSession;
-import dev.logkv.server.keyspace.KeyEvent;
+import dev.logkv.server.keyspace.CommandTrace;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.measure.Statistics.CommandCounter;
 import dev.logkv.server.node.Acl;
@@ -16,7 +16,6 @@ import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.spi.Postponed;
 import dev.logkv.server.storage.Overlay;
-import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -156,27 +155,29 @@ final class Savepoints {
     }
 
     /**
-     * Runs an internal task, such as expiry, in a savepoint, and returns whether it has succeeded.
-     * A failure is logged.
+     * Runs an internal task, such as expiry, in a savepoint. Returns its trace, or null if the task
+     * has failed. A failure is logged.
      *
      * @throws CacheMiss after undoing the work
      */
-    boolean runInternal(Runnable task) {
+    @Nullable CommandTrace runInternal(Runnable task, long seed) {
         Overlay overlay = keyspace.overlay();
-        keyspace.markUses(false);
+        var trace = new CommandTrace(seed);
         overlay.begin();
+        CommandTrace outer = keyspace.switchTo(trace);
         try {
             task.run();
             overlay.release();
-            return true;
+            return trace;
         } catch (RuntimeException | Error e) {
             overlay.rollBack();
-            keyspace.events().clear();
             if (e instanceof CacheMiss miss) {
                 throw miss;
             }
             work.failures().ofCommand(e);
-            return false;
+            return null;
+        } finally {
+            var _ = keyspace.switchTo(outer);
         }
     }
 
@@ -187,25 +188,23 @@ final class Savepoints {
     private @Nullable CacheMiss attempt(Execution execution, Call call, long seed, boolean spills) {
         Command command = call.command();
         Overlay overlay = keyspace.overlay();
-        List<KeyEvent> events = keyspace.events();
-        int eventCount = events.size();
+        boolean marksUses = space.evictor() != null && !execution.session().isNoTouch();
+        var trace = new CommandTrace(seed, command.has(Flag.READONLY), marksUses);
         int undoCount = execution.undoCount();
         int from = call.reply().position();
-        long hits = keyspace.hits();
-        long misses = keyspace.misses();
+
         long writes = overlay.writes();
         long bytes = overlay.bytes();
         long startNanos = timer.nanos();
         overlay.begin();
+        CommandTrace outer = keyspace.switchTo(trace);
         try {
             if (spills) {
                 overlay.spillTo(undoLog);
             } else if (command.has(Flag.GROWS) && maySpill(command)) {
                 overlay.overflowEarly();
             }
-            keyspace.seedRandom(seed);
-            keyspace.countLookups(command.has(Flag.READONLY));
-            keyspace.markUses(space.evictor() != null && !execution.session().isNoTouch());
+
             reads.run(execution, call, seed);
             if (execution.session().tracker() != null) {
                 tracking.afterCommand(
@@ -219,14 +218,13 @@ final class Savepoints {
             }
             overlay.release();
         } catch (RuntimeException | Error e) {
-            keyspace.countLookups(false);
+            var _ = keyspace.switchTo(outer);
             overlay.rollBack();
-            events.subList(eventCount, events.size()).clear();
             execution.undoTo(undoCount);
             boolean mustSpill = !spills && overlay.budget().hasOverflowed() && maySpill(command);
             if (e instanceof CacheMiss || e instanceof Postponed || mustSpill) {
                 call.reply().truncate(from);
-                keyspace.resetLookups(hits, misses);
+
                 if (e instanceof CacheMiss miss) {
                     return miss;
                 }
@@ -241,11 +239,12 @@ final class Savepoints {
                 return null;
             }
             tally.hold(() -> work.statistics().add(command, CommandCounter.FAILED_CALLS, 1));
-            count(execution, call, startNanos);
+            trace.events().clear();
+            count(execution, call, trace, startNanos);
             throw work.failures().ofCommand(e);
         }
-        keyspace.countLookups(false);
-        count(execution, call, startNanos);
+        var _ = keyspace.switchTo(outer);
+        count(execution, call, trace, startNanos);
         return null;
     }
 
@@ -268,11 +267,14 @@ final class Savepoints {
         CacheOnly.suspend(() -> keyspace.overlay().spill(undoLog));
     }
 
-    private void count(Execution execution, Call call, long startNanos) {
+    /** Records a command that has ended, with a reply or an error. */
+    private void count(Execution execution, Call call, CommandTrace trace, long startNanos) {
         long elapsedNanos = timer.restart() - startNanos;
         if (execution.isNested()) {
+            keyspace.trace().add(trace);
             tally.hold(call, elapsedNanos);
         } else {
+            execution.setTrace(trace);
             tally.record(call, elapsedNanos);
         }
     }

@@ -6,6 +6,7 @@ import dev.logkv.server.keyspace.Census;
 import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.keyspace.ForeignData;
 import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.rank.RankView;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.Replica;
@@ -162,7 +163,7 @@ final class Splitter implements Chore {
     private Keyspace fork() {
         var overlay = new Overlay(store, Long.MAX_VALUE);
         overlay.begin();
-        return keyspace.fork().apply(overlay);
+        return keyspace.fork(RankView.NONE).apply(overlay);
     }
 
     private void load(Supplier<StepResult> step) {

@@ -1,11 +1,16 @@
 package dev.logkv.server.lane;
 
 import dev.logkv.server.acl.User;
+import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Caller;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.connection.Client;
+import dev.logkv.server.keyspace.CommandTrace;
+import dev.logkv.server.keyspace.Key;
+import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.ReplyBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +64,12 @@ record Step(
         return isRehearsable()
                 && command.group() != Group.STRING
                 && command.group() != Group.GENERIC;
+    }
+
+    /** Runs the handler on a private keyspace, and discards its events. */
+    void run(Keyspace own, ReplyBuffer reply, @Nullable Key readyKey) {
+        var _ = own.switchTo(new CommandTrace(seed));
+        command.run(new Call(command, arguments, this, own, reply, readyKey));
     }
 
     /** Returns the Redis keys among the command's arguments. */

@@ -20,7 +20,6 @@ import dev.logkv.server.type.generic.ValuePayloads;
 import dev.logkv.server.type.stream.StreamNodeLimits;
 import dev.logkv.server.type.stream.StreamPayloads;
 import java.util.List;
-import java.util.SplittableRandom;
 
 /**
  * Writes the keys of a Redis snapshot (an RDB file) to a new store that has no server, with the
@@ -45,7 +44,7 @@ public final class KeyLoader {
     public KeyLoader(LogKV store) {
         this.store = store;
         overlay = new Overlay(store, Long.MAX_VALUE);
-        keyspace = new Keyspace(overlay, new SplittableRandom(), 0);
+        keyspace = new Keyspace(overlay, 0);
         keyspace.keepEventsIf(_ -> false);
         Layout.initialize(overlay);
     }

@@ -9,7 +9,6 @@ import dev.logkv.server.spi.Replica;
 import dev.logkv.server.storage.Overlay;
 import java.util.Comparator;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +64,7 @@ public final class Stores {
         for (Replica replica : replicas) {
             var overlay = new Overlay(replica.store(), Long.MAX_VALUE);
             try {
-                String objection = new Keyspace(overlay, null, 1).objectionToSplit();
+                String objection = new Keyspace(overlay, 1).objectionToSplit();
                 if (objection != null) {
                     return objection;
                 }
@@ -78,7 +77,7 @@ public final class Stores {
 
     /** Returns the key counts of one database in a replica's store. */
     public static Database.Counts counts(Replica replica, int database) {
-        return new Keyspace(new Overlay(replica.store(), Long.MAX_VALUE), new SplittableRandom(), 1)
+        return new Keyspace(new Overlay(replica.store(), Long.MAX_VALUE), 1)
                 .database(database)
                 .counts();
     }

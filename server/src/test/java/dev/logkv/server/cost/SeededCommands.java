@@ -6,6 +6,7 @@ import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Permission;
 import dev.logkv.server.command.Row;
 import dev.logkv.server.command.Rows;
+import dev.logkv.server.keyspace.CommandTrace;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -35,7 +36,9 @@ final class SeededCommands {
                     .ordinary()
                     .runs(
                             call -> {
-                                call.keyspace().seedRandom(seeds.nextLong());
+                                var _ =
+                                        call.keyspace()
+                                                .switchTo(new CommandTrace(seeds.nextLong()));
                                 real.run(call);
                             });
         }

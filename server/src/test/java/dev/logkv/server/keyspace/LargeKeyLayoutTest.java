@@ -75,7 +75,7 @@ class LargeKeyLayoutTest {
         // An earlier release must not find the outdated tree.
         try (LogKV store = LogKV.open(directory)) {
             assertThat(store.bucket(Layout.ELEMENTS).last().key()[Long.BYTES]).isZero();
-            var keyspace = new Keyspace(new Overlay(store, Long.MAX_VALUE), null, 0);
+            var keyspace = new Keyspace(new Overlay(store, Long.MAX_VALUE), 0);
             assertThat(keyspace.database(0).peek(Text.bytes("z")).body()).isEmpty();
         }
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class VictimSearchTest {
     private static final int KEYS = 500;
 
-    private final Keyspace keyspace = new Keyspace(new Overlay(null, Long.MAX_VALUE), null, 0);
+    private final Keyspace keyspace = new Keyspace(new Overlay(null, Long.MAX_VALUE), 0);
     private final Recency recency = new Recency(1 << 20);
 
     @BeforeEach
@@ -26,7 +26,7 @@ class VictimSearchTest {
                 .bucket(Layout.STATE)
                 .put(Text.bytes("layout"), Text.bytes("LKVREDIS\0\0\0\1a fixed hash key"));
         keyspace.trackRecency(recency);
-        keyspace.markUses(true);
+        var _ = keyspace.switchTo(new CommandTrace(1, false, true));
     }
 
     @ParameterizedTest

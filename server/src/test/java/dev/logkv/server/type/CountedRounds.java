@@ -8,8 +8,10 @@ import dev.logkv.Range;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Caller;
 import dev.logkv.server.command.CommandTable;
+import dev.logkv.server.keyspace.CommandTrace;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.keyspace.Layout;
+import dev.logkv.server.keyspace.RoundState;
 import dev.logkv.server.rank.RankCache;
 import dev.logkv.server.rank.RankIndex;
 import dev.logkv.server.resp.ReplyBuffer;
@@ -27,7 +29,6 @@ import dev.logkv.server.type.zset.SortedSetCommands;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
-import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 
 /**
@@ -50,7 +51,7 @@ final class CountedRounds implements AutoCloseable {
     private final LogKV store = LogKV.inMemory();
     private final StoreCommitter committer = new StoreCommitter(store, Durability.BUFFERED);
     private final Overlay overlay = new Overlay(counted(LogKV.class, store), Long.MAX_VALUE);
-    private final Keyspace keyspace = new Keyspace(overlay, new SplittableRandom(1), 0);
+    private final Keyspace keyspace = new Keyspace(overlay, 0);
     private final CommandTable table = new CommandTable();
     private final ReplyBuffer reply = new ReplyBuffer(1 << 20);
 
@@ -65,7 +66,9 @@ final class CountedRounds implements AutoCloseable {
     private double bytes;
 
     CountedRounds() {
-        keyspace.setRanks(new RankIndex(new RankCache(1 << 24), overlay));
+        keyspace.beginRound(
+                millis, RoundState.STANDALONE.with(new RankIndex(new RankCache(1 << 24), overlay)));
+        var _ = keyspace.switchTo(new CommandTrace(1));
         HashCommands.declare(table);
         ListCommands.declare(table);
         SetCommands.declare(table);
@@ -79,7 +82,7 @@ final class CountedRounds implements AutoCloseable {
     Work run(int count, int perRound, IntFunction<String> commands) {
         reads = seeks = steps = writes = bytes = 0;
         for (int first = 0; first < count; first += perRound) {
-            keyspace.beginRound(millis++);
+            keyspace.beginRound(millis++, keyspace.round());
             for (int i = first; i < Math.min(count, first + perRound); i++) {
                 run(commands.apply(i));
             }
