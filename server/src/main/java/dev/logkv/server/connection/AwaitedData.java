@@ -2,6 +2,7 @@ package dev.logkv.server.connection;
 
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.rank.Division;
+import dev.logkv.server.spi.Postponed;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -47,15 +48,6 @@ public final class AwaitedData {
         division = pending;
     }
 
-    /**
-     * Returns the build of a rank tree that the request must wait for, or null.
-     *
-     * @param used the keyspace in which the request is about to run
-     */
-    public Division.@Nullable Pending division(Keyspace used) {
-        return keyspace.equals(used) ? division : null;
-    }
-
     /** Removes and returns the request's disk reads, which the caller must start. */
     public List<Runnable> takeLoads() {
         precedesLoads = false;
@@ -65,12 +57,17 @@ public final class AwaitedData {
     }
 
     /**
-     * Returns whether the request must wait for a disk read.
+     * Returns why the request must wait, or null if it need not.
      *
      * @param used the keyspace in which the request is about to run
      */
-    public boolean isOnDisk(Keyspace used) {
-        return keyspace.equals(used) && (precedesLoads || !loads.isEmpty());
+    public @Nullable Postponed obstacle(Keyspace used) {
+        if (keyspace.equals(used) && (precedesLoads || !loads.isEmpty())) {
+            return new Postponed(Postponed.Reason.DISK);
+        }
+        return keyspace.equals(used) && division != null
+                ? new Postponed(Postponed.Reason.RANK_TREE, division)
+                : null;
     }
 
     /**

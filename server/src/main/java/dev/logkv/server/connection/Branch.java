@@ -2,7 +2,6 @@ package dev.logkv.server.connection;
 
 import dev.logkv.server.connection.ClientState.Reason;
 import dev.logkv.server.connection.ClientState.Waiting;
-import dev.logkv.server.connection.Request.Run;
 import java.util.ArrayDeque;
 
 /**
@@ -43,12 +42,11 @@ public final class Branch implements Transport {
     }
 
     /**
-     * Postpones a request that was undone because its reply did not fit. It runs again once the
-     * available room has more than doubled.
+     * Makes the runner wait, because its next reply did not fit. It runs again once the available
+     * room has more than doubled.
      */
-    public void postpone(Run request) {
+    public void awaitRoom() {
         postponedBytes = roomBytes();
-        runner.input().hold(new Pending(request, null));
         runner.beginWait(new Waiting(Reason.FANOUT, 0, () -> postponedBytes = NOT_POSTPONED));
     }
 
@@ -124,8 +122,7 @@ public final class Branch implements Transport {
 
     void resumeIfPostponed() {
         if (postponedBytes != NOT_POSTPONED && nextReplyBytesMax() > 2 * postponedBytes) {
-            runner.endWait();
-            runner.wake();
+            runner.resume();
         }
     }
 }

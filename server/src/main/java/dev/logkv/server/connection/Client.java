@@ -143,11 +143,6 @@ public final class Client implements Transport.Receiver {
         return state instanceof Waiting waiting && waiting.reason().blocks();
     }
 
-    /** Returns whether the current request waits for its data to be read from disk. */
-    public boolean isParked() {
-        return waitsFor(Reason.DISK);
-    }
-
     public boolean isRunning() {
         return state == Plain.RUNNING;
     }
@@ -170,14 +165,6 @@ public final class Client implements Transport.Receiver {
     /** Returns whether the next request must wait until this or other clients read their output. */
     public boolean awaitsReaders() {
         return waitsFor(Reason.OUTPUT) || (state == Plain.IDLE && hasBacklog());
-    }
-
-    /**
-     * Returns whether this client waits only for its lane's store: for a disk read or a write
-     * stall.
-     */
-    public boolean awaitsStore() {
-        return isParked() || waitsFor(Reason.STALL);
     }
 
     public boolean hasEnded() {
@@ -459,6 +446,12 @@ public final class Client implements Transport.Receiver {
             countWaiting(waiting.reason(), -1);
             waiting.release().run();
         }
+    }
+
+    /** Ends the current wait, and queues this client for its next request. */
+    public void resume() {
+        endWait();
+        wake();
     }
 
     /**

@@ -39,25 +39,32 @@ public sealed interface ClientState {
      */
     record Waiting(Reason reason, long bytes, Runnable release) implements ClientState {}
 
-    /** What a client can wait for. */
+    /**
+     * What a client can wait for. If the wait interrupts a <i>turn</i>, the client's run of
+     * requests, it either {@linkplain #keepsTurn keeps the turn} or ends it.
+     */
     enum Reason {
-        /** A change of the keys of a blocking command. */
+        /** A change of the keys of a blocking command. It ends the turn, as in Redis. */
         KEYS,
-        /** The end of {@code CLIENT PAUSE}. */
+        /** The end of {@code CLIENT PAUSE}. It ends the turn, as in Redis. */
         PAUSE,
-        /** The election of its shard's leader. */
+        /** The election of its shard's leader. It ends the turn. */
         LEADER,
-        /** The result of an operation on another thread. */
+        /** The result of an operation on another thread. It ends the turn. */
         RESULT,
-        /** A disk read after a cache miss. Such a client is called <i>parked</i>. */
+        /** A disk read. Such a client is called <i>parked</i>. It keeps the turn. */
         DISK,
-        /** The end of a write stall. */
+        /** The build of a large sorted set's rank tree. It keeps the turn. */
+        RANK_TREE,
+        /** The end of a write stall. It keeps the turn. */
         STALL,
-        /** Room for its reply, in the {@link OutputQueue}. */
+        /** The end of a large command that the read had overtaken. Such a read has no turn. */
+        LARGE_COMMAND,
+        /** Room for its reply, in the {@link OutputQueue}. It keeps the turn. */
         OUTPUT,
-        /** The writes that a follower must apply before it runs a read. */
+        /** The writes that a follower must apply before it runs a read. Such a read has no turn. */
         CATCH_UP,
-        /** The other parts of a {@link Fanout}. */
+        /** The other parts of a {@link Fanout}. It ends the turn. */
         FANOUT;
 
         /**
@@ -66,6 +73,11 @@ public sealed interface ClientState {
          */
         public boolean blocks() {
             return this == KEYS || this == PAUSE || this == LEADER || this == RESULT;
+        }
+
+        /** Returns whether the lane's other clients wait too, if the client's turn has begun. */
+        public boolean keepsTurn() {
+            return this == DISK || this == RANK_TREE || this == STALL || this == OUTPUT;
         }
     }
 }

@@ -75,8 +75,8 @@ public final class OutputQueue {
 
     /**
      * Returns the reply size above which a request that is about to run must be undone and
-     * {@linkplain #postpone postponed}. There is no limit if memory suffices, if the client has
-     * just been woken, or if the request is not safe to postpone.
+     * {@linkplain #await wait}. There is no limit if memory suffices, if the client has just been
+     * woken, or if the request is not safe to postpone.
      */
     public long replyBytesMax(Client client, Run request) {
         if (client.equals(woken)) {
@@ -100,14 +100,14 @@ public final class OutputQueue {
      * {@linkplain Client#isMidTurn in the middle of its turn} goes to the front, because the other
      * clients of its store cannot run until that turn ends.
      */
-    public void postpone(Client client, Run request) {
+    public void await(Client client) {
         if (client.isMidTurn()) {
             waiting.addFirst(client);
             woken = null;
         } else {
             waiting.add(client);
         }
-        client.input().hold(new Pending(request, null));
+
         client.beginWait(new Waiting(Reason.OUTPUT, 0, () -> waiting.remove(client)));
     }
 
@@ -137,8 +137,7 @@ public final class OutputQueue {
             // Set no room aside for a client that must first read its own earlier replies.
             woken = first.hasBacklog() ? null : first;
             hasWoken = true;
-            first.endWait();
-            first.wake();
+            first.resume();
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.logkv.server.lane;
 
-import dev.logkv.CacheMiss;
-import dev.logkv.server.command.Wait;
+import dev.logkv.server.keyspace.KeyEvent;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,18 +10,26 @@ import org.jspecify.annotations.Nullable;
  *
  * @param from the reply's start offset in the reply buffer
  * @param error the error reply if the request failed and was undone; otherwise null
- * @param miss the cache miss whose data must be loaded before a retry, or null
- * @param isPostponed whether the request was undone, and must run again later
- * @param awaited what a blocking command waits for, or null if it does not block
  * @param usedPending whether the request wrote, or may have read an uncommitted write
  */
 record Attempt(
         Execution execution,
+        Outcome outcome,
         int from,
         int to,
         @Nullable String error,
-        @Nullable CacheMiss miss,
-        boolean isPostponed,
-        @Nullable Wait awaited,
         boolean usedPending,
-        long nanos) {}
+        long nanos) {
+
+    boolean runsAgain() {
+        return outcome instanceof Outcome.Again;
+    }
+
+    boolean wrote() {
+        return error == null && execution.hasWritten();
+    }
+
+    List<KeyEvent> events() {
+        return runsAgain() ? List.of() : execution.trace().events();
+    }
+}

@@ -3,12 +3,10 @@ package dev.logkv.server.lane;
 import dev.logkv.CacheMiss;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Wait;
+import dev.logkv.server.connection.AwaitedData;
 import dev.logkv.server.connection.Branch;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.ClientSession;
-import dev.logkv.server.connection.ClientState;
-import dev.logkv.server.connection.ClientState.Reason;
-import dev.logkv.server.connection.ClientState.Waiting;
 import dev.logkv.server.connection.Gather;
 import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.connection.Outbox.Dependence;
@@ -23,20 +21,16 @@ import dev.logkv.server.keyspace.CommandTrace;
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.keyspace.Slots;
+import dev.logkv.server.lane.Outcome.Again;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.CommandCounter;
 import dev.logkv.server.measure.Statistics.Counter;
 import dev.logkv.server.node.Acl;
-import dev.logkv.server.node.Failures;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
-import dev.logkv.server.resp.RequestParser;
-import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Postponed;
-import java.util.Objects;
+import dev.logkv.server.spi.Postponed.Reason;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +44,7 @@ final class Dispatcher {
     private final Outbox outbox;
     private final Savepoints savepoints;
     private final KeyEvents events;
+    private final Waits waits;
     private final Acl acl;
     private final CommandTimer timer;
     private final Statistics statistics;
@@ -65,6 +60,7 @@ final class Dispatcher {
         this.savepoints = savepoints;
         this.events = events;
         this.acl = acl;
+        waits = new Waits(work);
         statistics = work.statistics();
         keyspace = work.keyspace();
         outbox = work.outbox();
@@ -89,18 +85,22 @@ final class Dispatcher {
         keyspace.setKeepsExpired(work.pause().isActive() || work.backend().isFollower());
     }
 
-    void dispatch(Client client, Request request) {
+    /** Runs a request, and returns false if it must run again. */
+    boolean dispatch(Client client, Request request) {
         switch (request) {
-            // The shard has split since the request was routed, so route it again.
-            case Run run when run.slot() != Slots.NONE && !run.shard().equals(keyspace.slots()) ->
-                    client.input().hold(new Pending(run, null));
-            case Run run when run.place() == Retry.Place.THREAD && work.mayOffload(client, run) ->
-                    awaitThread(client, run);
-            case Run run -> run(client, run, null);
+            case Run run when run.slot() != Slots.NONE && !run.shard().equals(keyspace.slots()) -> {
+                // The shard has split since the request was routed, so route it again.
+                client.input().hold(new Pending(run, null));
+                return false;
+            }
+            case Run run -> {
+                return run(client, run, null);
+            }
             case Request.Gathered(Gather gather) -> outbox.end(client, gather);
             case Answer answer -> outbox.reply(client, answer.writer());
             case Refusal refusal -> outbox.error(client, refusal.error());
         }
+        return true;
     }
 
     /** Replies to a blocked command whose timeout has passed. */
@@ -137,7 +137,7 @@ final class Dispatcher {
         return true;
     }
 
-    private void run(Client client, Run request, @Nullable Key readyKey) {
+    private boolean run(Client client, Run request, @Nullable Key readyKey) {
         // An earlier command of the round may have begun or ended a CLIENT PAUSE.
         updateExpiry();
         Branch branch = client.branch();
@@ -146,26 +146,9 @@ final class Dispatcher {
         // Do not postpone a blocked command that has just been woken (readyKey is set). While it
         // waited for reply memory, another command could take the element that woke it.
         long roomBytes = readyKey == null ? queue.replyBytesMax(client, request) : Long.MAX_VALUE;
-        Attempt attempt =
-                attempt(client, null, request, readyKey, Math.min(branchBytes, roomBytes));
-        if (attempt.execution().movesToThread()) {
-            awaitThread(client, attempt.execution().postponed());
-        } else if (attempt.isPostponed() && roomBytes < branchBytes) {
-            queue.postpone(client, attempt.execution().postponed());
-        } else if (attempt.isPostponed()) {
-            Objects.requireNonNull(branch).postpone(attempt.execution().postponed());
-        } else {
-            conclude(attempt);
-        }
-    }
-
-    /**
-     * Ends the round, and keeps the request for a shard thread in the next round; see {@link
-     * Offload}.
-     */
-    private void awaitThread(Client client, Run request) {
-        client.input().hold(new Pending(request, work.lane()));
-        keyspace.overlay().markRoundFull();
+        Reason limit = roomBytes < branchBytes ? Reason.REPLY_MEMORY : Reason.FANOUT;
+        return conclude(
+                attempt(client, null, request, readyKey, Math.min(branchBytes, roomBytes), limit));
     }
 
     /**
@@ -174,13 +157,15 @@ final class Dispatcher {
      * @param copy a copy of the client's session when running on a shard thread; otherwise null
      * @param readyKey the key that has woken a blocked command, or null
      * @param replyBytesMax the reply size above which the request is undone and postponed
+     * @param limit the reason for that size
      */
     Attempt attempt(
             Client client,
             @Nullable ClientSession copy,
             Run request,
             @Nullable Key readyKey,
-            long replyBytesMax) {
+            long replyBytesMax,
+            Reason limit) {
         // Advance the time, except for a blocked command that resumes: it keeps the time at which
         // its key was found ready.
         long millis = work.roundClock().millis(timer.nanos());
@@ -206,58 +191,82 @@ final class Dispatcher {
                         reply,
                         readyKey);
         long startNanos = timer.nanos();
-        CacheMiss miss = null;
+        Outcome outcome = Outcome.REPLIED;
         String error = null;
-        boolean isPostponed = false;
+        reply.postponeAbove(replyBytesMax, limit);
         try {
-            miss = mayPark ? work.lookups().missOf(request.parsed()) : null;
-            if (miss == null) {
-                miss = savepoints.invoke(execution, call, replyBytesMax);
-            }
+            Postponed undone = foresee(execution);
+            undone = undone != null ? undone : savepoints.invoke(execution, call);
+            outcome = undone != null ? new Again(undone) : execution.outcomeOf(call);
         } catch (CommandException e) {
             error = e.reply();
+        } finally {
+            reply.stopPostponing();
+        }
+        if (error != null) {
             reply.truncate(from);
             reply.error(error);
-        } catch (Postponed _) {
-            isPostponed = true;
         }
-        long endNanos = miss != null || isPostponed ? timer.restart() : timer.nanos();
-        return new Attempt(
-                execution,
-                from,
-                reply.position(),
-                error,
-                miss,
-                isPostponed,
-                error == null ? call.requestedWait() : null,
-                keyspace.overlay().accesses() != accesses,
-                endNanos - startNanos);
+        long nanos = (outcome instanceof Again ? timer.restart() : timer.nanos()) - startNanos;
+        boolean usedPending = keyspace.overlay().accesses() != accesses;
+        return new Attempt(execution, outcome, from, reply.position(), error, usedPending, nanos);
     }
 
-    /** Queues an attempt's reply or begins its wait, and handles the keyspace's events. */
-    void conclude(Attempt attempt) {
-        Execution execution = attempt.execution();
-        if (attempt.miss() != null) {
-            work.parking().park(work, execution, attempt.miss(), attempt.nanos());
-            return;
+    /**
+     * Queues an attempt's reply or begins its wait, and handles its key events. Returns false if
+     * the request must run again.
+     */
+    boolean conclude(Attempt attempt) {
+        Client client = attempt.execution().client();
+        Run request = attempt.execution().request();
+        Dependence dependence = attempt.runsAgain() ? null : record(attempt);
+        switch (attempt.outcome()) {
+            case Outcome.Replied _ -> queueReply(attempt);
+            case Outcome.Blocked(Wait wait) -> {
+                outbox.replies().truncate(attempt.from());
+                waits.block(client, request, wait);
+            }
+            case Outcome.Later(var result) -> waits.awaitResult(client, request, result);
+            case Again(Postponed why) -> {
+                waits.postpone(attempt, why);
+                return false;
+            }
         }
+        outbox.setDependence(dependence);
+        events.handle(attempt.events(), client);
+        return true;
+    }
+
+    /**
+     * Returns why a request must wait, if that is known before its handler runs; otherwise null.
+     */
+    private @Nullable Postponed foresee(Execution execution) {
+        Run request = execution.request();
+        if (request.place() == Retry.Place.THREAD && execution.mayOffload()) {
+            return new Postponed(Reason.THREAD);
+        }
+        AwaitedData awaited = request.parsed().awaited();
+        return awaited != null && execution.mayPark() ? awaited.obstacle(keyspace) : null;
+    }
+
+    /**
+     * Counts an attempt that is final, and sets how its reply depends on the commit. Returns how
+     * its events do.
+     */
+    private @Nullable Dependence record(Attempt attempt) {
+        Execution execution = attempt.execution();
         if (attempt.error() != null) {
             statistics.addError(attempt.error());
         }
-        Client client = execution.client();
-        Run request = execution.request();
-        ReplyBuffer reply = outbox.replies();
-        int from = attempt.from();
-        Wait wait = attempt.awaited();
-        boolean wrote = attempt.error() == null && execution.hasWritten();
+        boolean wrote = attempt.wrote();
         roundHasWrites |= wrote;
         statistics.add(Counter.KEYSPACE_HITS, execution.trace().hits());
         statistics.add(Counter.KEYSPACE_MISSES, execution.trace().misses());
-        Dependence onLeader = dependenceOnLeader(request, wrote);
+        Dependence onLeader = dependenceOnLeader(execution.request(), wrote);
         if (onLeader != null) {
-            client.session().markUsedLeader();
+            execution.client().session().markUsedLeader();
             if (wrote) {
-                client.markWritten(work.backend().shard());
+                execution.client().markWritten(work.backend().shard());
             }
         }
         Dependence dependence =
@@ -267,30 +276,27 @@ final class Dispatcher {
                         ? Dependence.PENDING_WRITES
                         : onLeader;
         // If the round's only writes are deletions of expired keys, the reply is valid without
-        // those writes, and depends only on the leadership check. The expiry events do need the
-        // writes, so the dependence is set again for them below.
+        // those writes, and depends only on the leadership check. The expiry events do need them.
         outbox.setDependence(roundHasWrites ? dependence : onLeader);
-        CompletableFuture<Consumer<ReplyBuffer>> later = execution.laterReply();
+        return dependence;
+    }
+
+    private void queueReply(Attempt attempt) {
+        Execution execution = attempt.execution();
+        Client client = execution.client();
+        Run request = execution.request();
         Gather gather = request.gather();
-        if (later != null) {
-            reply.truncate(from);
-            awaitResult(client, request, later);
-        } else if (wait != null) {
-            reply.truncate(from);
-            block(client, request, wait);
-        } else if (gather != null) {
-            outbox.endPart(client, gather, from, execution.deferred());
+        if (gather != null) {
+            outbox.endPart(client, gather, attempt.from(), execution.deferred());
             client.input().hold(new Pending(request.withoutRetry(), null));
         } else if (!execution.deferred().isEmpty()) {
-            outbox.endLarge(client, from, execution.deferred());
+            outbox.endLarge(client, attempt.from(), execution.deferred());
         } else {
-            outbox.end(client, request.command(), from, attempt.to());
-            if (wrote) {
+            outbox.end(client, request.command(), attempt.from(), attempt.to());
+            if (attempt.wrote()) {
                 execution.trackReceipt();
             }
         }
-        outbox.setDependence(dependence);
-        events.handle(execution.trace().events(), client);
     }
 
     /**
@@ -304,54 +310,5 @@ final class Dispatcher {
         }
         roundUsedData = true;
         return new Dependence(request.slot(), wrote);
-    }
-
-    private void block(Client client, Run request, Wait wait) {
-        work.blocked().block(client, request.with(wait.request()).withoutRetry(), wait);
-        if (wait.request() != request.arguments()) {
-            // The handler has replaced the arguments with which the command will resume. The new
-            // arguments may be based on uncommitted data, so end the wait with an error if the
-            // commit fails.
-            ClientState begun = client.state();
-            outbox.afterCommit(
-                    error -> {
-                        if (error != null && begun.equals(client.state())) {
-                            client.interrupt(error);
-                        }
-                    });
-        }
-    }
-
-    /**
-     * Makes a client wait for an asynchronous result. No lane owns a waiting client, so the reply
-     * is sent by the lane that has the client when the result arrives.
-     */
-    private void awaitResult(
-            Client client, Run request, CompletableFuture<Consumer<ReplyBuffer>> later) {
-        long bytes = RequestParser.heapBytes(request.arguments());
-        client.beginWait(new Waiting(Reason.RESULT, bytes, () -> {}));
-        Outcome.await(
-                later,
-                work.loop(),
-                failure -> client.submit(target -> endWait(client, target, later, failure)));
-    }
-
-    private static void endWait(
-            Client client,
-            Outbox target,
-            CompletableFuture<Consumer<ReplyBuffer>> later,
-            @Nullable Throwable failure) {
-        client.endWait();
-        if (failure == null) {
-            target.reply(client, later.join());
-        } else {
-            target.error(
-                    client,
-                    Text.utf8(
-                            failure instanceof OutOfMemoryError
-                                    ? Failures.reply(failure)
-                                    : "ERR " + failure.getMessage()));
-        }
-        client.wake();
     }
 }

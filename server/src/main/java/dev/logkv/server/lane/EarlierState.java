@@ -1,6 +1,5 @@
 package dev.logkv.server.lane;
 
-import dev.logkv.CacheMiss;
 import dev.logkv.CacheOnly;
 import dev.logkv.LogKV;
 import dev.logkv.server.connection.ClientSession;
@@ -9,9 +8,9 @@ import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.node.Failures;
 import dev.logkv.server.rank.RankIndex;
 import dev.logkv.server.rank.RankView;
+import dev.logkv.server.spi.Postponed;
 import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.storage.Overlay;
-import java.io.Serial;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -24,17 +23,6 @@ import org.jspecify.annotations.Nullable;
  * @param writer the lane that runs the large command
  */
 public record EarlierState(Lane writer, @Nullable LogKV store) implements Backend {
-
-    /**
-     * Thrown by a read that needs a missing rank tree. The read waits until the large command has
-     * ended, because only the writer's lane builds rank trees.
-     */
-    static final class NeedsWriter extends CacheMiss {
-        @Serial private static final long serialVersionUID = 1;
-
-        @Override
-        public void load() {}
-    }
 
     @Override
     public boolean ownsStore() {
@@ -79,7 +67,8 @@ public record EarlierState(Lane writer, @Nullable LogKV store) implements Backen
                 .beforeRound(
                         () -> {
                             if (CacheOnly.isActive()) {
-                                throw new NeedsWriter();
+                                // Only the writer's lane builds rank trees.
+                                throw new Postponed(Postponed.Reason.LARGE_COMMAND);
                             }
                         });
     }

@@ -4,13 +4,13 @@ import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Caller;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;
+import dev.logkv.server.command.Wait;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.ClientCaller;
 import dev.logkv.server.connection.ClientSession;
 import dev.logkv.server.connection.Gather;
 import dev.logkv.server.connection.LargeReply;
 import dev.logkv.server.connection.Request.Run;
-import dev.logkv.server.connection.Retry;
 import dev.logkv.server.connection.Retry.Place;
 import dev.logkv.server.connection.WatchedKeys;
 import dev.logkv.server.keyspace.CommandTrace;
@@ -21,6 +21,7 @@ import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Postponed;
+import dev.logkv.server.spi.Postponed.Reason;
 import dev.logkv.server.storage.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,9 +37,7 @@ import org.jspecify.annotations.Nullable;
  * script. Connection and server commands reach their {@link Lane} only through this class. Data
  * commands see it only as a {@link Caller}.
  *
- * <p>An attempt may be undone and repeated. A request <i>parks</i> to wait for data from disk, and
- * is <i>postponed</i> to move between the event loop and a shard thread (see {@link Offload}), or
- * to wait for room for its reply.
+ * <p>An attempt may be undone and repeated; {@link Postponed.Reason} lists the reasons.
  */
 public final class Execution implements ClientCaller {
     /**
@@ -73,9 +72,6 @@ public final class Execution implements ClientCaller {
 
     /** True once it is known that the request cannot be restarted on a shard thread. */
     private boolean mustStay;
-
-    /** Where the next attempt must run if this attempt has written too much; otherwise null. */
-    private @Nullable Place nextPlace;
 
     private SpaceCheck.@Nullable Script script;
 
@@ -141,7 +137,7 @@ public final class Execution implements ClientCaller {
     /** Throws {@link Postponed} on a shard thread, so that the request runs on the event loop. */
     public void requireLoop() {
         if (isOffloaded) {
-            throw new Postponed();
+            throw new Postponed(Reason.LOOP);
         }
     }
 
@@ -209,7 +205,7 @@ public final class Execution implements ClientCaller {
      * becomes its reply. A blocking command does not wait.
      *
      * @throws CommandException if the error must undo the outer command too
-     * @throws dev.logkv.CacheMiss if the request is to park; the caller must let it propagate
+     * @throws Postponed if the request must run again; the caller must let it propagate
      */
     public void runNested(
             Command command, byte[][] arguments, ReplyBuffer reply, Acl.Origin inner) {
@@ -280,8 +276,13 @@ public final class Execution implements ClientCaller {
         return work.publisher().publish(call, publication);
     }
 
-    @Nullable CompletableFuture<Consumer<ReplyBuffer>> laterReply() {
-        return laterReply;
+    /** Returns the outcome of the request's call, whose handler has completed. */
+    Outcome outcomeOf(Call call) {
+        Wait wait = call.requestedWait();
+        if (laterReply != null) {
+            return new Outcome.Later(laterReply);
+        }
+        return wait == null ? Outcome.REPLIED : new Outcome.Blocked(wait);
     }
 
     Run request() {
@@ -308,36 +309,19 @@ public final class Execution implements ClientCaller {
     }
 
     /**
-     * Prepares the request to <i>spill</i>, that is, to write its data in several commits. Throws
-     * {@link Postponed} if the request should first move: from the event loop to a shard thread, so
-     * that the commits do not block the loop, or from a shard thread to the loop, where one commit
-     * may suffice.
+     * Prepares the request to <i>spill</i>, that is, to write its data in several commits. Returns
+     * null, unless the request should first move: from the event loop to a shard thread, so that
+     * the commits do not block the loop, or from a shard thread to the loop, where one commit may
+     * suffice.
      */
-    void beginSpill() {
+    @Nullable Postponed beginSpill() {
         if (isOffloaded
                 ? request.place() != Place.THREAD
                 : !mustStay && (runsTransaction() || mayOffload())) {
-            nextPlace = isOffloaded ? Place.LOOP_IF_SMALL : Place.THREAD;
-            throw new Postponed();
+            return new Postponed(isOffloaded ? Reason.SPILL : Reason.THREAD);
         }
         mayPark = false;
-    }
-
-    /**
-     * Returns the request with which to retry this postponed attempt. The retry uses the same
-     * random seed.
-     */
-    Run postponed() {
-        Run next = request.retry() == null ? request.with(new Retry(seed)) : request;
-        if (nextPlace != null || isOffloaded) {
-            Objects.requireNonNull(next.retry())
-                    .moveTo(Objects.requireNonNullElse(nextPlace, Place.LOOP));
-        }
-        return next;
-    }
-
-    boolean movesToThread() {
-        return nextPlace == Place.THREAD;
+        return null;
     }
 
     /** Returns the disk space check of the calling script, or null outside a script. */
@@ -375,14 +359,9 @@ public final class Execution implements ClientCaller {
         mayPark = false;
     }
 
-    /**
-     * Records the command that has missed the cache. Only the first call counts, which comes from
-     * the innermost command.
-     */
+    /** Records the command that has missed the cache, which the loaders rehearse. */
     void noteMiss(Call call, long commandSeed) {
-        if (missed == null) {
-            missed = stepOf(call, commandSeed);
-        }
+        missed = stepOf(call, commandSeed);
     }
 
     Step stepOf(Call call, long commandSeed) {
@@ -433,7 +412,7 @@ public final class Execution implements ClientCaller {
         return request.command().has(Flag.RUNS_TRANSACTION);
     }
 
-    private boolean mayOffload() {
+    boolean mayOffload() {
         return !isOffloaded && request.place() != Place.LOOP && work.mayOffload(client, request);
     }
 

@@ -331,9 +331,9 @@ public final class Lane implements Scheduler {
         committing = true;
         CompletableFuture<@Nullable Void> commit = round.commit();
         if (commit.isDone()) {
-            afterCommit(Outcome.failureOf(commit));
+            afterCommit(Futures.failureOf(commit));
         } else {
-            Outcome.await(commit, work.loop(), this::afterCommit);
+            Futures.await(commit, work.loop(), this::afterCommit);
         }
         while (!afterOffload.isEmpty()) {
             afterOffload.remove().run();

@@ -13,7 +13,6 @@ import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.rank.Division;
 import dev.logkv.server.spi.Shortage;
 import dev.logkv.server.storage.Cell;
-import java.io.Serial;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -35,16 +34,6 @@ import org.jspecify.annotations.Nullable;
  * reply.
  */
 final class Lookups {
-    /**
-     * A cache miss that the lookups have found before the request ran. The request's {@link
-     * AwaitedData} has the reads to make.
-     */
-    static final class Foreseen extends CacheMiss {
-        @Serial private static final long serialVersionUID = 1;
-
-        @Override
-        public void load() {}
-    }
 
     /**
      * No further client is added to a batch with this many reads, so that the results fit in the
@@ -103,15 +92,6 @@ final class Lookups {
         this.commands = commands;
         this.rehearsals = rehearsals;
         this.readsMax = readsMax;
-    }
-
-    /** Returns the miss that the lookups have foreseen for a request, or null. */
-    @Nullable CacheMiss missOf(Parsed request) {
-        AwaitedData data = request.awaited();
-        if (data == null) {
-            return null;
-        }
-        return data.isOnDisk(keyspace) ? new Foreseen() : data.division(keyspace);
     }
 
     void endRound() {

@@ -12,6 +12,7 @@ import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.connection.Retry;
 import dev.logkv.server.keyspace.KeyEvent;
 import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.spi.Postponed;
 import dev.logkv.server.spi.Shortage;
 import dev.logkv.server.storage.Overlay;
 import java.util.ArrayList;
@@ -186,12 +187,15 @@ final class Offload {
                 boolean hasMissed = false;
                 for (Run request : turn.requests) {
                     Attempt result = attempt(turn, request);
-                    if (result.isPostponed()
-                            || (result.miss() == null && wakesClient(result))
+                    hasMissed =
+                            result.outcome() instanceof Outcome.Again(Postponed why)
+                                    && Parking.parksFor(why.reason());
+                    if ((result.runsAgain() && !hasMissed)
+                            || wakesClient(result)
                             || !hasRoom(++count, startNanos)) {
                         return;
                     }
-                    hasMissed = result.miss() != null;
+
                     if (hasMissed) {
                         break;
                     }
@@ -246,7 +250,7 @@ final class Offload {
      * client has disconnected, because its writes are still committed.
      */
     private boolean conclude(Client client, Attempt attempt, boolean isFirst) {
-        boolean hasReply = attempt.miss() == null && !attempt.isPostponed();
+        boolean hasReply = !attempt.runsAgain();
         Command command = attempt.execution().request().command();
         if (client.hasEnded()) {
             if (!hasReply) {
@@ -259,16 +263,12 @@ final class Offload {
             client.session().beginRequest();
             client.session().setLastCommand(command);
         }
-        if (attempt.isPostponed()) {
-            client.input().hold(new Pending(attempt.execution().postponed(), work.lane()));
-            return false;
-        }
+
         if (hasReply && command.has(Flag.RUNS_TRANSACTION)) {
             client.session().endTransaction();
         }
 
-        dispatcher.conclude(attempt);
-        return hasReply;
+        return dispatcher.conclude(attempt);
     }
 
     private Attempt attempt(Turn turn, Run request) {
@@ -278,13 +278,11 @@ final class Offload {
                         Objects.requireNonNull(turn.session),
                         request,
                         null,
-                        Math.min(shareBytes, turn.replyBytesLeft));
+                        Math.min(shareBytes, turn.replyBytesLeft),
+                        Postponed.Reason.LOOP);
         turn.results.add(attempt);
         turn.replyBytesLeft -= attempt.to() - attempt.from();
-        if (!attempt.isPostponed() && attempt.miss() == null) {
-            messageBytes +=
-                    (long) attempt.execution().trace().events().size() * Outbox.MESSAGE_BYTES;
-        }
+        messageBytes += (long) attempt.events().size() * Outbox.MESSAGE_BYTES;
         return attempt;
     }
 
@@ -293,7 +291,7 @@ final class Offload {
      * next command, which could take the element that it waits for.
      */
     private boolean wakesClient(Attempt attempt) {
-        for (KeyEvent event : attempt.execution().trace().events()) {
+        for (KeyEvent event : attempt.events()) {
             if (work.blocked().mayWake(event)) {
                 return true;
             }

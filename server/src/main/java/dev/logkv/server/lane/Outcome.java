@@ -1,31 +1,26 @@
 package dev.logkv.server.lane;
 
-import java.util.concurrent.CancellationException;
+import dev.logkv.server.command.Wait;
+import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.spi.Postponed;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Runs a future's continuation as a plain task of the event loop. A dependent {@code
- * CompletableFuture} stage would silently swallow the continuation's exceptions.
- */
-final class Outcome {
-    private Outcome() {}
+/** How an {@link Attempt} has ended. {@link Dispatcher#conclude} acts on it. */
+sealed interface Outcome {
+    Outcome REPLIED = new Replied();
 
-    /** Passes the future's failure, or null, to an action on the loop. */
-    static void await(
-            CompletableFuture<?> future, Executor loop, Consumer<@Nullable Throwable> action) {
-        Runnable task = () -> action.accept(failureOf(future));
-        var _ = future.whenComplete((_, _) -> loop.execute(task));
-    }
+    /** The request has written its reply, which may be an error. */
+    record Replied() implements Outcome {}
 
-    /** Returns what a completed future has failed with, or null. */
-    static @Nullable Throwable failureOf(CompletableFuture<?> future) {
-        return switch (future.state()) {
-            case FAILED -> future.exceptionNow();
-            case CANCELLED -> new CancellationException();
-            case SUCCESS, RUNNING -> null;
-        };
-    }
+    /** The request waits for a change of its keys, as {@code BLPOP} does. Its turn ends. */
+    record Blocked(Wait awaited) implements Outcome {}
+
+    /**
+     * The request waits for an operation on another thread, as {@code SAVE} does. Its turn ends.
+     */
+    record Later(CompletableFuture<Consumer<ReplyBuffer>> reply) implements Outcome {}
+
+    /** The request was undone or has not begun, and runs again; see {@link Waits#postpone}. */
+    record Again(Postponed cause) implements Outcome {}
 }

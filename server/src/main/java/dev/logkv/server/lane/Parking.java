@@ -10,12 +10,12 @@ import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.ClientState.Reason;
 import dev.logkv.server.connection.ClientState.Waiting;
 import dev.logkv.server.connection.Parsed;
-import dev.logkv.server.connection.Pending;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.connection.Retry;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.Counter;
 import dev.logkv.server.rank.Division;
+import dev.logkv.server.spi.Postponed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
@@ -123,39 +123,41 @@ final class Parking {
         return retry == null || retry.parks() < PARKS_MAX - 1;
     }
 
+    /** Returns whether a request that was undone for this reason parks. */
+    static boolean parksFor(Postponed.Reason reason) {
+        return reason == Postponed.Reason.DISK
+                || reason == Postponed.Reason.RANK_TREE
+                || reason == Postponed.Reason.LARGE_COMMAND;
+    }
+
+    /** Makes a client wait until a rank tree is built. */
+    void awaitRankTree(Workspace work, Attempt attempt, Retry retry, Division.Pending pending) {
+        Client client = attempt.execution().client();
+        retry.countUndone(Math.max(attempt.nanos(), UNDONE_NANOS_MAX / NESTING_PARKS_MAX));
+        Runnable cancel = work.divisions().add(pending.division(), client::resume, retry::giveUp);
+        park(client, new Waiting(Reason.RANK_TREE, READ_BYTES, cancel));
+    }
+
+    /** Makes a client wait until the large command that it has overtaken has ended. */
+    void awaitWriter(EarlierState earlier, Client client) {
+        park(
+                client,
+                new Waiting(
+                        Reason.LARGE_COMMAND, READ_BYTES, earlier.afterCommand(client::resume)));
+    }
+
     /**
-     * Makes a client wait until the data of its request is loaded, or its rank tree is built. The
-     * request is then admitted again.
+     * Makes a client wait until the data of its request is loaded.
      *
-     * @param execution the attempt, which has been undone or has not begun
+     * @param miss the read that has failed, or null if the {@link Lookups} have foreseen the miss
      */
     @SuppressWarnings("ReferenceEquality") // the arguments identify a command
-    void park(Workspace work, Execution execution, CacheMiss miss, long attemptNanos) {
-        Client client = execution.client();
-        Run request = execution.request();
-        Retry retry = request.retry() == null ? new Retry(execution.seed()) : request.retry();
-        client.input().hold(new Pending(request.with(retry), null));
-        statistics.add(Counter.TOTAL_PARKS, 1);
-        Runnable onEnd =
-                () -> {
-                    client.endWait();
-                    client.wake();
-                };
-        if (miss instanceof Division.Pending pending) {
-            retry.countUndone(Math.max(attemptNanos, UNDONE_NANOS_MAX / NESTING_PARKS_MAX));
-            Runnable cancel = work.divisions().add(pending.division(), onEnd, retry::giveUp);
-            client.beginWait(new Waiting(Reason.DISK, READ_BYTES, cancel));
-            return;
-        }
-        if (miss instanceof EarlierState.NeedsWriter
-                && work.backend() instanceof EarlierState earlier) {
-            client.beginWait(new Waiting(Reason.DISK, READ_BYTES, earlier.afterCommand(onEnd)));
-            return;
-        }
+    void awaitDisk(Workspace work, Attempt attempt, Retry retry, @Nullable CacheMiss miss) {
+        Client client = attempt.execution().client();
+        Run request = attempt.execution().request();
         var reads = new ArrayList<>(takeLoads(request.parsed()));
-        boolean isForeseen = miss instanceof Lookups.Foreseen;
-        if (!isForeseen) {
-            Step missed = execution.missed();
+        if (miss != null) {
+            Step missed = attempt.execution().missed();
             reads.add(
                     missed.isRehearsable()
                             ? work.rehearsals().after(miss, missed, retry::giveUp)
@@ -168,19 +170,24 @@ final class Parking {
                 (_, next, command, arguments, database) -> {
                     reads.addAll(takeLoads(next));
                     boolean isOwn = next == request.parsed();
-                    if (!isForeseen
+                    if (miss != null
                             && arguments != request.arguments()
                             && (isOwn ? retry.parks() <= 1 : next.isNewTo(prefetch))) {
                         rehearse(Step.ahead(command, arguments, client, database), reads);
                     }
                     return reads.size() < readsMax;
                 });
-        retry.park(attemptNanos);
+        retry.park(attempt.nanos());
 
-        var load = new Loaders.Load(reads, onEnd);
+        var load = new Loaders.Load(reads, client::resume);
         loaders.add(load);
         long bytes = (long) reads.size() * READ_BYTES;
-        client.beginWait(new Waiting(Reason.DISK, bytes, () -> loaders.cancel(load)));
+        park(client, new Waiting(Reason.DISK, bytes, () -> loaders.cancel(load)));
+    }
+
+    private void park(Client client, Waiting wait) {
+        statistics.add(Counter.TOTAL_PARKS, 1);
+        client.beginWait(wait);
     }
 
     private static List<Runnable> takeLoads(Parsed request) {

@@ -12,9 +12,11 @@ import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.measure.Statistics.CommandCounter;
 import dev.logkv.server.node.Acl;
 import dev.logkv.server.node.Tracking;
+import dev.logkv.server.rank.Division;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.spi.Postponed;
+import dev.logkv.server.spi.Postponed.Reason;
 import dev.logkv.server.storage.Overlay;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -23,11 +25,11 @@ import org.jspecify.annotations.Nullable;
  * Calls the handlers of one lane, each in a savepoint. If a handler throws, this undoes its writes,
  * its events and its changes to the server's own state. The caller undoes its partial reply.
  *
- * <p>A command that misses the cache is undone in the same way, and is not counted. If its request
- * may <i>park</i> (wait for a background read and retry), the miss is returned. Otherwise the
- * command runs again at once, and waits for the disk. A command whose writes exceed one commit is
- * also undone and rerun. It then <i>spills</i>: its writes, and those of any enclosing transaction
- * or script, are committed in parts through the {@link UndoLog}.
+ * <p>A command that is {@link Postponed} or misses the cache is undone in the same way, and is not
+ * counted. If its request may not <i>park</i> (wait for a background read and retry), the command
+ * runs again at once, and waits for the disk. A command whose writes exceed one commit is also
+ * undone and rerun. It then <i>spills</i>: its writes, and those of any enclosing transaction or
+ * script, are committed in parts through the {@link UndoLog}.
  */
 final class Savepoints {
     private final Workspace work;
@@ -60,51 +62,31 @@ final class Savepoints {
     }
 
     /**
-     * Runs a handler. Returns null if it has completed. If it was undone and its request must park,
-     * returns the cache miss.
+     * Runs a handler. Returns null if it has completed. If it was undone and its request must run
+     * again, returns why. That is not thrown, because unwinding stack frames is expensive.
      *
      * @throws CommandException if the command has failed; it has been undone
-     * @throws Postponed if the command was undone, and must run again later
      */
-    @Nullable CacheMiss invoke(Execution execution, Call call) {
+    @Nullable Postponed invoke(Execution execution, Call call) {
         long seed = execution.nextSeed();
         tally.begin(call);
-        if (!call.command().isRepeatable()) {
+        boolean isRepeatable = call.command().isRepeatable();
+        if (!isRepeatable) {
             forbidParking(execution);
-            if (call.command().scope() == Scope.NODE) {
-                // Allow blocking reads: the handler may call store or cluster code that cannot
-                // handle a CacheMiss.
-                CacheOnly.suspend(() -> attempt(execution, call, seed, false));
-                return null;
-            }
         }
-        CacheMiss miss = attempt(execution, call, seed, false);
-        if (miss == null) {
-            return null;
+        // A handler on the node may call store or cluster code that cannot handle a CacheMiss.
+        Postponed undone =
+                !isRepeatable && call.command().scope() == Scope.NODE
+                        ? attemptInline(execution, call, seed, false)
+                        : attempt(execution, call, seed, false);
+        if (undone != null && Parking.parksFor(undone.reason()) && !execution.mayPark()) {
+            work.statistics().addInlineRead();
+            undone = attemptInline(execution, call, seed, false);
         }
-        if (execution.mayPark()) {
-            execution.noteMiss(call, seed);
+        if (undone != null) {
             tally.discard();
-            return miss;
         }
-        work.parking().readInline(() -> attempt(execution, call, seed, false));
-        return null;
-    }
-
-    /**
-     * Like {@link #invoke(Execution, Call)}, but throws {@link Postponed} if the reply exceeds
-     * {@code replyBytesMax}.
-     */
-    @Nullable CacheMiss invoke(Execution execution, Call call, long replyBytesMax) {
-        call.reply().postponeAbove(replyBytesMax);
-        try {
-            return invoke(execution, call);
-        } catch (Postponed e) {
-            tally.discard();
-            throw e;
-        } finally {
-            call.reply().postponeAbove(Long.MAX_VALUE);
-        }
+        return undone;
     }
 
     /** Implements {@link Execution#runNested}. */
@@ -118,7 +100,7 @@ final class Savepoints {
         if (origin == Acl.Origin.SCRIPT) {
             timer.restart(); // the interpreter's time is not this command's
         }
-        CacheMiss miss = null;
+        Postponed undone = null;
         try {
             if (!execution.isOffloaded() || !mayOffload(execution.session(), command, request)) {
                 execution.requireLoop();
@@ -129,9 +111,14 @@ final class Savepoints {
             if (command.has(Flag.RUNS_SCRIPT)
                     && keyspace.overlay().isCrowded()
                     && keyspace.mayRaiseLayout()) {
-                spillEnclosing(execution);
+                undone = beginSpill(execution);
             }
-            miss = invoke(execution, new Call(command, request, execution, keyspace, reply, null));
+            if (undone == null) {
+                undone =
+                        invoke(
+                                execution,
+                                new Call(command, request, execution, keyspace, reply, null));
+            }
         } catch (CommandException e) {
             if (e.abortsTransaction()) {
                 throw e;
@@ -140,8 +127,8 @@ final class Savepoints {
             reply.error(e.reply());
             tally.hold(() -> work.statistics().addError(e.reply()));
         }
-        if (miss != null) {
-            throw miss;
+        if (undone != null) {
+            throw undone;
         }
         if (tally.isFull()) {
             execution.requireLoop();
@@ -181,11 +168,8 @@ final class Savepoints {
         }
     }
 
-    /**
-     * Runs a handler in a savepoint, and returns its cache miss, or null. The miss is not rethrown,
-     * because unwinding further stack frames is expensive.
-     */
-    private @Nullable CacheMiss attempt(Execution execution, Call call, long seed, boolean spills) {
+    /** Runs a handler in a savepoint; see {@link #invoke} for the result. */
+    private @Nullable Postponed attempt(Execution execution, Call call, long seed, boolean spills) {
         Command command = call.command();
         Overlay overlay = keyspace.overlay();
         boolean marksUses = space.evictor() != null && !execution.session().isNoTouch();
@@ -196,13 +180,14 @@ final class Savepoints {
         long writes = overlay.writes();
         long bytes = overlay.bytes();
         long startNanos = timer.nanos();
+        boolean maySpill = !spills && keyspace.mayRaiseLayout() && command.usesOnlyItsCall();
         overlay.begin();
         CommandTrace outer = keyspace.switchTo(trace);
         try {
             if (spills) {
                 overlay.spillTo(undoLog);
-            } else if (command.has(Flag.GROWS) && maySpill(command)) {
-                overlay.overflowEarly();
+            } else if (maySpill) {
+                overlay.allowSpill(command.has(Flag.GROWS));
             }
 
             reads.run(execution, call, seed);
@@ -221,31 +206,42 @@ final class Savepoints {
             var _ = keyspace.switchTo(outer);
             overlay.rollBack();
             execution.undoTo(undoCount);
-            boolean mustSpill = !spills && overlay.budget().hasOverflowed() && maySpill(command);
-            if (e instanceof CacheMiss || e instanceof Postponed || mustSpill) {
-                call.reply().truncate(from);
-
-                if (e instanceof CacheMiss miss) {
-                    return miss;
-                }
-                if (!mustSpill) {
-                    throw new Postponed();
-                }
-                execution.beginSpill();
-                if (execution.isNested()) {
-                    spillEnclosing(execution);
-                }
-                CacheOnly.suspend(() -> attempt(execution, call, seed, true));
-                return null;
+            Postponed undone =
+                    switch (e) {
+                        case Postponed postponed -> postponed;
+                        case Division.Pending pending -> new Postponed(Reason.RANK_TREE, pending);
+                        case CacheMiss miss -> {
+                            execution.noteMiss(call, seed);
+                            yield new Postponed(Reason.DISK, miss);
+                        }
+                        default -> {
+                            tally.hold(
+                                    () ->
+                                            work.statistics()
+                                                    .add(command, CommandCounter.FAILED_CALLS, 1));
+                            trace.events().clear();
+                            count(execution, call, trace, startNanos);
+                            throw work.failures().ofCommand(e);
+                        }
+                    };
+            call.reply().truncate(from);
+            if (!maySpill || undone.reason() != Reason.SPILL) {
+                return undone;
             }
-            tally.hold(() -> work.statistics().add(command, CommandCounter.FAILED_CALLS, 1));
-            trace.events().clear();
-            count(execution, call, trace, startNanos);
-            throw work.failures().ofCommand(e);
+            Postponed move = beginSpill(execution);
+            return move != null ? move : attemptInline(execution, call, seed, true);
         }
         var _ = keyspace.switchTo(outer);
         count(execution, call, trace, startNanos);
         return null;
+    }
+
+    /** Like {@link #attempt}, but a read of data on disk blocks the thread. */
+    private @Nullable Postponed attemptInline(
+            Execution execution, Call call, long seed, boolean spills) {
+        @Nullable Postponed[] undone = {null};
+        CacheOnly.suspend(() -> undone[0] = attempt(execution, call, seed, spills));
+        return undone[0];
     }
 
     /**
@@ -257,14 +253,16 @@ final class Savepoints {
                 && session.permits(command, request);
     }
 
-    private boolean maySpill(Command command) {
-        return keyspace.mayRaiseLayout() && command.usesOnlyItsCall();
-    }
-
-    /** Moves what the running transaction or script has written so far to the store. */
-    private void spillEnclosing(Execution execution) {
-        execution.beginSpill();
-        CacheOnly.suspend(() -> keyspace.overlay().spill(undoLog));
+    /**
+     * Moves what an enclosing transaction or script has written so far to the store. See {@link
+     * Execution#beginSpill} for the result.
+     */
+    private @Nullable Postponed beginSpill(Execution execution) {
+        Postponed move = execution.beginSpill();
+        if (move == null && execution.isNested()) {
+            CacheOnly.suspend(() -> keyspace.overlay().spill(undoLog));
+        }
+        return move;
     }
 
     /** Records a command that has ended, with a reply or an error. */
@@ -284,7 +282,7 @@ final class Savepoints {
         tally.release();
         // Forbid postponing too: a retry would count the statistics just released a second time.
         if (execution.isNested()) {
-            work.outbox().replies().postponeAbove(Long.MAX_VALUE);
+            work.outbox().replies().stopPostponing();
         }
     }
 }

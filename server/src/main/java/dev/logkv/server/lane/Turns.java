@@ -3,6 +3,7 @@ package dev.logkv.server.lane;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.ClientInput;
+import dev.logkv.server.connection.ClientState;
 import dev.logkv.server.connection.ClientState.Queued;
 import dev.logkv.server.connection.Clients;
 import dev.logkv.server.connection.Outbox;
@@ -226,7 +227,7 @@ final class Turns {
                 client.beginQueueing(turn.queuedNanos);
                 interrupted.push(client);
             } else {
-                if (client.isParked()) {
+                if (client.isWaiting()) {
                     client.keepQueuedTime(turn.queuedNanos);
                 }
                 endTurn(client, !client.input().isDrained());
@@ -355,7 +356,8 @@ final class Turns {
             if (client.isWaiting() && !client.isBlocked()) {
                 client.keepQueuedTime(queuedNanos);
                 // Do not count a request that waits for the disk, since its retry is counted.
-                earlierCommands += client.isParked() ? 1 : 0;
+                earlierCommands +=
+                        client.input().hasPending() && roundCommands > earlierCommands ? 1 : 0;
             }
             roundTimer.ranTurn(queuedNanos, roundCommands - earlierCommands);
         } finally {
@@ -403,8 +405,8 @@ final class Turns {
     private void updateHolder(Client client) {
         ClientInput input = client.input();
         boolean continues =
-                client.isWaiting()
-                        ? client.awaitsStore() || client.awaitsReaders()
+                client.state() instanceof ClientState.Waiting waiting
+                        ? waiting.reason().keepsTurn()
                         : input.hasPending()
                                 ? input.hasPendingFor(lane)
                                 : input.turn().bytesLeft() > 0 && !input.isDrained();

@@ -12,6 +12,7 @@ import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.NotCommittedException;
 import dev.logkv.server.spi.Postponed;
+import dev.logkv.server.spi.Postponed.Reason;
 import dev.logkv.server.spi.Write;
 import dev.logkv.server.storage.Bytes;
 import dev.logkv.server.storage.Overlay;
@@ -182,7 +183,7 @@ final class UndoLog implements Spill {
             if (overlay.budget().mayPostpone()) {
                 // Retry on the event loop, where the command may fit into one commit without undo
                 // records.
-                throw new Postponed();
+                throw new Postponed(Reason.LOOP);
             }
             throw CommandException.abort(
                     "DISKFULL the disk has no room for a change of this size; nothing was changed. Smaller deletes still work");

@@ -130,8 +130,7 @@ public final class Pause {
     /** Wakes the held clients. They are held again if a pause or a stall is still active. */
     private void release() {
         for (Client client : List.copyOf(held)) {
-            client.endWait();
-            client.wake();
+            client.resume();
         }
         endListeners.forEach(Runnable::run);
     }

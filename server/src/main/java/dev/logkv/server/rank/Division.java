@@ -23,21 +23,19 @@ public final class Division {
      * Thrown by a rank query whose leaf is too large to divide at once. The lane suspends (parks)
      * the request, divides the leaf over several rounds, and runs the request again.
      */
-    public static final class Pending extends CacheMiss {
+    public static final class Pending extends RuntimeException {
         @Serial private static final long serialVersionUID = 1;
 
         private final transient Division division;
 
         private Pending(Division division) {
+            super(null, null, false, false);
             this.division = division;
         }
 
         public Division division() {
             return division;
         }
-
-        @Override
-        public void load() {}
     }
 
     /** The number of keys that a step scans, which takes about as long as one batch of commands. */

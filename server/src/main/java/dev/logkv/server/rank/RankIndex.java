@@ -3,6 +3,7 @@ package dev.logkv.server.rank;
 import dev.logkv.CacheOnly;
 import dev.logkv.Range;
 import dev.logkv.server.spi.Postponed;
+import dev.logkv.server.spi.Postponed.Reason;
 import dev.logkv.server.spi.Replica;
 import dev.logkv.server.storage.Overlay;
 import java.util.ArrayList;
@@ -195,7 +196,7 @@ public final class RankIndex extends RankView implements Overlay.Journal {
                 Span span = trees.find(set, target, Long.MAX_VALUE);
                 if (span.isLong()) {
                     // End the dry run. The lane divides the leaf when it runs the request.
-                    throw new Postponed();
+                    throw new Postponed(Reason.RANK_TREE);
                 }
                 if (span.count() > 0) {
                     // Load all keys of the leaf, since the real run may read them.

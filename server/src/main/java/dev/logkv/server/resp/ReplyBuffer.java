@@ -1,6 +1,7 @@
 package dev.logkv.server.resp;
 
 import dev.logkv.server.spi.Postponed;
+import dev.logkv.server.spi.Postponed.Reason;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Objects;
@@ -49,6 +50,7 @@ public final class ReplyBuffer {
     private int length;
     private int replyStart;
     private int allowedBytes;
+    private Reason reason = Reason.LOOP;
     private boolean resp3;
 
     /** The position past which {@link #overflow} runs. */
@@ -109,8 +111,13 @@ public final class ReplyBuffer {
      * Makes the buffer throw {@link Postponed} when a reply exceeds {@code size} bytes. This
      * applies only if {@code size} is below the reply size limit.
      */
-    public void postponeAbove(long size) {
+    public void postponeAbove(long size, Reason why) {
+        reason = why;
         allowedBytes = Math.clamp(size, 0, replyBytesMax);
+    }
+
+    public void stopPostponing() {
+        allowedBytes = replyBytesMax;
     }
 
     /**
@@ -461,7 +468,7 @@ public final class ReplyBuffer {
         if (pieces != null) {
             passOn();
         } else if (needed - replyStart > replyBytesMax || !prefersBuffering.getAsBoolean()) {
-            throw allowedBytes < replyBytesMax ? new Postponed() : new Deferral();
+            throw allowedBytes < replyBytesMax ? new Postponed(reason) : new Deferral();
         }
     }
 
@@ -473,7 +480,7 @@ public final class ReplyBuffer {
         long limit = (long) replyStart + replyBytesMax;
         if (needed - replyStart > allowedBytes) {
             throw allowedBytes < replyBytesMax
-                    ? new Postponed()
+                    ? new Postponed(reason)
                     : CommandException.tooLarge("the reply", replyBytesMax);
         }
         if (needed > bytes.length) {

@@ -104,8 +104,7 @@ final class FollowerReads {
         ended = number;
         isCatchingUp = false;
         for (Client client : List.copyOf(waiting)) {
-            client.endWait();
-            client.wake();
+            client.resume();
         }
     }
 }

@@ -123,8 +123,7 @@ final class Leaders {
         elections.clear();
         awaited.forEach(election -> afterElection(election.shard(), election.afterwards()));
         for (Client client : List.copyOf(waiting)) {
-            client.endWait();
-            client.wake();
+            client.resume();
         }
     }
 

@@ -4,6 +4,7 @@ import dev.logkv.server.connection.Limits;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.spi.Interpreter;
 import dev.logkv.server.spi.Postponed;
+import dev.logkv.server.spi.Postponed.Reason;
 import dev.logkv.server.spi.ScriptException;
 import java.util.Deque;
 import java.util.HashMap;
@@ -48,7 +49,7 @@ final class InterpreterPool {
                     script = interpreter.compile(sha, code);
                 } catch (ScriptException _) {
                     // Retry on the event loop. The script is valid, so compiling it hit a limit.
-                    throw new Postponed();
+                    throw new Postponed(Reason.LOOP);
                 }
                 compiled.put(sha, script);
                 compiledBytes += bytes;
@@ -57,7 +58,7 @@ final class InterpreterPool {
         }
 
         ReplyBuffer replies() {
-            replies.postponeAbove(shareBytes);
+            replies.postponeAbove(shareBytes, Reason.LOOP);
             return replies;
         }
 

@@ -1,16 +1,54 @@
 package dev.logkv.server.spi;
 
+import dev.logkv.CacheMiss;
+import org.jspecify.annotations.Nullable;
+
 /**
- * Thrown to undo a request and run it again later, without the restrictions of the current attempt.
- * A request runs with reduced memory limits on a shard thread, ahead of its client's earlier
- * replies, or while output memory is scarce. It is postponed if it exceeds those limits, or needs
- * state that only the event loop may use. Like a {@link dev.logkv.CacheMiss}, this exception must
- * propagate through handlers and scripts.
+ * Thrown to undo a request and run it again later, for a stated {@link Reason}. Like a {@link
+ * CacheMiss}, this exception must propagate through handlers and scripts.
  */
 public final class Postponed extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    /** Why a request cannot finish in its current attempt. */
+    public enum Reason {
+        /**
+         * Its data is on disk. The exception's cause is the {@link CacheMiss}, if a read failed.
+         */
+        DISK,
+        /** It needs the rank tree of a large sorted set. The exception's cause has the build. */
+        RANK_TREE,
+        /** It needs a rank tree that cannot be built until a large command has ended. */
+        LARGE_COMMAND,
+        /** Its reply exceeds the free output memory. */
+        REPLY_MEMORY,
+        /** Its reply is too large to wait for the client's earlier replies from other shards. */
+        FANOUT,
+        /** Its writes exceed what its thread may put into one commit. */
+        SPILL,
+        /** It needs several commits, for which the event loop must not wait. */
+        THREAD,
+        /** It needs the node's shared state, or more memory than a shard thread has. */
+        LOOP
+    }
+
+    private final Reason reason;
+
+    /** Creates an exception with {@link Reason#LOOP}. */
     public Postponed() {
-        super(null, null, false, false);
+        this(Reason.LOOP);
+    }
+
+    public Postponed(Reason reason) {
+        this(reason, null);
+    }
+
+    public Postponed(Reason reason, @Nullable RuntimeException cause) {
+        super(null, cause, false, false);
+        this.reason = reason;
+    }
+
+    public Reason reason() {
+        return reason;
     }
 }

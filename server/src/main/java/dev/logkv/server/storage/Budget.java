@@ -2,6 +2,7 @@ package dev.logkv.server.storage;
 
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.spi.Postponed;
+import dev.logkv.server.spi.Postponed.Reason;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Locale;
@@ -31,7 +32,7 @@ public final class Budget {
     private long workingBytes;
     private long retainedBytes;
     private long eventBytes;
-    private boolean hasOverflowed;
+    private boolean maySpill;
 
     Budget(long commandBytesMax, long commitBytesMax) {
         this.commandBytesMax = commandBytesMax;
@@ -75,11 +76,6 @@ public final class Budget {
         return commandBytesMax;
     }
 
-    /** Returns whether writes have exceeded their limit since a savepoint was last opened. */
-    public boolean hasOverflowed() {
-        return hasOverflowed;
-    }
-
     /** Counts heap memory that the current command is about to use, and fails it past the limit. */
     public void reserve(long moreBytes) {
         workingBytes += moreBytes;
@@ -109,7 +105,7 @@ public final class Budget {
     public void retainEvent(long moreBytes) {
         eventBytes += moreBytes;
         if (eventBytes / 2 > allowedBytes && memoryMeter == null) {
-            throw new Postponed();
+            throw new Postponed(Reason.LOOP);
         }
         if (eventBytes / 2 > commandBytesMax) {
             throw CommandException.tooLarge(
@@ -124,27 +120,29 @@ public final class Budget {
             eventBytes = 0;
         }
         undoCountMax = Long.MAX_VALUE;
-        hasOverflowed = false;
+        maySpill = false;
         workingBytes = retainedBytes;
     }
 
     /**
-     * Limits the undo log to {@code count} entries until the next savepoint opens. Exceeding that
-     * sets {@link #hasOverflowed()} and throws {@link Postponed}.
+     * Until the next savepoint opens, throws {@link Reason#SPILL} if the writes exceed their limit,
+     * or the undo log exceeds {@code count} entries.
      */
-    void limitUndoCount(long count) {
+    void allowSpill(long count) {
+        maySpill = true;
         undoCountMax = count;
     }
 
     void checkUndoCount(long count) {
         if (count > undoCountMax) {
-            hasOverflowed = true;
-            throw new Postponed();
+            throw new Postponed(Reason.SPILL);
         }
     }
 
     void checkWrites(long size) {
-        hasOverflowed |= size > writeBytesMax();
+        if (maySpill && size > writeBytesMax()) {
+            throw new Postponed(Reason.SPILL);
+        }
         if (size > commitBytesMax && commitBytesMax < commandBytesMax) {
             throw CommandException.abort(
                     String.format(
@@ -191,7 +189,7 @@ public final class Budget {
 
     private void checkFits(long size, String subject) {
         if (size > allowedBytes && memoryMeter == null) {
-            throw new Postponed();
+            throw new Postponed(Reason.LOOP);
         }
         if (size > commandBytesMax) {
             throw CommandException.tooLarge(subject, commandBytesMax);

@@ -3,6 +3,7 @@ package dev.logkv.server.storage;
 import dev.logkv.LogKV;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.spi.Effects;
+import dev.logkv.server.spi.Postponed.Reason;
 import dev.logkv.server.spi.Write;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -210,12 +211,15 @@ public final class Overlay {
     }
 
     /**
-     * Limits the number of writes, however small, in the savepoint that was just opened. If the
-     * savepoint exceeds that limit, the caller must let it spill, which is faster than buffering
-     * that many writes.
+     * Makes the savepoint that was just opened throw {@link Reason#SPILL} if its writes exceed
+     * their limit. The caller must then run it again, and let it spill.
+     *
+     * @param limitsCount whether to limit also the number of writes, however small, because
+     *     spilling is faster than buffering that many writes
      */
-    public void overflowEarly() {
-        budget.limitUndoCount((long) undoLog.size() + EARLY_OVERFLOW_WRITES);
+    public void allowSpill(boolean limitsCount) {
+        budget.allowSpill(
+                limitsCount ? (long) undoLog.size() + EARLY_OVERFLOW_WRITES : Long.MAX_VALUE);
     }
 
     /**

@@ -9,7 +9,6 @@ import static dev.logkv.server.command.Flag.WATCHES;
 import static dev.logkv.server.command.Flag.WHILE_BUSY;
 import static dev.logkv.server.command.Permission.ANY;
 
-import dev.logkv.CacheMiss;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Caller;
 import dev.logkv.server.command.CommandTable;
@@ -80,7 +79,7 @@ public final class TransactionCommands {
         WatchedKeys watched = session.detachTransaction();
         try {
             run(call, transaction, watched.isDirty(call.now()));
-        } catch (CacheMiss | Postponed e) {
+        } catch (Postponed e) {
             session.restoreTransaction(transaction, watched);
             throw e;
         } finally {

@@ -1,0 +1,115 @@
+package dev.logkv.server.lane;
+
+import dev.logkv.CacheMiss;
+import dev.logkv.server.command.Wait;
+import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.ClientState;
+import dev.logkv.server.connection.ClientState.Reason;
+import dev.logkv.server.connection.ClientState.Waiting;
+import dev.logkv.server.connection.Outbox;
+import dev.logkv.server.connection.Pending;
+import dev.logkv.server.connection.Request.Run;
+import dev.logkv.server.connection.Retry;
+import dev.logkv.server.connection.Retry.Place;
+import dev.logkv.server.node.Failures;
+import dev.logkv.server.rank.Division;
+import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.resp.RequestParser;
+import dev.logkv.server.resp.Text;
+import dev.logkv.server.spi.Postponed;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Begins the wait of a request whose attempt has ended without a reply. */
+record Waits(Workspace work) {
+
+    /**
+     * Keeps a request that runs again, with the same random seed. Either the request moves between
+     * the event loop and a shard thread, which keeps its turn, or its client waits. Then the {@link
+     * Reason} says whether it keeps its turn, and the request is routed again afterwards.
+     */
+    void postpone(Attempt attempt, Postponed why) {
+        Execution execution = attempt.execution();
+        Client client = execution.client();
+        Run request = execution.request();
+        Retry retry = Objects.requireNonNullElse(request.retry(), new Retry(execution.seed()));
+        Run next = request.with(retry);
+        client.input().hold(new Pending(next, null));
+        Parking parking = work.parking();
+        switch (why.reason()) {
+            case DISK -> parking.awaitDisk(work, attempt, retry, (CacheMiss) why.getCause());
+            case RANK_TREE ->
+                    parking.awaitRankTree(
+                            work,
+                            attempt,
+                            retry,
+                            (Division.Pending) Objects.requireNonNull(why.getCause()));
+            case LARGE_COMMAND -> parking.awaitWriter((EarlierState) work.backend(), client);
+            case REPLY_MEMORY -> work.clients().outputQueue().await(client);
+            case FANOUT -> Objects.requireNonNull(client.branch()).awaitRoom();
+            case SPILL -> move(client, next, Place.LOOP_IF_SMALL);
+            case THREAD -> move(client, next, Place.THREAD);
+            case LOOP -> move(client, next, Place.LOOP);
+        }
+    }
+
+    /** Makes a client wait for a change of its keys. */
+    void block(Client client, Run request, Wait wait) {
+        work.blocked().block(client, request.with(wait.request()).withoutRetry(), wait);
+        if (wait.request() != request.arguments()) {
+            // The handler has replaced the arguments with which the command will resume. The new
+            // arguments may be based on uncommitted data, so end the wait with an error if the
+            // commit fails.
+            ClientState begun = client.state();
+            work.outbox()
+                    .afterCommit(
+                            error -> {
+                                if (error != null && begun.equals(client.state())) {
+                                    client.interrupt(error);
+                                }
+                            });
+        }
+    }
+
+    /**
+     * Makes a client wait for an asynchronous result. No lane owns a waiting client, so the reply
+     * is sent by the lane that has the client when the result arrives.
+     */
+    void awaitResult(Client client, Run request, CompletableFuture<Consumer<ReplyBuffer>> later) {
+        long bytes = RequestParser.heapBytes(request.arguments());
+        client.beginWait(new Waiting(Reason.RESULT, bytes, () -> {}));
+        Futures.await(
+                later,
+                work.loop(),
+                failure -> client.submit(target -> endWait(client, target, later, failure)));
+    }
+
+    private void move(Client client, Run request, Place place) {
+        Objects.requireNonNull(request.retry()).moveTo(place);
+        client.input().hold(new Pending(request, work.lane()));
+        if (place == Place.THREAD) {
+            work.keyspace().overlay().markRoundFull(); // the next round begins with its offload
+        }
+    }
+
+    private static void endWait(
+            Client client,
+            Outbox target,
+            CompletableFuture<Consumer<ReplyBuffer>> later,
+            @Nullable Throwable failure) {
+        client.endWait();
+        if (failure == null) {
+            target.reply(client, later.join());
+        } else {
+            target.error(
+                    client,
+                    Text.utf8(
+                            failure instanceof OutOfMemoryError
+                                    ? Failures.reply(failure)
+                                    : "ERR " + failure.getMessage()));
+        }
+        client.wake();
+    }
+}
