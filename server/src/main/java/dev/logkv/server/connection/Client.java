@@ -3,13 +3,13 @@ package dev.logkv.server.connection;
 import dev.logkv.server.acl.User;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.connection.ClientState.Plain;
-import dev.logkv.server.connection.ClientState.Queued;
 import dev.logkv.server.connection.ClientState.Reason;
 import dev.logkv.server.connection.ClientState.Waiting;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.resp.ReplyBuffer;
 import java.util.BitSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,8 +56,6 @@ public final class Client implements Transport.Receiver {
 
     /** The number of {@link #pin} calls not yet undone. At 0, no lane owns this client. */
     private int pins;
-
-    private boolean isMidTurn;
 
     /** True if the connection closed during a turn. The client is removed when that turn ends. */
     private boolean endsWithTurn;
@@ -143,6 +141,10 @@ public final class Client implements Transport.Receiver {
         return state instanceof Waiting waiting && waiting.reason().blocks();
     }
 
+    public boolean isQueued() {
+        return state == Plain.QUEUED;
+    }
+
     public boolean isRunning() {
         return state == Plain.RUNNING;
     }
@@ -152,12 +154,12 @@ public final class Client implements Transport.Receiver {
      * run.
      */
     public boolean isMidTurn() {
-        return isMidTurn;
+        return owner != null && owner.isMidTurn(this);
     }
 
-    public void setMidTurn(boolean midTurn) {
-        isMidTurn = midTurn;
-        if (!midTurn && endsWithTurn) {
+    /** Called when this client's turn has ended. */
+    public void endTurn() {
+        if (endsWithTurn) {
             clients.remove(this);
         }
     }
@@ -278,7 +280,7 @@ public final class Client implements Transport.Receiver {
 
     @Override
     public void closed() {
-        if (isMidTurn && !hasEnded()) {
+        if (isMidTurn() && !hasEnded()) {
             endsWithTurn = true;
             clients.discardOutput(this);
             wake();
@@ -386,14 +388,33 @@ public final class Client implements Transport.Receiver {
         }
     }
 
+    /**
+     * Returns whether this client has one pin each for its queue entry, its unsent replies, its
+     * wait for keys and its open turn. That holds between rounds, unless a job is queued for it.
+     */
+    public boolean hasExpectedPins() {
+        return hasEnded()
+                || pins
+                        == Stream.of(
+                                        isQueued(),
+                                        output.outbox() != null,
+                                        waitsFor(Reason.KEYS),
+                                        isMidTurn())
+                                .filter(holds -> holds)
+                                .count();
+    }
+
     boolean hasOwner() {
         return owner != null;
     }
 
-    public void beginQueueing(long nanos) {
+    /** Marks this client as queued, and returns the time from which its latency counts. */
+    public long beginQueueing(long nanos) {
         assert state == Plain.IDLE : state;
-        state = new Queued(parkedSinceNanos == 0 ? nanos : parkedSinceNanos);
+        state = Plain.QUEUED;
+        long sinceNanos = parkedSinceNanos == 0 ? nanos : parkedSinceNanos;
         parkedSinceNanos = 0;
+        return sinceNanos;
     }
 
     /**
@@ -404,10 +425,12 @@ public final class Client implements Transport.Receiver {
         parkedSinceNanos = nanos;
     }
 
-    public void beginTurn() {
-        assert state instanceof Queued : state;
+    /** Marks this client as running, and decides which requests belong to its turn. */
+    public void beginRunning() {
+        assert isQueued() : state;
         state = Plain.RUNNING;
         activeMillis = clients.millis();
+        input.planTurn();
     }
 
     /**
@@ -421,7 +444,7 @@ public final class Client implements Transport.Receiver {
     /**
      * Makes this client idle, unless it has begun a wait, was queued again or has ended meanwhile.
      */
-    public void endTurn() {
+    public void becomeIdle() {
         if (state == Plain.RUNNING || state == Plain.LEAVING) {
             state = Plain.IDLE;
         }
@@ -529,7 +552,7 @@ public final class Client implements Transport.Receiver {
      * because pausing then would also delay the lane's other clients.
      */
     boolean hasBacklog() {
-        return hasUnread(isMidTurn ? clients.limits().commandBytesMax() / 4 : 0);
+        return hasUnread(isMidTurn() ? clients.limits().commandBytesMax() / 4 : 0);
     }
 
     /**
@@ -537,7 +560,7 @@ public final class Client implements Transport.Receiver {
      * produce their replies later, from a snapshot, instead of buffering them.
      */
     public boolean defersReads() {
-        return isMidTurn
+        return isMidTurn()
                 && hasUnread(Math.min(BUFFERED_BYTES_MAX, clients.limits().commandBytesMax() / 16));
     }
 

@@ -15,6 +15,8 @@ public sealed interface ClientState {
     enum Plain implements ClientState {
         /** The client has no complete request, or must read its replies first. */
         IDLE,
+        /** The client is queued in a lane, the serial executor of a store. */
+        QUEUED,
         /** The client's requests are being executed. */
         RUNNING,
         /** The client's next request must wait until its lane has sent the earlier replies. */
@@ -22,14 +24,6 @@ public sealed interface ClientState {
         /** The client runs no more requests, but may still have output to send. */
         ENDED
     }
-
-    /**
-     * The client is queued in a lane, the serial executor of a store.
-     *
-     * @param sinceNanos the {@link System#nanoTime} at which it was queued, or 0 if latencies are
-     *     not measured
-     */
-    record Queued(long sinceNanos) implements ClientState {}
 
     /**
      * The client's current request is waiting, so its later requests cannot run.

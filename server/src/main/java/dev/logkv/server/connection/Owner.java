@@ -14,6 +14,9 @@ public interface Owner {
     /** Runs a job for a client between two commands, before any further request. */
     void submit(Client client, Consumer<Outbox> job);
 
+    /** Returns whether a client's turn has begun in this lane, and has not ended. */
+    boolean isMidTurn(Client client);
+
     /** Returns whether the lane's replica was a follower when its last batch of commands began. */
     boolean isFollower();
 }

@@ -29,6 +29,27 @@ public final class Lane implements Scheduler {
     /** The components of a lane, which {@link LaneFactory} builds. */
     record Parts(Workspace work, Turns turns, Chores chores, Offload offload, Round round) {}
 
+    /** What a lane is doing. A round passes through these states in order, and may skip some. */
+    private enum State {
+        IDLE,
+        /** A round waits for the event loop, or for {@link CommitMemory}. */
+        SCHEDULED,
+        /** The event loop runs the round's commands. */
+        RUNNING,
+        /**
+         * A long command lets other tasks of the loop run, and then returns to {@link #RUNNING}.
+         */
+        POLLING,
+        /** A shard thread runs the round's commands. The lane then returns to {@link #RUNNING}. */
+        OFFLOADED,
+        /** The round has run, and its replies have not been sent. */
+        COMMITTING,
+        /**
+         * The lane runs and commits nothing any more; see {@link #abandon}. This state is final.
+         */
+        ABANDONED
+    }
+
     private final boolean isHome;
     private final Consumer<Lane> onIdle;
     private final Workspace work;
@@ -39,20 +60,7 @@ public final class Lane implements Scheduler {
     private final LongSupplier writeDelay;
     private final ArrayDeque<Runnable> afterOffload = new ArrayDeque<>();
 
-    /** Whether a round is scheduled, running or being committed. */
-    private boolean busy;
-
-    /** Whether a round has run, and its replies have not been sent. */
-    private boolean committing;
-
-    /**
-     * Whether the keyspace, the dispatcher and the reply buffer are in use by a shard thread, or by
-     * a command that has called {@link #interrupt}. Other tasks must then leave them alone.
-     */
-    private boolean isOffloaded;
-
-    /** Whether the lane has stopped running and committing for good; see {@link #abandon}. */
-    private boolean isAbandoned;
+    private State state = State.IDLE;
 
     Lane(boolean isHome, Consumer<Lane> onIdle, Function<Lane, Parts> assembly) {
         this.isHome = isHome;
@@ -63,7 +71,7 @@ public final class Lane implements Scheduler {
         chores = parts.chores();
         offload = parts.offload();
         round = parts.round();
-        writeDelay = () -> isAbandoned ? 0 : chores.writeDelayMillis();
+        writeDelay = () -> state == State.ABANDONED ? 0 : chores.writeDelayMillis();
     }
 
     /**
@@ -103,6 +111,11 @@ public final class Lane implements Scheduler {
     }
 
     @Override
+    public boolean isMidTurn(Client client) {
+        return turns.isOpen(client);
+    }
+
+    @Override
     public boolean isFollower() {
         return work.backend().isFollower();
     }
@@ -118,11 +131,11 @@ public final class Lane implements Scheduler {
     }
 
     public boolean isBusy() {
-        return busy;
+        return state != State.IDLE;
     }
 
     public boolean isCommitting() {
-        return committing;
+        return state == State.COMMITTING;
     }
 
     /**
@@ -172,7 +185,7 @@ public final class Lane implements Scheduler {
      * a sweep does not by itself keep the server from becoming idle.
      */
     public void tick() {
-        if (busy) {
+        if (isBusy()) {
             work.ticker().keepBusy();
         }
         turns.tick();
@@ -182,7 +195,7 @@ public final class Lane implements Scheduler {
 
     @Override
     public void whenOnLoop(Runnable action) {
-        if (isOffloaded) {
+        if (isOffloaded()) {
             afterOffload.add(action);
         } else {
             action.run();
@@ -191,7 +204,7 @@ public final class Lane implements Scheduler {
 
     @Override
     public void interrupt(Runnable tasks) {
-        isOffloaded = true;
+        enter(State.POLLING);
         try {
             work.outbox().sendIndependent();
             turns.routeAgain();
@@ -199,11 +212,11 @@ public final class Lane implements Scheduler {
         } catch (OutOfMemoryError e) {
             // One of the tasks may be half done, so abandon the round. The event loop then recovers
             // from the lack of memory.
-            isAbandoned = true;
+            abandon();
             turns.stop();
             throw e;
         } finally {
-            isOffloaded = false;
+            enter(State.RUNNING);
         }
     }
 
@@ -237,7 +250,7 @@ public final class Lane implements Scheduler {
      * OutOfMemoryError}.
      */
     public void abandon() {
-        isAbandoned = true;
+        state = State.ABANDONED;
     }
 
     /**
@@ -254,8 +267,12 @@ public final class Lane implements Scheduler {
         }
     }
 
+    /**
+     * Returns whether a command is using the keyspace, the dispatcher and the reply buffer, so that
+     * other tasks must leave them alone.
+     */
     boolean isOffloaded() {
-        return isOffloaded;
+        return state == State.OFFLOADED || state == State.POLLING;
     }
 
     Workspace workspace() {
@@ -268,18 +285,24 @@ public final class Lane implements Scheduler {
     }
 
     private void startRounds() {
-        if (!busy) {
+        if (state == State.IDLE) {
             work.loop().execute(this::runRound);
-            busy = true;
+            state = State.SCHEDULED;
         }
     }
 
+    /** Changes the state, and returns true, unless the lane has been abandoned. */
+    private boolean enter(State next) {
+        state = state == State.ABANDONED ? state : next;
+        return state == next;
+    }
+
     private void runRound() {
-        if (isAbandoned) {
-            return;
-        }
         if (!isHome && work.memory().isExhausted()) {
             work.memory().postpone(this::runRound);
+            return;
+        }
+        if (!enter(State.RUNNING)) {
             return;
         }
         try {
@@ -299,10 +322,9 @@ public final class Lane implements Scheduler {
     }
 
     private void beginOffload() {
-        if (isAbandoned) {
+        if (!enter(State.OFFLOADED)) {
             return;
         }
-        isOffloaded = true;
         offload.start(this::endOffload);
         if (offload.earlierState() != null) {
             work.loop().execute(turns::routeAgain);
@@ -310,8 +332,7 @@ public final class Lane implements Scheduler {
     }
 
     private void endOffload() {
-        isOffloaded = false;
-        if (isAbandoned) {
+        if (!enter(State.RUNNING)) {
             return;
         }
         try {
@@ -325,10 +346,9 @@ public final class Lane implements Scheduler {
     }
 
     private void commitRound() {
-        if (isAbandoned) {
+        if (!enter(State.COMMITTING)) {
             return;
         }
-        committing = true;
         CompletableFuture<@Nullable Void> commit = round.commit();
         if (commit.isDone()) {
             afterCommit(Futures.failureOf(commit));
@@ -349,7 +369,7 @@ public final class Lane implements Scheduler {
     }
 
     private void endRound(@Nullable Throwable failure) {
-        if (isAbandoned) {
+        if (state == State.ABANDONED) {
             return;
         }
         try {
@@ -357,7 +377,7 @@ public final class Lane implements Scheduler {
         } catch (RuntimeException | Error e) {
             closeClients(e);
         } finally {
-            if (!isAbandoned) {
+            if (state != State.ABANDONED) {
                 work.outbox().clear();
                 continueAfter(failure);
             }
@@ -366,12 +386,12 @@ public final class Lane implements Scheduler {
 
     /** Starts the next round if there is work. */
     private void continueAfter(@Nullable Throwable failure) {
-        committing = false;
-        busy = round.end(failure != null);
-        if (busy) {
+        state = State.SCHEDULED; // a client that the end of the round wakes needs no further task
+        if (round.end(failure != null)) {
             // Unlike execute, this lets the event loop poll its sockets first.
             var _ = work.loop().schedule(this::runRound, 0, TimeUnit.MILLISECONDS);
         } else {
+            state = State.IDLE;
             onIdle.accept(this);
         }
     }
@@ -392,7 +412,9 @@ public final class Lane implements Scheduler {
      * rethrown error.
      */
     private void abandonIfShortage(Throwable failure) {
-        isAbandoned |= Shortage.of(failure) != null || failure instanceof LinkageError;
+        if (Shortage.of(failure) != null || failure instanceof LinkageError) {
+            abandon();
+        }
         Shortage.rethrow(failure);
         if (failure instanceof LinkageError broken) {
             throw broken;

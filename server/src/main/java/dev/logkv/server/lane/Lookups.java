@@ -6,7 +6,6 @@ import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Members;
 import dev.logkv.server.connection.AwaitedData;
 import dev.logkv.server.connection.Client;
-import dev.logkv.server.connection.ClientState.Queued;
 import dev.logkv.server.connection.Parsed;
 import dev.logkv.server.keyspace.Elements;
 import dev.logkv.server.keyspace.Keyspace;
@@ -16,7 +15,6 @@ import dev.logkv.server.storage.Cell;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,12 +103,12 @@ final class Lookups {
      * the first client. For an interrupted turn, the batch covers only that turn's next {@link
      * Pipeline#PART_REQUESTS_MAX} requests.
      */
-    void beforeTurn(Queue<Client> queue) {
-        boolean resumes = queue.element().isMidTurn();
+    void beforeTurn(Turn next, Collection<Turn> queue) {
+        boolean resumes = next.client().isMidTurn();
         turnsCovered = resumes ? 0 : turnsCovered;
         if (turnsCovered == 0 && backend.store() != null) {
             try {
-                lookUp(resumes ? List.of(queue.element()) : queue);
+                lookUp(resumes ? List.of(next) : queue);
             } catch (RuntimeException e) {
                 // Rethrow only a lack of memory. A command hits any other failure again, and
                 // reports it.
@@ -136,14 +134,15 @@ final class Lookups {
         return mayWrite[0];
     }
 
-    private void lookUp(Collection<Client> queue) {
+    private void lookUp(Collection<Turn> queue) {
         keyspace.overlay().trimReads();
-        for (Client client : queue) {
+        for (Turn turn : queue) {
+            Client client = turn.client();
             if (needs.size() >= BATCH_READS || turnsCovered == BATCH_READS) {
                 break;
             }
             turnsCovered++;
-            if (client.state() instanceof Queued) {
+            if (client.isQueued()) {
                 firstOfTurn = null;
                 client.input().planTurn();
                 Pipeline.walk(client, commands, planner);

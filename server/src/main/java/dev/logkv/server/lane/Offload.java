@@ -15,71 +15,54 @@ import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.spi.Postponed;
 import dev.logkv.server.spi.Shortage;
 import dev.logkv.server.storage.Overlay;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The requests of a {@link Round} that run on a shard thread, so that the event loop can serve
- * other shards meanwhile. The event loop checks and {@linkplain #add adds} the requests, and the
- * thread {@linkplain #run runs} their handlers in order. The loop then {@linkplain #conclude
- * concludes} these attempts: it queues their replies and handles their events in the same order. A
- * client's requests stay in its input until then, so the thread may stop after any of them.
+ * other shards meanwhile. The event loop checks and {@linkplain #add adds} the requests of several
+ * turns, and the thread only {@linkplain #run attempts} them, in order. {@link Turns} then runs
+ * these turns as usual, and takes each {@link Attempt} from here instead of making it. A client's
+ * requests stay in its input until then, so the thread may stop after any of them.
  */
 final class Offload {
-
     /**
-     * The offloaded requests of one client's turn (see {@link Turns}), and their results. The
-     * client stays in the running state during the offload.
+     * What the thread gets of one turn, and the attempts that it makes. The client stays in the
+     * running state during the offload.
+     *
+     * @param session a copy of the client's session
+     * @param replyBytesMax the limit for the replies of all requests
+     * @param isCut whether the turn has further requests, which need the event loop
      */
-    static final class Turn {
-        final Client client;
-        final long queuedNanos;
-        private final List<Run> requests = new ArrayList<>();
-        private final List<Attempt> results = new ArrayList<>();
-        private @Nullable ClientSession session;
-        private long replyBytesLeft;
-
-        /** Whether the client's turn has further requests, which need the event loop. */
-        private boolean isCut;
-
-        /**
-         * Whether any request of this turn has run, either on the shard thread or before the
-         * offload began.
-         */
-        private boolean hasBegun;
-
-        /** An exception that the shard thread has caught outside a handler, or null. */
-        private @Nullable Throwable failure;
-
-        private Turn(Client client, long queuedNanos) {
-            this.client = client;
-            this.queuedNanos = queuedNanos;
-            hasBegun = client.isMidTurn();
-        }
-
-        /**
-         * Returns whether the turn has requests left, which the event loop should run in this
-         * round.
-         */
-        boolean isUnfinished() {
-            return client.isRunning()
-                    && (isCut || client.input().hasPending() || results.size() < requests.size());
-        }
-    }
+    private record Part(
+            Turn turn,
+            List<Run> requests,
+            @Nullable ClientSession session,
+            long replyBytesMax,
+            boolean isCut,
+            ArrayDeque<Attempt> attempts) {}
 
     private final Workspace work;
     private final Keyspace keyspace;
     private final Dispatcher dispatcher;
     private final Tally tally;
     private final long shareBytes;
-    private final List<Turn> turns = new ArrayList<>();
+    private final ArrayDeque<Part> parts = new ArrayDeque<>();
 
     /** The estimated size of the round's push messages, assuming one message per key event. */
     private long messageBytes;
 
     private @Nullable Overlay earlierState;
+
+    private int attemptCount;
+
+    /** Whether the offload continues a turn that has begun. It then has no other turn. */
+    private boolean continuesTurn;
+
+    /** Disconnects the client for which the thread has failed outside a handler; otherwise null. */
+    private @Nullable Runnable onFailure;
 
     Offload(Workspace work, Dispatcher dispatcher, Tally tally) {
         this.work = work;
@@ -90,11 +73,11 @@ final class Offload {
     }
 
     boolean isEmpty() {
-        return turns.isEmpty();
+        return parts.isEmpty();
     }
 
-    boolean endsWith(Client client) {
-        return !turns.isEmpty() && turns.getLast().client.equals(client);
+    boolean endsWith(Turn turn) {
+        return !parts.isEmpty() && parts.getLast().turn().equals(turn);
     }
 
     /**
@@ -103,7 +86,7 @@ final class Offload {
      * the offload could fill the round or wake a blocked client.
      */
     boolean takes(Client client, Run request) {
-        return turns.isEmpty()
+        return parts.isEmpty()
                 ? work.prefersThread(request) && work.mayOffload(client, request)
                 : !request.command().has(Flag.BEGINS_TRANSACTION);
     }
@@ -112,39 +95,51 @@ final class Offload {
      * Adds an admitted request and the rest of its turn, and returns the number of requests that
      * the thread will get.
      */
-    int add(Client client, long queuedNanos, Run first) {
-        var turn = new Turn(client, queuedNanos);
+    int add(Turn turn, Run first) {
+        Client client = turn.client();
         client.input().hold(new Pending(first, work.lane()));
-        if (first.place() != Retry.Place.LOOP
-                && first.place() != Retry.Place.LOOP_IF_SMALL
-                && work.isLocal(client, first)) {
-            Branch branch = client.branch();
-            turn.replyBytesLeft =
-                    Math.min(
-                            branch == null ? Long.MAX_VALUE : branch.roomBytes(),
-                            work.clients().outputQueue().replyBytesMax(client, first));
-            turn.session = client.session().copy();
-            turn.requests.add(first);
-            turn.isCut =
-                    !client.input()
-                            .peekTurn(
-                                    request -> {
-                                        Run next = client.admitEarly(work.lane(), first, request);
-                                        return next != null && turn.requests.add(next);
-                                    });
+        if (first.place() == Retry.Place.THREAD) {
+            keyspace.overlay().markRoundFull();
         }
-        turns.add(turn);
-        return turn.requests.size();
+        if (first.place() == Retry.Place.LOOP
+                || first.place() == Retry.Place.LOOP_IF_SMALL
+                || !work.isLocal(client, first)) {
+            parts.add(new Part(turn, new ArrayList<>(), null, 0, false, new ArrayDeque<>(0)));
+            return 0;
+        }
+        Branch branch = client.branch();
+        long replyBytesMax =
+                Math.min(
+                        branch == null ? Long.MAX_VALUE : branch.roomBytes(),
+                        work.clients().outputQueue().replyBytesMax(client, first));
+        var requests = new ArrayList<>(List.of(first));
+        boolean isWhole =
+                client.input()
+                        .peekTurn(
+                                request -> {
+                                    Run next = client.admitEarly(work.lane(), first, request);
+                                    return next != null && requests.add(next);
+                                });
+        parts.add(
+                new Part(
+                        turn,
+                        requests,
+                        client.session().copy(),
+                        replyBytesMax,
+                        !isWhole,
+                        new ArrayDeque<>(requests.size())));
+        return requests.size();
     }
 
     /** Passes the lane to a shard thread. The continuation runs on the event loop afterwards. */
     void start(Runnable continuation) {
         work.memory().hold(work.clients().limits().shareBytes());
-        for (Turn turn : turns) {
-            if (turn.client.hasEnded()) {
-                // Skip a closed client's requests, because the client may already have been told
-                // that they were refused.
-                turn.requests.clear();
+        continuesTurn = parts.element().turn().client().isMidTurn();
+        for (Part part : parts) {
+            if (part.turn().client().hasEnded()) {
+                // Skip a closed client's requests, because it may have been told that they were
+                // refused.
+                part.requests().clear();
             }
         }
         dispatcher.updateExpiry();
@@ -152,10 +147,9 @@ final class Offload {
         tally.beginOffload();
         messageBytes = work.outbox().bytes() - work.outbox().replies().position();
         try {
-            // Other clients may read a snapshot during the offload only if the first turn has not
+            // Other clients may read a snapshot during the offload only if no turn has
             // begun. Otherwise the snapshot would show them half of a pipeline.
-            earlierState =
-                    turns.getFirst().hasBegun ? null : work.backend().freeze(keyspace.overlay());
+            earlierState = continuesTurn ? null : work.backend().freeze(keyspace.overlay());
         } catch (RuntimeException | Error e) {
             // Without a snapshot, other clients' reads wait for the offload.
             work.failures().ofCommand(e);
@@ -178,118 +172,127 @@ final class Offload {
         }
     }
 
-    /** Attempts requests until the round is full. This is the shard thread's entry point. */
+    /**
+     * Returns control of the lane to the event loop. Removes and returns the turns that the thread
+     * has not reached. The caller must conclude the others.
+     */
+    List<Turn> end() {
+        keyspace.overlay().budget().postponeAbove(Long.MAX_VALUE);
+        tally.endOffload();
+        if (onFailure != null) {
+            onFailure.run();
+        }
+        List<Turn> skipped =
+                parts.stream().filter(part -> part.attempts().isEmpty()).map(Part::turn).toList();
+        parts.removeIf(part -> part.attempts().isEmpty());
+        return skipped;
+    }
+
+    /** Returns the turn of the next attempt to conclude, or null if there is none. */
+    @Nullable Turn attempted() {
+        Part first = parts.peek();
+        return first == null || first.attempts().isEmpty() ? null : first.turn();
+    }
+
+    /**
+     * Concludes the next attempt, and returns whether it has a reply. The events are handled even
+     * if the client has disconnected, because its writes are still committed.
+     */
+    boolean concludeNext() {
+        Attempt attempt = parts.element().attempts().remove();
+        if (parts.element().attempts().isEmpty()) {
+            parts.remove();
+        }
+        Client client = attempt.execution().client();
+        Command command = attempt.execution().request().command();
+        try {
+            if (!client.hasEnded() && client.input().takePending() == null) {
+                client.input().takePeeked();
+                client.session().beginRequest();
+                client.session().setLastCommand(command);
+            }
+            if (!attempt.runsAgain() && command.has(Flag.RUNS_TRANSACTION)) {
+                client.session().endTransaction();
+            }
+            return !(client.hasEnded() && attempt.runsAgain()) && dispatcher.conclude(attempt);
+        } catch (RuntimeException | Error e) {
+            Shortage.rethrow(e);
+            // Close the client, which would mistake the next reply for the lost reply.
+            work.clients().kill(client);
+            work.failures().ofCommand(e);
+            return false;
+        } finally {
+            if (parts.isEmpty()) {
+                work.timer().restart(); // do not count the conclusions as the next command's time
+            }
+        }
+    }
+
+    /** Forgets what a failed round has left. */
+    void clear() {
+        parts.clear();
+        onFailure = null;
+    }
+
+    /**
+     * Attempts requests until the round is full, or a turn needs the event loop. This is the shard
+     * thread's entry point.
+     */
     private void run() {
         long startNanos = work.timer().restart();
-        int count = 0;
-        for (Turn turn : turns) {
+        attemptCount = 0;
+        for (Part part : parts) {
             try {
-                boolean hasMissed = false;
-                for (Run request : turn.requests) {
-                    Attempt result = attempt(turn, request);
-                    hasMissed =
-                            result.outcome() instanceof Outcome.Again(Postponed why)
-                                    && Parking.parksFor(why.reason());
-                    if ((result.runsAgain() && !hasMissed)
-                            || wakesClient(result)
-                            || !hasRoom(++count, startNanos)) {
-                        return;
-                    }
-
-                    if (hasMissed) {
-                        break;
-                    }
-                    turn.hasBegun = true;
-                }
-                if (turn.hasBegun && (turn.isCut || hasMissed)) {
-                    return; // the rest of this turn comes before the next client
+                if (!attemptAll(part, startNanos)) {
+                    return;
                 }
             } catch (RuntimeException | Error e) {
-                turn.failure = e;
+                onFailure =
+                        () -> {
+                            Shortage.rethrow(e);
+                            part.turn().client().disconnect(work.failures().ofCommand(e).reply());
+                        };
                 return;
             }
         }
     }
 
-    /**
-     * Returns control of the lane to the event loop, and returns the turns, which the caller must
-     * conclude.
-     */
-    List<Turn> end() {
-        keyspace.overlay().budget().postponeAbove(Long.MAX_VALUE);
-        try {
-            tally.endOffload();
-            return List.copyOf(turns);
-        } finally {
-            turns.clear();
-        }
-    }
-
-    /** Concludes a turn's attempts, and returns how many have a reply. */
-    int conclude(Turn turn) {
-        int count = 0;
-        for (int i = 0; i < turn.results.size(); i++) {
-            try {
-                count += conclude(turn.client, turn.results.get(i), i == 0) ? 1 : 0;
-            } catch (RuntimeException | Error e) {
-                Shortage.rethrow(e);
-                // Close the client, which would mistake the next reply for the lost reply.
-                work.clients().kill(turn.client);
-                work.failures().ofCommand(e);
-            }
-        }
-        if (turn.failure != null) {
-            Shortage.rethrow(turn.failure);
-            turn.client.disconnect(work.failures().ofCommand(turn.failure).reply());
-        }
-        return count;
-    }
-
-    /**
-     * Concludes one attempt, and returns whether it has a reply. The events are handled even if the
-     * client has disconnected, because its writes are still committed.
-     */
-    private boolean conclude(Client client, Attempt attempt, boolean isFirst) {
-        boolean hasReply = !attempt.runsAgain();
-        Command command = attempt.execution().request().command();
-        if (client.hasEnded()) {
-            if (!hasReply) {
+    /** Attempts the requests of one turn, and returns whether the next turn may follow. */
+    private boolean attemptAll(Part part, long startNanos) {
+        long replyBytesLeft = part.replyBytesMax();
+        for (Run request : part.requests()) {
+            Attempt attempt =
+                    dispatcher.attempt(
+                            part.turn().client(),
+                            part.session(),
+                            request,
+                            null,
+                            Math.min(shareBytes, replyBytesLeft),
+                            Postponed.Reason.LOOP);
+            part.attempts().add(attempt);
+            replyBytesLeft -= attempt.to() - attempt.from();
+            messageBytes += (long) attempt.events().size() * Outbox.MESSAGE_BYTES;
+            long outputBytes = attempt.to() + messageBytes;
+            // A blocked client must be served before the next command, which could take the element
+            // that it waits for.
+            if (wakesClient(attempt)
+                    || !work.isWithin(
+                            ++attemptCount,
+                            work.timer().nanos() - startNanos,
+                            outputBytes,
+                            work.roundBytesMax())) {
                 return false;
             }
-        } else if (isFirst) {
-            client.input().takePending();
-        } else {
-            client.input().takePeeked();
-            client.session().beginRequest();
-            client.session().setLastCommand(command);
+            if (attempt.outcome() instanceof Outcome.Again(Postponed why)) {
+                // Other turns may pass one that parks before it has begun.
+                return Parking.parksFor(why.reason())
+                        && part.attempts().size() == 1
+                        && !continuesTurn;
+            }
         }
-
-        if (hasReply && command.has(Flag.RUNS_TRANSACTION)) {
-            client.session().endTransaction();
-        }
-
-        return dispatcher.conclude(attempt);
+        return !part.isCut();
     }
 
-    private Attempt attempt(Turn turn, Run request) {
-        Attempt attempt =
-                dispatcher.attempt(
-                        turn.client,
-                        Objects.requireNonNull(turn.session),
-                        request,
-                        null,
-                        Math.min(shareBytes, turn.replyBytesLeft),
-                        Postponed.Reason.LOOP);
-        turn.results.add(attempt);
-        turn.replyBytesLeft -= attempt.to() - attempt.from();
-        messageBytes += (long) attempt.events().size() * Outbox.MESSAGE_BYTES;
-        return attempt;
-    }
-
-    /**
-     * Returns whether an attempt may wake a blocked client. That client must be served before the
-     * next command, which could take the element that it waits for.
-     */
     private boolean wakesClient(Attempt attempt) {
         for (KeyEvent event : attempt.events()) {
             if (work.blocked().mayWake(event)) {
@@ -297,15 +300,5 @@ final class Offload {
             }
         }
         return false;
-    }
-
-    private boolean hasRoom(int count, long startNanos) {
-        return Turns.hasTime(
-                        count,
-                        work.timer().nanos() - startNanos,
-                        work.clients().limits().roundNanosMax())
-                && keyspace.overlay().bytes() < work.roundBytesMax()
-                && !keyspace.overlay().isRoundFull()
-                && work.outbox().replies().position() + messageBytes < work.roundBytesMax();
     }
 }

@@ -2,81 +2,56 @@ package dev.logkv.server.lane;
 
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.connection.Client;
-import dev.logkv.server.connection.ClientInput;
-import dev.logkv.server.connection.ClientState;
-import dev.logkv.server.connection.ClientState.Queued;
-import dev.logkv.server.connection.Clients;
-import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.connection.Owner;
 import dev.logkv.server.connection.Request;
 import dev.logkv.server.connection.Request.Run;
-import dev.logkv.server.connection.Retry;
-import dev.logkv.server.connection.TurnBounds;
 import dev.logkv.server.measure.Statistics.Counter;
 import dev.logkv.server.spi.Shortage;
-import dev.logkv.server.storage.Overlay;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clients and jobs that wait in a {@link Lane}. It runs as many of them as fit into a {@link
+ * The turns and jobs that wait in a {@link Lane}. It runs as many of them as fit into a {@link
  * Round}.
  *
- * <p>A client's <i>turn</i> is a short pipeline, as {@link TurnBounds} defines it, and no other
- * client runs in the middle of it. A turn that is interrupted, by the end of the round or by a wait
- * that the server imposes, such as for a disk read, leaves its client as the lane's <i>holder</i>.
- * The following rounds run only the holder until its turn is over.
+ * <p>A {@link Turn} <i>begins</i> with its first request that concerns other clients. From then on
+ * it is the lane's one {@linkplain #open open} turn, and no other turn runs until it has ended. It
+ * stays open across the end of a round, and across each wait that {@linkplain
+ * dev.logkv.server.connection.ClientState.Reason#keepsTurn keeps the turn}.
  */
 final class Turns {
     // The target for the commands in a round. A further turn begins only if a turn as long as the
     // previous one would still fit.
     private static final int ROUND_COMMANDS_MAX = 1024;
 
-    // A round with fewer than FEW_COMMANDS commands may take FEW_COMMANDS_TIME_FACTOR times its
-    // time limit, so that slow commands still share a commit.
-    private static final int FEW_COMMANDS = 8;
-    private static final int FEW_COMMANDS_TIME_FACTOR = 50;
-
     /** After a turn with this many commands, the clients with little input go first. */
     private static final int LONG_TURN_COMMANDS = Pipeline.PART_REQUESTS_MAX;
 
     private static final int LITTLE_INPUT_BYTES = 1 << 10;
 
-    /**
-     * A holder loses the lane once it has waited this many {@linkplain #tick ticks} for clients to
-     * read their replies.
-     */
     private static final int READER_TICKS_MAX = 10;
 
     private final Workspace work;
     private final Owner lane;
-    private final Overlay overlay;
-    private final Outbox outbox;
     private final BlockedClients blocked;
     private final Dispatcher dispatcher;
     private final Offload offload;
-    private final Clients clients;
     private final CommandTimer timer;
     private final RoundTimer roundTimer;
-    private final long roundNanosMax;
-    private final long roundBytesMax;
 
-    // The clients that wait for a turn, and the clients that move to another lane once the round's
-    // replies are sent. Both are pinned, so that no other lane can take them.
-    private final ArrayDeque<Client> ready = new ArrayDeque<>();
+    // The turns that wait to run, and the clients that move to another lane once the round's
+    // replies are sent. Each entry pins its client, so that no other lane can take it.
+    private final ArrayDeque<Turn> ready = new ArrayDeque<>();
     private final ArrayDeque<Client> leaving = new ArrayDeque<>();
 
     private final ArrayDeque<Runnable> jobs = new ArrayDeque<>();
 
-    /**
-     * The client whose interrupted turn comes first, or null. It stays {@linkplain Client#pin
-     * pinned} to this lane even while it is not queued.
-     */
-    private @Nullable Client holder;
+    /** The turn that has begun and not ended, or null. It pins its client too. */
+    private @Nullable Turn open;
 
-    private int holderReaderTicks;
+    private int readerTicks;
     private boolean hadLongTurn;
     private int lastTurnCommands;
     private int roundCommands;
@@ -85,7 +60,7 @@ final class Turns {
     private boolean isStopped;
 
     /**
-     * Whether the round's {@link Offload} is over. A round has at most one, which limits the
+     * Whether the round's {@link Offload} has run. A round has at most one, which limits the
      * hand-offs between threads.
      */
     private boolean hasOffloaded;
@@ -94,41 +69,34 @@ final class Turns {
         this.work = work;
         this.dispatcher = dispatcher;
         this.offload = offload;
-        clients = work.clients();
         this.roundTimer = roundTimer;
-        roundBytesMax = work.roundBytesMax();
-        roundNanosMax = clients.limits().roundNanosMax();
         lane = work.lane();
         timer = work.timer();
-        overlay = work.keyspace().overlay();
-        outbox = work.outbox();
         blocked = work.blocked();
     }
 
     void add(Client client) {
-        client.beginQueueing(roundTimer.nanos());
+        Turn turn = open != null && isOpen(client) ? open : new Turn(client);
+        turn.queue(roundTimer.nanos());
         client.pin(lane);
-        if (client.input().awaitsThread()) {
-            // Put a request that needs a shard thread first in the queue. Its round will be long,
-            // and requests that ran before it in that round would get their replies only at the
-            // end.
-            ready.addFirst(client);
+        // Put a request that needs a shard thread first in the queue. Its round will be long, and
+        // requests that ran before it in that round would get their replies only at the end.
+        if (isOpen(client) || client.input().awaitsThread()) {
+            ready.addFirst(turn);
         } else {
-            ready.add(client);
+            ready.add(turn);
         }
     }
 
     /** Empties the queue, and routes each client again, possibly to another lane. */
     void routeAgain() {
-        List<Client> queued = List.copyOf(ready);
+        List<Turn> queued = List.copyOf(ready);
         ready.clear();
-        for (Client client : queued) {
-            if (client.state() instanceof Queued) {
-                client.beginTurn();
-                client.endTurn();
+        for (Turn turn : queued) {
+            if (turn.client().isQueued()) {
+                turn.client().beginRunning();
             }
-            client.unpin();
-            client.wake();
+            release(turn.client(), true);
         }
     }
 
@@ -138,25 +106,24 @@ final class Turns {
 
     void stop() {
         isStopped = true;
-        releaseHolder();
+        closeTurn();
     }
 
-    /**
-     * Counts one tick of the server's periodic timer. If the holder has waited too many ticks for
-     * clients to read their replies, it loses the lane, so that other clients can run. Call this
-     * before a round.
-     */
     void tick() {
-        Client client = holder;
-        if (client != null && client.awaitsReaders() && ++holderReaderTicks > READER_TICKS_MAX) {
+        if (open != null && open.client().awaitsReaders() && ++readerTicks > READER_TICKS_MAX) {
             work.statistics().add(Counter.TOTAL_INTERRUPTED_PIPELINES, 1);
-            client.input().turn().markYielded();
-            releaseHolder();
+            open.client().input().turn().markYielded();
+            closeTurn();
         }
     }
 
     boolean isStopped() {
         return isStopped;
+    }
+
+    /** Returns whether a client's turn has begun and not ended. */
+    boolean isOpen(Client client) {
+        return open != null && open.client().equals(client);
     }
 
     /** Returns whether a round would have something to run. */
@@ -172,12 +139,11 @@ final class Turns {
      */
     void endRound() {
         work.lookups().endRound();
+        offload.clear();
         while (!leaving.isEmpty()) {
-            Client client = leaving.remove();
-            client.endTurn();
-            client.unpin();
-            client.wake();
+            release(leaving.remove(), true);
         }
+        assert isConsistent();
     }
 
     /**
@@ -191,7 +157,7 @@ final class Turns {
         roundCommands = 0;
         lastTurnCommands = 0;
         hasOffloaded = false;
-        if (hadLongTurn || holder != null) {
+        if (hadLongTurn || open != null) {
             hadLongTurn = false;
             advanceShortTurns();
         }
@@ -200,77 +166,62 @@ final class Turns {
         return roundCommands + offloadCommands > 0;
     }
 
-    /** Continues the round after its offload has run. */
+    /**
+     * Continues the round after its offload. The turns that the shard thread has reached run like
+     * any others, except that their first attempts have been made. The rest keep their places.
+     */
     void resumeAfterOffload() {
         hasOffloaded = true;
-        timer.restart();
         offloadCommands = 0;
-        List<Offload.Turn> ended = offload.end();
-        for (Offload.Turn turn : ended) {
-            int count = offload.conclude(turn);
-            roundCommands += count;
-            roundTimer.ranTurn(turn.queuedNanos, count);
-            hadLongTurn |= count >= LONG_TURN_COMMANDS;
-            if (count > 0) {
-                markMidTurn(turn.client);
+        List<Turn> skipped = offload.end();
+        for (Turn turn : skipped.reversed()) {
+            if (turn.client().isRunning()) {
+                turn.client().becomeIdle();
+                turn.queue(turn.queuedNanos());
             }
+            ready.addFirst(turn);
         }
-        boolean isUnfinished = false;
-        var interrupted = new ArrayDeque<Client>();
-        for (Offload.Turn turn : ended) {
-            Client client = turn.client;
-            clients.limitInput(client);
-            isUnfinished |= turn.isUnfinished();
-            if (client.isRunning() && client.input().hasPending()) {
-                updateHolder(client);
-                client.endTurn();
-                client.beginQueueing(turn.queuedNanos);
-                interrupted.push(client);
-            } else {
-                if (client.isWaiting()) {
-                    client.keepQueuedTime(turn.queuedNanos);
-                }
-                endTurn(client, !client.input().isDrained());
-            }
+        for (Turn turn = offload.attempted(); turn != null; turn = offload.attempted()) {
+            run(turn);
         }
-        interrupted.forEach(ready::addFirst); // they keep their places
         runPendingWork();
-        if (isUnfinished) {
+        if (!skipped.isEmpty()) {
             runReady();
         }
     }
 
-    /** Returns whether a round that has run some commands has time for another. */
-    static boolean hasTime(int commands, long elapsedNanos, long nanosMax) {
-        return elapsedNanos / (commands < FEW_COMMANDS ? FEW_COMMANDS_TIME_FACTOR : 1) < nanosMax;
-    }
-
     private void runReady() {
         while (!isStopped && hasNextTurn() && hasRoomForTurn()) {
-            if (holder != null && !holder.equals(ready.peek()) && ready.remove(holder)) {
-                ready.addFirst(holder);
-            }
-            work.lookups().beforeTurn(ready);
+            Turn turn = open != null ? open : ready.element();
+            work.lookups().beforeTurn(turn, ready);
+            ready.remove(turn);
             timer.restart(); // do not count the lookups as command time
-            Client client = ready.remove();
-            if (client.state() instanceof Queued(long sinceNanos)) {
-                runTurn(client, sinceNanos);
+            Client client = turn.client();
+            if (!client.isQueued()) {
+                client.unpin(); // it has disconnected while it was queued
+                continue;
+            }
+            client.beginRunning();
+            if (work.pause().isOnlyStalled() && work.lookups().turnMayWrite(client)) {
+                // During a write stall, a writing client waits before its turn begins. In the
+                // middle of the turn, it would block the readers too.
+                work.pause().holdForStall(client);
+                suspend(turn, false);
             } else {
-                // The client has disconnected while it was queued.
-                client.unpin();
+                run(turn);
             }
         }
     }
 
     /**
-     * Returns whether a queued client can take a turn now. First releases the holder if that client
-     * has disconnected, or if the lane has become a follower.
+     * Returns whether a queued turn can run now. First ends the open turn if its client has
+     * disconnected, or if the lane has become a follower.
      */
     private boolean hasNextTurn() {
-        if (holder != null && (holder.hasEnded() || lane.isFollower())) {
-            releaseHolder();
+        if (open != null && (open.client().hasEnded() || lane.isFollower())) {
+            closeTurn();
         }
-        return holder == null ? !ready.isEmpty() : holder.state() instanceof Queued;
+        return open == null ? !ready.isEmpty() : open.client().isQueued();
     }
 
     /**
@@ -278,15 +229,16 @@ final class Turns {
      * single request would wait for a long turn of every client before it.
      */
     private void advanceShortTurns() {
-        var others = new ArrayList<Client>();
+        var others = new ArrayList<Turn>();
         int advanced = 0;
         for (int i = ready.size(); i > 0; i--) {
-            Client client = ready.remove();
-            boolean isShort = client.input().queuedBytes() <= LITTLE_INPUT_BYTES;
-            if (client.input().awaitsThread() || (isShort && ++advanced <= ROUND_COMMANDS_MAX)) {
-                ready.add(client);
+            Turn turn = ready.remove();
+            boolean isShort = turn.client().input().queuedBytes() <= LITTLE_INPUT_BYTES;
+            if (turn.client().input().awaitsThread()
+                    || (isShort && ++advanced <= ROUND_COMMANDS_MAX)) {
+                ready.add(turn);
             } else {
-                others.add(client);
+                others.add(turn);
             }
         }
         ready.addAll(others);
@@ -326,132 +278,61 @@ final class Turns {
         }
     }
 
-    private void runTurn(Client client, long queuedNanos) {
-        client.beginTurn();
-        ClientInput input = client.input();
-        input.planTurn();
-        boolean mayHaveMore = true;
+    /** Runs a turn's requests until it ends, waits or joins the offload, or the round is full. */
+    private void run(Turn turn) {
+        Client client = turn.client();
         int earlierCommands = roundCommands;
-        int requestsLeft = client.isMidTurn() ? Pipeline.PART_REQUESTS_MAX : Integer.MAX_VALUE;
+        int requestsLeft = isOpen(client) ? Pipeline.PART_REQUESTS_MAX : Integer.MAX_VALUE;
+        boolean mayHaveMore = true;
         try {
-            if (work.pause().isOnlyStalled() && work.lookups().turnMayWrite(client)) {
-                // During a write stall, a writing client waits before its turn begins. In the
-                // middle of the turn, it would become the holder and block the readers too.
-                work.pause().holdForStall(client);
-                return;
-            }
+            boolean continues;
             do {
-                mayHaveMore = runNext(client, queuedNanos);
-                clients.limitInput(client);
-                runPendingWork();
-            } while (mayHaveMore
-                    && !isStopped
-                    && --requestsLeft > 0
-                    && input.turn().bytesLeft() > 0
-                    && client.isRunning()
-                    && !input.hasPending()
-                    && hasRoom());
+                mayHaveMore = runNext(turn);
+                work.clients().limitInput(client);
+                if (offload.attempted() != null) {
+                    // The shard thread has run further requests, which nothing may overtake.
+                    continues = turn.equals(offload.attempted());
+                } else {
+                    runPendingWork();
+                    continues = mayHaveMore && --requestsLeft > 0 && mayContinue(turn);
+                }
+            } while (continues);
             lastTurnCommands = roundCommands - earlierCommands;
             hadLongTurn |= lastTurnCommands >= LONG_TURN_COMMANDS;
-            if (client.isWaiting() && !client.isBlocked()) {
-                client.keepQueuedTime(queuedNanos);
-                // Do not count a request that waits for the disk, since its retry is counted.
-                earlierCommands +=
-                        client.input().hasPending() && roundCommands > earlierCommands ? 1 : 0;
-            }
-            roundTimer.ranTurn(queuedNanos, roundCommands - earlierCommands);
+            roundTimer.ranTurn(turn.queuedNanos(), turn.takeReplies());
         } finally {
-            if (!offload.endsWith(client)) {
-                endTurn(client, mayHaveMore && !input.isDrained());
+            if (!offload.endsWith(turn)) {
+                suspend(turn, mayHaveMore && !client.input().isDrained());
             }
         }
     }
 
-    /**
-     * Ends a client's turn, and wakes the client if it has more to run. If it has a pending request
-     * (for another lane, or the next part of a request) and unsent replies, it first waits for the
-     * end of the round.
-     */
-    private void endTurn(Client client, boolean mayHaveMore) {
-        updateHolder(client);
-        boolean moves = client.isRunning() && client.input().hasPending();
-        if (moves && client.output().outbox() != null) {
-            client.beginLeaving();
-            leaving.add(client);
-            return;
-        }
-        client.endTurn();
-        client.unpin();
-        if (moves || mayHaveMore) {
-            client.wake();
-        } else if (!client.input().isReading()) {
-            client.updateReading();
-        }
+    private boolean mayContinue(Turn turn) {
+        return turn.client().isRunning() && turn.continuesIn(lane) && !isStopped && hasRoom();
     }
 
-    /**
-     * Marks a turn as begun, so that no other client may interrupt it. This does not apply if the
-     * turn has already let other clients run, or on a follower, whose data changes between rounds
-     * anyway.
-     */
-    private void markMidTurn(Client client) {
-        client.setMidTurn(!lane.isFollower() && !client.input().turn().hasYielded());
-    }
-
-    /**
-     * Updates the holder when a client stops running. The client is the holder if its turn has
-     * begun and will continue in this lane.
-     */
-    private void updateHolder(Client client) {
-        ClientInput input = client.input();
-        boolean continues =
-                client.state() instanceof ClientState.Waiting waiting
-                        ? waiting.reason().keepsTurn()
-                        : input.hasPending()
-                                ? input.hasPendingFor(lane)
-                                : input.turn().bytesLeft() > 0 && !input.isDrained();
-        if (client.isMidTurn() && continues && !client.hasEnded() && !isStopped) {
-            if (holder == null) {
-                holder = client;
-                holderReaderTicks = 0;
-                client.pin(lane);
+    /** Runs a turn's next request. Returns false if it has none for the event loop now. */
+    private boolean runNext(Turn turn) {
+        Client client = turn.client();
+        if (offload.attempted() != null) {
+            roundCommands++;
+            if (offload.concludeNext()) {
+                countReply(turn, true);
             }
-            assert client.equals(holder) : "two turns have begun";
-        } else if (client.equals(holder)) {
-            releaseHolder();
-        } else {
-            client.setMidTurn(false);
+            return true;
         }
-    }
-
-    private void releaseHolder() {
-        if (holder != null) {
-            holder.setMidTurn(false);
-            holder.unpin();
-            holder = null;
-        }
-    }
-
-    /** Runs a client's next request. Returns false if it has none for this lane now. */
-    private boolean runNext(Client client, long queuedNanos) {
         try {
             Request request = client.nextRequest(lane);
             if (request == null) {
                 return false;
             }
             if (!hasOffloaded && request instanceof Run run && offload.takes(client, run)) {
-                offloadCommands += Math.max(1, offload.add(client, queuedNanos, run));
-                if (run.place() == Retry.Place.THREAD) {
-                    overlay.markRoundFull();
-                }
+                offloadCommands += Math.max(1, offload.add(turn, run));
                 return false;
             }
             roundCommands++;
-            dispatcher.dispatch(client, request);
-            if (!client.isMidTurn()
-                    && !client.input().hasPending()
-                    && concernsOthers(client, request)) {
-                markMidTurn(client);
+            if (dispatcher.dispatch(client, request)) {
+                countReply(turn, offload.isEmpty() && concernsOthers(client, request));
             }
             if (client.session().isQuitting()) {
                 client.disconnect(null);
@@ -464,8 +345,25 @@ final class Turns {
     }
 
     /**
-     * Returns whether a request begins the uninterruptible part of a turn. Requests that only set
-     * up a connection or a transaction do not.
+     * Counts a request that has run, with which the turn may begin. No turn begins on a follower,
+     * whose data changes between rounds anyway.
+     */
+    private void countReply(Turn turn, boolean begins) {
+        turn.countReply();
+        if (begins
+                && open == null
+                && !lane.isFollower()
+                && turn.continuesIn(lane)
+                && !turn.client().input().turn().hasYielded()) {
+            open = turn;
+            readerTicks = 0;
+            turn.client().pin(lane);
+        }
+    }
+
+    /**
+     * Returns whether a request begins a turn. Requests that only set up a connection or a
+     * transaction do not.
      */
     private static boolean concernsOthers(Client client, Request request) {
         return request instanceof Run run
@@ -474,12 +372,54 @@ final class Turns {
     }
 
     /**
+     * Stops running a turn, and ends it unless it continues in this lane. If its client has a
+     * pending request (for another lane, or the next part of a request) and unsent replies, the
+     * client first waits for the end of the round.
+     */
+    private void suspend(Turn turn, boolean mayHaveMore) {
+        Client client = turn.client();
+        if (isOpen(client) && (isStopped || !turn.continuesIn(lane))) {
+            closeTurn();
+        }
+        if (client.isWaiting() && !client.isBlocked()) {
+            client.keepQueuedTime(turn.queuedNanos());
+        }
+        boolean moves = client.isRunning() && client.input().hasPending();
+        if (moves && client.output().outbox() != null) {
+            client.beginLeaving();
+            leaving.add(client);
+        } else {
+            release(client, moves || mayHaveMore);
+        }
+    }
+
+    /** Removes the pin of a queue entry, and wakes the client if it may have more to run. */
+    private static void release(Client client, boolean wakes) {
+        client.becomeIdle();
+        client.unpin();
+        if (wakes) {
+            client.wake();
+        } else if (!client.input().isReading()) {
+            client.updateReading();
+        }
+    }
+
+    private void closeTurn() {
+        Turn ended = open;
+        open = null;
+        if (ended != null) {
+            ended.client().unpin();
+            ended.client().endTurn();
+        }
+    }
+
+    /**
      * Returns whether the round has room for a whole turn. Its limits are lower than those of
      * {@link #hasRoom}, so that few rounds end in the middle of a turn.
      */
     private boolean hasRoomForTurn() {
         return roundCommands + offloadCommands + lastTurnCommands < ROUND_COMMANDS_MAX
-                && isWithin(timer.nanos() - roundStartNanos, roundBytesMax / 4 * 3);
+                && isWithin(timer.nanos() - roundStartNanos, work.roundBytesMax() / 4 * 3);
     }
 
     /**
@@ -488,13 +428,25 @@ final class Turns {
      * that no request overtakes them.
      */
     private boolean hasRoom() {
-        return isWithin((timer.nanos() - roundStartNanos) / 2, roundBytesMax);
+        return isWithin((timer.nanos() - roundStartNanos) / 2, work.roundBytesMax());
     }
 
     private boolean isWithin(long elapsedNanos, long bytesMax) {
-        return hasTime(roundCommands, elapsedNanos, roundNanosMax)
-                && overlay.bytes() < bytesMax
-                && !overlay.isRoundFull()
-                && outbox.bytes() < bytesMax;
+        return work.isWithin(roundCommands, elapsedNanos, work.outbox().bytes(), bytesMax);
+    }
+
+    /** Checks the invariants between two rounds. */
+    private boolean isConsistent() {
+        assert work.keyspace().events().isEmpty() : "an event arose outside a command";
+        if (open != null && !open.client().hasEnded()) {
+            assert open.client().isQueued() || open.continuesIn(lane) : "the open turn is stuck";
+            assert !jobs.isEmpty() || open.client().hasExpectedPins() : "a pin has leaked";
+        }
+        assert !jobs.isEmpty()
+                        || ready.stream()
+                                .limit(ROUND_COMMANDS_MAX)
+                                .allMatch(turn -> turn.client().hasExpectedPins())
+                : "a pin has leaked";
+        return true;
     }
 }

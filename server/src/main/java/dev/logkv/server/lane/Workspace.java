@@ -52,6 +52,20 @@ record Workspace(
         Parking parking,
         CommitMemory memory) {
 
+    // A round with fewer than FEW_COMMANDS commands may take FEW_COMMANDS_TIME_FACTOR times its
+    // time limit, so that slow commands still share a commit.
+    private static final int FEW_COMMANDS = 8;
+    private static final int FEW_COMMANDS_TIME_FACTOR = 50;
+
+    /** Returns whether a round that has run some commands is within its limits of time and size. */
+    boolean isWithin(int commands, long elapsedNanos, long outputBytes, long bytesMax) {
+        long countedNanos =
+                commands < FEW_COMMANDS ? elapsedNanos / FEW_COMMANDS_TIME_FACTOR : elapsedNanos;
+        return countedNanos < clients.limits().roundNanosMax()
+                && Math.max(keyspace.overlay().bytes(), outputBytes) < bytesMax
+                && !keyspace.overlay().isRoundFull();
+    }
+
     Loaders loaders() {
         return parking.loaders();
     }
