@@ -239,21 +239,51 @@ class FairnessTest {
     }
 
     @Test
-    void subscriber_thatReadsButNeverCatchesUp_isClosedWhileOthersWait() {
-        String publish = request("PUBLISH", "news", VALUE);
+    void subscriber_thatReadsButNeverCatchesUp_isClosedOnlyForAReplyThatDoesNotFit() {
         Peer subscriber = connect(1, "SUBSCRIBE news\r\n").getFirst();
         subscriber.readsBytes = 0;
-        Peer publisher = connect(1, SET + publish.repeat(19)).getFirst();
+        connect(1, request("KV.PUT", "b", "k", LARGEST));
+        Peer publisher = connect(1, SET + request("PUBLISH", "news", VALUE).repeat(19)).getFirst();
         run();
-        List<Peer> healthy = connect(1, GET);
+        List<Peer> modest = connect(1, GET);
+        run();
+        assertOutput(modest, REPLY);
+
+        List<Peer> large = connect(1, GET_LARGEST);
         for (int i = 0; i < 60; i++) {
+            assertThat(subscriber.isClosed).isEqualTo(i > 50);
             publisher.send(request("PUBLISH", "news", "m".repeat(20_000)));
             tick(1);
             subscriber.read(20_000);
         }
+        assertAllGetLargestValue(large);
+    }
 
-        assertOutput(healthy, REPLY);
-        assertThat(subscriber.isClosed).isTrue();
+    @Test
+    void readers_thatHoldOrdinaryAmounts_areClosedOnlyAfterAMinuteWithoutRoom() {
+        List<Peer> readers = readersOfLargestValue(4);
+        for (int i = 0; i < 600; i++) {
+            readers.forEach(peer -> peer.read(1));
+            tick(1);
+        }
+        assertThat(readers).noneMatch(peer -> peer.isClosed);
+
+        tick(1);
+        assertThat(readers).filteredOn(peer -> peer.isClosed).hasSize(1);
+        assertAllGetLargestValue(List.of(readers.getLast()));
+    }
+
+    @Test
+    void pausedClient_thatHoldsLittle_isNotClosedForTheMemoryOfOthers() {
+        Peer paused = connect(1, "PING\r\n").getFirst();
+        paused.readsBytes = 0;
+        List<Peer> readers = readersOfLargestValue(4);
+        for (int i = 0; i < 100; i++) {
+            readers.forEach(peer -> peer.read(1));
+            tick(1);
+        }
+
+        assertThat(paused.isClosed).isFalse();
     }
 
     @Test
@@ -299,17 +329,40 @@ class FairnessTest {
     }
 
     @Test
-    void pipeline_whoseReplyWaitsForRoom_isNotInterrupted() {
+    void pipeline_withoutRoomForItsTurn_waitsBeforeItBegins() {
         List<Peer> readers = readersOfLargestValue(4);
-        List<Peer> worker = connect(1, "INCR n\r\n" + GET_LARGEST + "INCR n\r\n");
+        List<Peer> worker = connect(1, "INCR n\r\nKV.GET b absent\r\nINCR n\r\n");
         run();
         List<Peer> other = connect(1, "INCR n\r\n");
         run();
-        assertOutput(other, "");
+        assertOutput(other, ":1\r\n");
 
         assertAllGetLargestValue(readers);
-        assertThat(worker.getFirst().output).startsWith(":1\r\n").endsWith("v\r\n:2\r\n");
-        assertOutput(other, ":3\r\n");
+        assertOutput(worker, ":2\r\n$-1\r\n:3\r\n");
+        assertThat(node.statistics().get(Counter.TOTAL_INTERRUPTED_PIPELINES)).isZero();
+    }
+
+    @Test
+    void pipeline_whoseReplyExceedsTheRoomOfItsTurn_isInterruptedAtOnce() {
+        connect(1, SET + request("KV.PUT", "b", "k", LARGEST));
+        run();
+        connect(13, GET).forEach(peer -> peer.readsBytes = 0);
+        run();
+        Peer worker =
+                connect(1, "INCR n\r\n" + GET.repeat(6) + GET_LARGEST + "INCR n\r\n").getFirst();
+        worker.readsBytes = 0;
+
+        run();
+        List<Peer> other = connect(1, "INCR n\r\n");
+        run();
+        assertOutput(other, ":2\r\n");
+
+        peers.forEach(peer -> peer.readsBytes = Integer.MAX_VALUE);
+        run();
+        assertThat(worker.output).startsWith(":1\r\n").endsWith("v\r\n:3\r\n");
+        assertThat(node.statistics().get(Counter.TOTAL_INTERRUPTED_PIPELINES))
+                .as("before and after the large reply")
+                .isEqualTo(2);
     }
 
     @Test
@@ -345,19 +398,6 @@ class FairnessTest {
         run();
 
         assertOutput(blocked, "*2\r\n$1\r\nq\r\n$1\r\nx\r\n");
-    }
-
-    @Test
-    void pipeline_whoseClientDisconnectsHalfway_runsToItsEnd() {
-        List<Peer> readers = readersOfLargestValue(4);
-        Peer worker = connect(1, "INCR n\r\n" + GET_LARGEST + "INCR n\r\n").getFirst();
-        run();
-        worker.abort();
-        List<Peer> other = connect(1, "GET n\r\n");
-
-        assertAllGetLargestValue(readers);
-        assertOutput(other, "$1\r\n2\r\n");
-        assertThat(node.clients().all()).doesNotContain(worker.client);
     }
 
     @Test

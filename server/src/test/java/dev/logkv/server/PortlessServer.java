@@ -12,7 +12,8 @@ import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * A standalone server without ports, on an event loop and transports that a test supplies. Its
- * clock is fixed and its rounds have no time limit, so its work does not depend on the machine.
+ * clock is the test's and its rounds have no time limit, so its work does not depend on the
+ * machine.
  */
 public final class PortlessServer implements AutoCloseable {
     private static final ServerOptions OPTIONS = ServerOptions.defaults();
@@ -25,6 +26,16 @@ public final class PortlessServer implements AutoCloseable {
      * @param memoryBytes the heap size from which the server derives its limits
      */
     public PortlessServer(Backend backend, ScheduledExecutorService loop, long memoryBytes) {
+        this(
+                backend,
+                loop,
+                memoryBytes,
+                InstantSource.fixed(Instant.ofEpochMilli(TestServer.START_MILLIS)));
+    }
+
+    /** Prepares a server whose clock the test advances. */
+    public PortlessServer(
+            Backend backend, ScheduledExecutorService loop, long memoryBytes, InstantSource clock) {
         Node node =
                 Node.create(
                         loop,
@@ -32,7 +43,7 @@ public final class PortlessServer implements AutoCloseable {
                         null,
                         Limits.of(OPTIONS.limits().clientsMax(), memoryBytes, Long.MAX_VALUE, 0),
                         OPTIONS.newDiskBound(),
-                        InstantSource.fixed(Instant.ofEpochMilli(TestServer.START_MILLIS)),
+                        clock,
                         OPTIONS.users());
         core = new Core(node, backend, null);
         CoreTest.declareCommands(core);
@@ -46,6 +57,10 @@ public final class PortlessServer implements AutoCloseable {
     /** Returns this server's command table, to which a test may add rows before the start. */
     public CommandTable commands() {
         return core.commands();
+    }
+
+    public Node node() {
+        return core.node();
     }
 
     public void start() {

@@ -31,11 +31,6 @@ public final class Client implements Transport.Receiver {
      */
     private static final long BACKLOG_BYTES = 256 << 10;
 
-    /**
-     * The unread output above which a turn's read commands are {@linkplain #defersReads deferred}.
-     */
-    private static final long BUFFERED_BYTES_MAX = 2 << 20;
-
     private final long id;
     private final long connectedMillis;
     private final Transport transport;
@@ -162,11 +157,6 @@ public final class Client implements Transport.Receiver {
         if (endsWithTurn) {
             clients.remove(this);
         }
-    }
-
-    /** Returns whether the next request must wait until this or other clients read their output. */
-    public boolean awaitsReaders() {
-        return waitsFor(Reason.OUTPUT) || (state == Plain.IDLE && hasBacklog());
     }
 
     public boolean hasEnded() {
@@ -541,31 +531,18 @@ public final class Client implements Transport.Receiver {
         }
     }
 
-    private boolean waitsFor(Reason reason) {
+    boolean waitsFor(Reason reason) {
         return state instanceof Waiting waiting && waiting.reason() == reason;
     }
 
     /**
-     * Returns whether this client has a backlog: so much unread output that its next requests must
+     * Returns whether this client has a backlog: so much unread output that its next turn must
      * wait. There is no backlog while the queued input exceeds the unread output, because some
-     * clients send a whole pipeline before they read. More unread output is allowed during a turn,
-     * because pausing then would also delay the lane's other clients.
+     * clients send a whole pipeline before they read.
      */
-    boolean hasBacklog() {
-        return hasUnread(isMidTurn() ? clients.limits().commandBytesMax() / 4 : 0);
-    }
-
-    /**
-     * Returns whether so much output is unread that the turn's remaining read commands should
-     * produce their replies later, from a snapshot, instead of buffering them.
-     */
-    public boolean defersReads() {
-        return isMidTurn()
-                && hasUnread(Math.min(BUFFERED_BYTES_MAX, clients.limits().commandBytesMax() / 16));
-    }
-
-    private boolean hasUnread(long bytes) {
-        return output.unreadBytes() > Math.max(bytes, BACKLOG_BYTES)
-                && output.unreadBytes() > input.queuedBytes();
+    public boolean hasBacklog() {
+        return output.unreadBytes() > BACKLOG_BYTES
+                && output.unreadBytes() > input.queuedBytes()
+                && !isMidTurn();
     }
 }

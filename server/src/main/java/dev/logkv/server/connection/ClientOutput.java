@@ -20,6 +20,15 @@ public final class ClientOutput {
     /** The memory of the large replies and of the output that follows them. */
     private long heldBytes;
 
+    /** The size of the replies of the client's current turn, or else of its last turn. */
+    private long turnBytes;
+
+    /** The unread output that the {@link OutputQueue} has counted. */
+    private long countedBytes;
+
+    /** The last tick at which the client took output, or had none. */
+    private long progressTick;
+
     private boolean isClosing;
     private boolean needsFlush;
     private boolean sendsResp3;
@@ -61,6 +70,26 @@ public final class ClientOutput {
      */
     public boolean hasSent(long bytes) {
         return largeReplies.isEmpty() && writtenBytes - unreadBytes >= bytes;
+    }
+
+    long turnBytes() {
+        return turnBytes;
+    }
+
+    long progressTick() {
+        return progressTick;
+    }
+
+    void countReply(long bytes, boolean isMidTurn) {
+        turnBytes = bytes + (isMidTurn ? turnBytes : 0);
+    }
+
+    /** Returns the unread output at the previous call, which must follow every change. */
+    long recount(long tick) {
+        long before = countedBytes;
+        countedBytes = unreadBytes();
+        progressTick = before == 0 || countedBytes < before ? tick : progressTick;
+        return before;
     }
 
     void setOutbox(@Nullable Outbox outbox) {
@@ -146,16 +175,11 @@ public final class ClientOutput {
         transport.flush();
     }
 
-    /**
-     * Subtracts sent bytes from the unread output, and returns the amount subtracted. That amount
-     * is smaller if {@link #discard} has already released the bytes.
-     */
-    long sent(long bytes) {
-        long counted = Math.min(bytes, unreadBytes);
-        unreadBytes -= counted;
-        sentBytes += counted;
+    /** Subtracts sent bytes from the unread output, unless {@link #discard} has released them. */
+    void sent(long bytes) {
+        unreadBytes -= Math.min(bytes, unreadBytes);
+        sentBytes += bytes;
         resumeLargeReply();
-        return counted;
     }
 
     /** Closes the transport once all queued output has been sent. */
@@ -168,13 +192,12 @@ public final class ClientOutput {
         }
     }
 
-    /** Drops all unsent output, refuses further output, and returns the bytes released. */
-    long discard() {
+    /** Drops all unsent output, and refuses further output. */
+    void discard() {
         isClosing = true;
         largeReplies.forEach(LargeReply::cancel);
         largeReplies.clear();
-        long held = heldBytes;
         heldBytes = 0;
-        return held + sent(unreadBytes);
+        sent(unreadBytes);
     }
 }

@@ -54,7 +54,7 @@ public sealed interface ClientState {
         STALL,
         /** The end of a large command that the read had overtaken. Such a read has no turn. */
         LARGE_COMMAND,
-        /** Room for its reply, in the {@link OutputQueue}. It keeps the turn. */
+        /** Room for its reply, in the {@link OutputQueue}. It ends the turn. */
         OUTPUT,
         /** The writes that a follower must apply before it runs a read. Such a read has no turn. */
         CATCH_UP,
@@ -69,9 +69,12 @@ public sealed interface ClientState {
             return this == KEYS || this == PAUSE || this == LEADER || this == RESULT;
         }
 
-        /** Returns whether the lane's other clients wait too, if the client's turn has begun. */
+        /**
+         * Returns whether the lane's other clients wait too, if the client's turn has begun. Only
+         * waits for the server's own work do; no wait for a client does.
+         */
         public boolean keepsTurn() {
-            return this == DISK || this == RANK_TREE || this == STALL || this == OUTPUT;
+            return this == DISK || this == RANK_TREE || this == STALL;
         }
     }
 }

@@ -58,7 +58,7 @@ public final class Clients {
     private final Set<Client> receiving = new LinkedHashSet<>();
 
     private final ExecutorService replyThreads =
-            Executors.newThreadPerTaskExecutor(
+            Executors.newCachedThreadPool(
                     Thread.ofPlatform().name("logkv-reply-", 1).daemon().factory());
 
     private volatile long countMax;
@@ -66,7 +66,6 @@ public final class Clients {
     private int bulkBytesMax;
     private long idleSecondsMax;
     private long inputBytes;
-    private long outputBytes;
     private long lastId;
     private boolean refusesNew;
 
@@ -173,7 +172,7 @@ public final class Clients {
         all().forEach(this::kill);
         inputQueue.reset();
         inputBytes = 0;
-        outputBytes = 0;
+        outputQueue.reset();
     }
 
     /** Returns the limit for connections. Any thread may call this. */
@@ -197,7 +196,7 @@ public final class Clients {
 
     /** Returns the memory that all clients' input and unread output take. */
     public long bufferedBytes() {
-        return inputBytes + outputBytes;
+        return inputBytes + outputQueue.unreadBytes();
     }
 
     public OutputQueue outputQueue() {
@@ -250,14 +249,13 @@ public final class Clients {
         outputQueue.tick();
         long now = receiving.isEmpty() ? 0 : clock.read(System.nanoTime());
         for (Client client : List.copyOf(receiving)) {
-            if (client.output().largeReplies().element().isStalled(now)) {
+            if (client.output()
+                    .largeReplies()
+                    .element()
+                    .isStalled(now, client.output().sentBytes())) {
                 evict(
                         client,
-                        String.format(
-                                Locale.ROOT,
-                                "it has read less than %,d bytes of a large reply in %d seconds",
-                                LargeReply.PROGRESS_BYTES_MIN,
-                                LargeReply.TIMEOUT_MILLIS / 1000));
+                        "it reads less than 1 MiB a minute, and its large reply holds a snapshot");
             }
         }
     }
@@ -334,15 +332,6 @@ public final class Clients {
         return inputQueue.admits(client, inputBytes);
     }
 
-    long outputBytes() {
-        return outputBytes;
-    }
-
-    /** Returns the client to evict for unread output. Some client must have unread output. */
-    Client slowest() {
-        return largest(client -> client.output().unreadBytes(), _ -> false);
-    }
-
     void countWaiting(ClientState.Reason reason, int difference) {
         statistics.add(reason.blocks() ? Gauge.BLOCKED_CLIENTS : Gauge.PARKED_CLIENTS, difference);
     }
@@ -361,6 +350,7 @@ public final class Clients {
         }
         if (!client.output().isClosing() && makeRoom(client, count)) {
             client.output().write(bytes, from, count);
+            outputQueue.count(client.output());
         }
     }
 
@@ -375,6 +365,7 @@ public final class Clients {
         } else if (!client.output().isClosing() && makeRoom(client, bytes)) {
             client.output().hold(bytes);
             client.output().largeReplies().add(reply);
+            outputQueue.count(client.output());
             startLargeReply(client);
         } else {
             reply.cancel();
@@ -385,20 +376,20 @@ public final class Clients {
     void holdOutput(Client client, long bytes) {
         if (makeRoom(client, bytes)) {
             client.output().hold(bytes);
+            outputQueue.count(client.output());
         }
     }
 
     void writePiece(Client client, byte[] piece) {
-        outputBytes += piece.length;
         client.output().writePiece(piece);
+        outputQueue.count(client.output());
     }
 
     void endLargeReply(Client client, long heldBytes) {
         receiving.remove(client);
         boolean isLast = client.output().largeReplies().size() == 1;
-        long releasedBytes = heldBytes - (isLast ? 0 : LargeReply.BUFFER_BYTES);
-        outputBytes -= releasedBytes;
-        client.output().endLargeReply(releasedBytes);
+        client.output().endLargeReply(heldBytes - (isLast ? 0 : LargeReply.BUFFER_BYTES));
+        outputQueue.count(client.output());
         startLargeReply(client);
         client.wake();
     }
@@ -438,8 +429,8 @@ public final class Clients {
     }
 
     /**
-     * Reserves memory for more output, closing slow readers if a limit would be exceeded. Returns
-     * false if the given client itself is closed.
+     * Makes room for more output, closing slow readers if a limit would be exceeded. Returns false
+     * if the given client itself is closed.
      */
     private boolean makeRoom(Client client, long count) {
         ClientOutput output = client.output();
@@ -449,13 +440,14 @@ public final class Clients {
                 break;
             }
         }
-        while (isOpen(client) && outputBytes > 0 && outputBytes + count > limits.totalBytesMax()) {
-            Client slowest = slowest();
+        while (isOpen(client)
+                && outputQueue.unreadBytes() > Math.max(0, limits.totalBytesMax() - count)) {
+            Client slowest = largest(other -> other.output().unreadBytes(), _ -> false);
             if (!slowest.transport().catchUp()) {
                 killForOutput(slowest);
             }
         }
-        outputBytes += isOpen(client) ? count : 0;
+
         return isOpen(client);
     }
 
@@ -468,7 +460,8 @@ public final class Clients {
     }
 
     void sent(Client client, long bytes) {
-        outputBytes -= client.output().sent(bytes);
+        client.output().sent(bytes);
+        outputQueue.count(client.output());
         statistics.add(Counter.TOTAL_NET_OUTPUT_BYTES, bytes);
         outputQueue.resume();
     }
@@ -483,7 +476,8 @@ public final class Clients {
 
     void discardOutput(Client client) {
         receiving.remove(client);
-        outputBytes -= client.output().discard();
+        client.output().discard();
+        outputQueue.count(client.output());
     }
 
     /** Returns the last clock reading, in epoch milliseconds. */

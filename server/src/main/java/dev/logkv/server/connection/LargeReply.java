@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A reply that is too large to buffer, and is streamed from the snapshots of its {@link
- * DeferredRead}s. A dedicated producer thread writes it in fixed-size pieces, and stays a few
+ * DeferredRead}s. A producer thread from a pool writes it in fixed-size pieces, and stays a few
  * pieces ahead of the client. That thread uses only the reply's content and the thread-safe fields;
  * all else is confined to the event loop.
  */
@@ -23,12 +23,13 @@ public final class LargeReply {
     public record Part(int position, boolean resp3, DeferredRead read) {}
 
     /**
-     * The bytes that a client must read per {@link #TIMEOUT_MILLIS}. A slower client is closed,
-     * because its reply keeps a snapshot open.
+     * The bytes that a connection must take per {@link #TIMEOUT_MILLIS}, of this or an earlier
+     * reply. A slower client is closed, because its reply keeps a snapshot open. This is half of
+     * the stated minimum rate, since sockets accept output in bursts.
      */
-    static final long PROGRESS_BYTES_MIN = 1 << 20;
+    private static final long PROGRESS_BYTES_MIN = 512 << 10;
 
-    static final long TIMEOUT_MILLIS = 60_000;
+    private static final long TIMEOUT_MILLIS = 60_000;
 
     /**
      * How long the reply's snapshot may retain disk space that writes need, before the reply fails.
@@ -48,7 +49,7 @@ public final class LargeReply {
      * The memory of the producer's buffers and the pieces in flight. It exceeds the threshold of
      * {@link Client#hasBacklog}, so the client's next requests wait for this reply.
      */
-    static final long BUFFER_BYTES = (PIECES_AHEAD + 3L) * ReplyPieces.PIECE_BYTES;
+    public static final long BUFFER_BYTES = (PIECES_AHEAD + 3L) * ReplyPieces.PIECE_BYTES;
 
     private final byte[] bytes;
     private final List<Part> parts;
@@ -64,7 +65,6 @@ public final class LargeReply {
     /** The permits that are withheld from the producer until the transport drains. */
     private int waitingPieces;
 
-    private long deliveredBytes;
     private long checkedBytes;
     private long checkedMillis;
 
@@ -95,6 +95,7 @@ public final class LargeReply {
     Runnable start(Client client, Clients clients, Executor loop, InstantSource clock) {
         isStarted = true;
         checkedMillis = clients.millis();
+        checkedBytes = client.output().sentBytes();
         // Withhold the permits at first, because earlier replies may still fill the transport.
         waitingPieces = room.drainPermits();
         resume(client.output().unsentBytes());
@@ -124,9 +125,9 @@ public final class LargeReply {
     }
 
     /** Returns whether the client has read too little for too long. Call it regularly. */
-    boolean isStalled(long millis) {
-        if (waitingPieces == 0 || deliveredBytes - checkedBytes >= PROGRESS_BYTES_MIN) {
-            checkedBytes = deliveredBytes;
+    boolean isStalled(long millis, long sentBytes) {
+        if (waitingPieces == 0 || sentBytes - checkedBytes >= PROGRESS_BYTES_MIN) {
+            checkedBytes = sentBytes;
             checkedMillis = millis;
         }
         return millis - checkedMillis > TIMEOUT_MILLIS;
@@ -211,7 +212,7 @@ public final class LargeReply {
             post(
                     () -> {
                         waitingPieces++;
-                        deliveredBytes += full.length;
+
                         clients.writePiece(client, full);
                     });
         }

@@ -38,6 +38,18 @@ public record Limits(
                 shardThreads);
     }
 
+    /**
+     * Returns the size of the replies up to which a turn (a short pipeline) is never interrupted.
+     */
+    public long contiguousBytes() {
+        return Math.min(1 << 20, commandBytesMax);
+    }
+
+    /** Returns the size of the replies after which a turn ends even if memory is plentiful. */
+    public long turnBytesMax() {
+        return Math.max(commandBytesMax / 4, contiguousBytes());
+    }
+
     /** Returns the limit for one client's unread output: twice the largest reply. */
     public long clientOutputBytesMax() {
         return 2L * commandBytesMax;

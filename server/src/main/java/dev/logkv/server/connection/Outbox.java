@@ -386,19 +386,16 @@ public final class Outbox {
         holders.clear();
     }
 
-    private void reserveRoom(long bytes) {
-        if (bytes > Clients.SMALL_BYTES) {
-            reservedBytes += bytes;
-            clients.outputQueue().reserve(bytes);
-        }
+    private void reserveRoom(Client client, long bytes) {
+        reservedBytes += bytes;
+        clients.outputQueue().reserve(bytes);
+        client.output().countReply(bytes, client.isMidTurn());
     }
 
     private void releaseRoom() {
-        long bytes = reservedBytes;
-        if (bytes > 0) {
-            reservedBytes = 0;
-            clients.outputQueue().release(bytes);
-        }
+        clients.outputQueue().reserve(-reservedBytes);
+        reservedBytes = 0;
+        clients.outputQueue().resume();
     }
 
     private void hold(Client client) {
@@ -421,7 +418,7 @@ public final class Outbox {
         if (muted) {
             replies.truncate(from);
         } else {
-            reserveRoom(to - from);
+            reserveRoom(client, to - from);
         }
         Branch branch = client.branch();
         if (branch != null) {
@@ -440,11 +437,12 @@ public final class Outbox {
     private void add(Client client, LargeReply reply, @Nullable Dependence basis) {
         unsent.add(reply);
         messageBytes += reply.bytes();
-        reserveRoom(reply.bytes());
+
         add(client, replies.position(), replies.position(), client.session().isMuted(), basis);
         if (!client.session().isMuted()) {
             outputs.add(new Large((Reply) outputs.removeLast(), reply));
         }
+        reserveRoom(client, reply.bytes());
     }
 
     private void send(Reply place, LargeReply reply) {

@@ -4,53 +4,40 @@ import dev.logkv.server.command.Flag;
 import dev.logkv.server.connection.ClientState.Reason;
 import dev.logkv.server.connection.ClientState.Waiting;
 import dev.logkv.server.connection.Request.Run;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays requests with large replies while output memory is scarce.
+ * Shares the memory for unread output among the clients, without ever making a lane wait for one.
  *
- * <p>Replies stay in memory until their clients read them, and the total is limited. The size of a
- * reply is known only once its command runs. So while the largest possible reply would not fit, a
- * request whose reply exceeds {@link Clients#SMALL_BYTES} is undone, and its client waits in this
- * queue. As output drains, the clients are woken one at a time, in order, and their requests run
- * again.
+ * <p>The size of a reply is known only once its command runs. So while the largest possible reply
+ * would not fit, each request gets a {@linkplain #replyBytesMax limit}. A request that exceeds it
+ * is undone, and its client waits in this queue. As output drains, the clients are woken one at a
+ * time, in order, each with room for the largest reply.
  *
- * <p>A client that never reads could block the queue forever. While any client waits, every client
- * with large output must therefore read a quarter of that output by a deadline. A client that
- * misses the deadline is <i>overdue</i>, and may be closed. Timeouts count calls of {@link #tick},
- * ten per second.
+ * <p>A client waits only between its <i>turns</i> (short pipelines). A turn of several requests
+ * begins only if there is room for {@link Limits#contiguousBytes} of replies. A turn with more
+ * replies is {@linkplain #interrupts interrupted} as soon as they do not fit.
+ *
+ * <p>While any client waits, those that keep the memory from draining are {@linkplain #isOverdue
+ * overdue}, and are closed. Timeouts count calls of {@link #tick}, ten per second.
  */
 public final class OutputQueue {
-    /** The ticks within which a client must read a quarter of its output while requests wait. */
     private static final int TIMEOUT_TICKS = 50;
-
-    /**
-     * The shorter timeout after a client has missed its deadline, because more slow readers may be
-     * queued.
-     */
-    private static final int SHORT_TIMEOUT_TICKS = 10;
+    private static final int LONG_TIMEOUT_TICKS = 600;
 
     private final Clients clients;
-
-    /** The most unread output, over all clients, that still leaves room for the largest reply. */
-    private final long scarceBytes;
-
-    private final long largestReplyBytes;
-
-    private final SequencedSet<Client> waiting = new LinkedHashSet<>();
+    private final Limits limits;
 
     /**
-     * Maps each client with large output to the {@link ClientOutput#sentBytes} that it must reach
-     * by the next deadline.
+     * The unread output that a client reaches with ordinary turns. More than that is <i>excess</i>.
      */
-    private final Map<Client, Long> dueBytes = new HashMap<>();
+    private final long ordinaryBytes;
+
+    private final SequencedSet<Client> waiting = new LinkedHashSet<>();
 
     /**
      * The client that has been woken but has not run yet, or null. Room for the largest reply is
@@ -58,73 +45,89 @@ public final class OutputQueue {
      */
     private @Nullable Client woken;
 
-    /** The total size of the replies above {@link Clients#SMALL_BYTES} that await a commit. */
+    // The unread output of all clients, the excess in it, and the replies that await a commit.
+    private long unreadBytes;
+    private long excessBytes;
     private long reservedBytes;
 
-    /** The ticks until the next deadline; 0 if there is no deadline. */
-    private int ticksLeft;
+    private long ticks;
 
-    /** True if any waiting client has been woken since the last deadline. */
-    private boolean hasWoken;
+    /** The last tick at which the queue was empty or woke a client. */
+    private long movedTick;
 
     OutputQueue(Clients clients, Limits limits) {
         this.clients = clients;
-        largestReplyBytes = limits.commandBytesMax();
-        scarceBytes = limits.totalBytesMax() - largestReplyBytes;
+        this.limits = limits;
+        ordinaryBytes = limits.turnBytesMax() + limits.contiguousBytes();
     }
 
     /**
-     * Returns the reply size above which a request that is about to run must be undone and
-     * {@linkplain #await wait}. There is no limit if memory suffices, if the client has just been
-     * woken, or if the request is not safe to postpone.
+     * Returns the reply size above which a request that is about to run must be undone and {@link
+     * #await wait}. The result is 0 if the request must wait without running.
      */
     public long replyBytesMax(Client client, Run request) {
-        if (client.equals(woken)) {
-            woken = null;
-        } else if (!hasRoom()
-                && request.gather() == null
-                // Never postpone a blocking command: its client could disconnect meanwhile, and the
-                // retry would pop an element that no client receives.
-                && !request.command().has(Flag.BLOCKING)
-                && request.place() != Retry.Place.THREAD
-                && !request.runs(
-                        client.session(),
-                        each -> !each.usesOnlyItsCall() && !each.isShardLocal())) {
-            return Clients.SMALL_BYTES;
+        long bytes = roomFor(client);
+        // Never delay a blocking command: its client could disconnect meanwhile, and the retry
+        // would pop an element that no client receives.
+        if (bytes == Long.MAX_VALUE
+                || request.gather() != null
+                || request.command().has(Flag.BLOCKING)
+                || request.place() == Retry.Place.THREAD) {
+            return Long.MAX_VALUE;
         }
-        return Long.MAX_VALUE;
+        long contiguous = limits.contiguousBytes();
+        long turnBytes = client.output().turnBytes();
+        if (client.isMidTurn()) {
+            bytes = Math.max(bytes, contiguous - turnBytes);
+        } else if (bytes < contiguous
+                && request.beginsTurn()
+                && client.input().turn().bytesLeft() > 0
+                // A client whose last turn had small replies may use the room for the largest
+                // reply.
+                && (turnBytes > Clients.SMALL_BYTES || freeBytes() < 2 * contiguous)) {
+            return 0;
+        }
+        return request.runs(
+                        client.session(), each -> !each.usesOnlyItsCall() && !each.isShardLocal())
+                ? Long.MAX_VALUE
+                : Math.max(bytes, Clients.SMALL_BYTES);
     }
 
-    /**
-     * Queues a client until there is room for the reply to its undone request. A client that is
-     * {@linkplain Client#isMidTurn in the middle of its turn} goes to the front, because the other
-     * clients of its store cannot run until that turn ends.
-     */
-    public void await(Client client) {
-        if (client.isMidTurn()) {
-            waiting.addFirst(client);
-            woken = null;
-        } else {
-            waiting.add(client);
-        }
+    /** Returns whether a client's turn must end here, because of the size of its replies. */
+    public boolean interrupts(Client client) {
+        boolean isPlentiful = unreadBytes <= limits.totalBytesMax() / 4;
+        return client.waitsFor(Reason.OUTPUT)
+                || client.output().turnBytes()
+                        > (isPlentiful ? limits.turnBytesMax() : limits.contiguousBytes());
+    }
 
+    /** Makes a client wait until there is room for the largest reply. */
+    public void await(Client client) {
+        waiting.add(client);
         client.beginWait(new Waiting(Reason.OUTPUT, 0, () -> waiting.remove(client)));
     }
 
-    /** Reserves memory for a reply that awaits a commit, and so does not count as output yet. */
+    long unreadBytes() {
+        return unreadBytes;
+    }
+
+    /** Updates the totals after a change of a client's unread output. */
+    void count(ClientOutput output) {
+        long before = output.recount(ticks);
+        unreadBytes += output.unreadBytes() - before;
+        excessBytes +=
+                Math.max(output.unreadBytes(), ordinaryBytes) - Math.max(before, ordinaryBytes);
+    }
+
+    /** Resets the totals. All clients must have been closed. */
+    void reset() {
+        unreadBytes = 0;
+        excessBytes = 0;
+    }
+
+    /** Counts replies that await a commit. The size is negative once they are sent or dropped. */
     void reserve(long bytes) {
         reservedBytes += bytes;
-    }
-
-    /** Releases the memory reserved for replies that have now been sent or dropped. */
-    void release(long bytes) {
-        reservedBytes -= bytes;
-        resume();
-    }
-
-    private boolean hasRoom() {
-        long promisedBytes = woken == null || woken.hasEnded() ? 0 : largestReplyBytes;
-        return clients.outputBytes() + reservedBytes + promisedBytes <= scarceBytes;
     }
 
     /**
@@ -132,11 +135,11 @@ public final class OutputQueue {
      * reply calls this method again, which wakes the next client.
      */
     void resume() {
-        if (!waiting.isEmpty() && woken == null && hasRoom()) {
+        if (!waiting.isEmpty() && woken == null && freeBytes() >= limits.commandBytesMax()) {
             Client first = waiting.getFirst();
             // Set no room aside for a client that must first read its own earlier replies.
             woken = first.hasBacklog() ? null : first;
-            hasWoken = true;
+            movedTick = ticks;
             first.resume();
         }
     }
@@ -145,52 +148,86 @@ public final class OutputQueue {
         return waiting.isEmpty();
     }
 
-    /** Advances the timeout. At the deadline, closes overdue clients and sets the next deadline. */
+    /** Advances the timeouts, and closes overdue clients if others wait for their memory. */
     void tick() {
+        ticks++;
         if (waiting.isEmpty()) {
-            ticksLeft = 0;
-            dueBytes.clear();
-        } else if (--ticksLeft <= 0) {
-            dueBytes.entrySet()
-                    .removeIf(due -> due.getKey().output().sentBytes() >= due.getValue());
+            movedTick = ticks;
+        } else {
             closeOverdue();
-            if (ticksLeft == 0 && !hasWoken && clients.outputBytes() > scarceBytes) {
-                // The queue has not moved for a whole timeout. Clients can meet their deadlines
-                // without freeing memory, if pub/sub messages arrive as fast as they are read.
-                clients.killForOutput(clients.slowest());
-            }
-            ticksLeft = dueBytes.isEmpty() ? TIMEOUT_TICKS : SHORT_TIMEOUT_TICKS;
-            hasWoken = false;
-            dueBytes.clear();
-            for (Client client : clients.all()) {
-                ClientOutput output = client.output();
-                if (output.unsentBytes() > Clients.SMALL_BYTES) {
-                    dueBytes.put(client, output.sentBytes() + output.unsentBytes() / 4);
-                }
-            }
         }
         // Free the woken client's room: it may have disconnected, or be waiting for something else.
         woken = null;
         resume();
     }
 
+    private long freeBytes() {
+        return limits.totalBytesMax() - unreadBytes - reservedBytes;
+    }
+
     /**
-     * Closes each overdue client that has over half as much unread output as the worst overdue
-     * client. Then closes further overdue clients until there is room for the largest possible
-     * reply. Clients with {@code CLIENT NO-EVICT} come last, and are closed only to make that room.
+     * Returns the memory that a client's next reply may take. If only some clients' excess makes
+     * memory scarce, as that of a paused subscriber does, the others may use half of the rest. They
+     * get no more than a turn needs while a client waits, so that they add no excess and cannot
+     * starve that client.
+     */
+    private long roomFor(Client client) {
+        if (client.equals(woken)) {
+            woken = null;
+            return Long.MAX_VALUE;
+        }
+        long largest = limits.commandBytesMax();
+        long free = freeBytes() - (woken == null || woken.hasEnded() ? 0 : largest);
+        if (free >= largest) {
+            return Long.MAX_VALUE;
+        }
+        long bytesMax = waiting.isEmpty() ? largest : limits.contiguousBytes();
+        return free + excessBytes >= largest ? Math.min(free / 2, bytesMax) : 0;
+    }
+
+    /**
+     * Closes overdue clients until there is room for the largest reply, the largest first and those
+     * with {@code CLIENT NO-EVICT} last. Closes none if all of them together hold too little.
      */
     private void closeOverdue() {
-        List<Client> overdue = new ArrayList<>(dueBytes.keySet());
-        overdue.sort(
-                Comparator.comparing((Client client) -> client.session().isNoEvict())
-                        .thenComparingLong(client -> -client.output().unreadBytes()));
-        long most = overdue.isEmpty() ? 0 : overdue.getFirst().output().unreadBytes();
+        long scarceBytes = limits.totalBytesMax() - limits.commandBytesMax();
+        List<Client> overdue =
+                clients.all().stream()
+                        .filter(this::isOverdue)
+                        .sorted(
+                                Comparator.comparing(
+                                                (Client client) -> client.session().isNoEvict())
+                                        .thenComparingLong(
+                                                client -> -client.output().unreadBytes()))
+                        .toList();
+        long heldBytes = overdue.stream().mapToLong(client -> client.output().unreadBytes()).sum();
+        if (unreadBytes <= scarceBytes || unreadBytes - heldBytes > scarceBytes) {
+            return;
+        }
+        long most = overdue.getFirst().output().unreadBytes();
         for (Client client : overdue) {
-            if (clients.outputBytes() > scarceBytes
-                    || (client.output().unreadBytes() > most / 2
-                            && !client.session().isNoEvict())) {
+            // Close a crowd of paused clients at once, rather than one in each tick.
+            boolean isPeer = isPaused(client) && client.output().unreadBytes() > most / 2;
+            if (unreadBytes > scarceBytes || (isPeer && !client.session().isNoEvict())) {
                 clients.killForOutput(client);
             }
         }
+    }
+
+    /**
+     * Returns whether a client may be closed: it is paused, or it has excess and the queue has not
+     * moved for the timeout, or the queue has not moved for the long timeout.
+     */
+    private boolean isOverdue(Client client) {
+        long bytes = client.output().unreadBytes();
+        return isPaused(client)
+                || (bytes > 0
+                        && ticks - movedTick
+                                > (bytes > ordinaryBytes ? TIMEOUT_TICKS : LONG_TIMEOUT_TICKS));
+    }
+
+    private boolean isPaused(Client client) {
+        return client.output().unsentBytes() > 0
+                && ticks - client.output().progressTick() > TIMEOUT_TICKS;
     }
 }

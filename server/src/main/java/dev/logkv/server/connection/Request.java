@@ -71,6 +71,14 @@ public sealed interface Request {
             return session.isCopyable() && !runs(session, each -> !each.isShardLocal());
         }
 
+        /**
+         * Returns whether this request begins a turn. One that only sets up a connection or a
+         * transaction does not.
+         */
+        public boolean beginsTurn() {
+            return !command.has(Flag.HANDSHAKE) && !command.has(Flag.BEGINS_TRANSACTION);
+        }
+
         public Retry.Place place() {
             return retry == null ? Retry.Place.ANY : retry.place();
         }

@@ -29,7 +29,6 @@ public final class TurnBounds {
     private long takenTo;
 
     private long end;
-    private boolean hasYielded;
 
     // Requests that begin before refusedTo are refused with this error.
     private @Nullable String refusal;
@@ -38,15 +37,6 @@ public final class TurnBounds {
     /** Returns the size of the turn's requests that have not been taken yet; 0 or less if none. */
     public long bytesLeft() {
         return end - takenTo;
-    }
-
-    /** Returns whether other clients have been allowed to run in the middle of the turn. */
-    public boolean hasYielded() {
-        return hasYielded;
-    }
-
-    public void markYielded() {
-        hasYielded = true;
     }
 
     /** Sets an error for all requests that have arrived, so that no part of a pipeline runs. */
@@ -94,7 +84,6 @@ public final class TurnBounds {
         if (start >= end) {
             dropCutsUpTo(start);
             end = Math.min(start + BYTES_MAX, cuts.isEmpty() ? received : cuts.element());
-            hasYielded = false;
         }
     }
 

@@ -23,9 +23,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A read first runs normally, and is aborted when its reply exceeds a limit. A {@link
  * LargeReply} later runs it again. To give the same result, the read keeps a snapshot, a copy of
  * the pending writes, the time and its random seed.
- *
- * <p>Smaller reads are deferred too if a client has much unread output in the middle of its
- * {@linkplain Turns turn}, so that the turn can finish.
  */
 final class DeferredReads {
     /**
@@ -89,16 +86,12 @@ final class DeferredReads {
         boolean isCrowded =
                 reply.replyBytes() > bufferedBytesMax
                         && (view == null || view.writes() == keyspace.overlay().writes());
-        long bytesMax = bufferedBytesMax / (gather == null ? 1 : gather.clusterShards());
-        if (isCrowded) {
-            bytesMax = SMALL_BYTES_MAX;
-        } else if (!execution.isOffloaded() && execution.client().defersReads()) {
-            bytesMax = Math.min(bytesMax, VIEW_BYTES + keyspace.overlay().bytes());
-        }
-        reply.deferAbove(bytesMax);
+        int shards = gather == null ? 1 : gather.clusterShards();
+        reply.deferAbove(isCrowded ? SMALL_BYTES_MAX : bufferedBytesMax / shards);
         try {
             command.run(call);
         } catch (ReplyBuffer.Deferral _) {
+            reply.checkMayStream(LargeReply.BUFFER_BYTES);
             reply.truncate(from);
             defer(execution, call, seed);
         } finally {

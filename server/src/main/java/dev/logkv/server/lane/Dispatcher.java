@@ -146,7 +146,7 @@ final class Dispatcher {
         // Do not postpone a blocked command that has just been woken (readyKey is set). While it
         // waited for reply memory, another command could take the element that woke it.
         long roomBytes = readyKey == null ? queue.replyBytesMax(client, request) : Long.MAX_VALUE;
-        Reason limit = roomBytes < branchBytes ? Reason.REPLY_MEMORY : Reason.FANOUT;
+        Reason limit = branchBytes == Long.MAX_VALUE ? Reason.REPLY_MEMORY : Reason.FANOUT;
         return conclude(
                 attempt(client, null, request, readyKey, Math.min(branchBytes, roomBytes), limit));
     }
@@ -195,7 +195,7 @@ final class Dispatcher {
         String error = null;
         reply.postponeAbove(replyBytesMax, limit);
         try {
-            Postponed undone = foresee(execution);
+            Postponed undone = replyBytesMax <= 0 ? new Postponed(limit) : foresee(execution);
             undone = undone != null ? undone : savepoints.invoke(execution, call);
             outcome = undone != null ? new Again(undone) : execution.outcomeOf(call);
         } catch (CommandException e) {

@@ -188,7 +188,7 @@ public final class Lane implements Scheduler {
         if (isBusy()) {
             work.ticker().keepBusy();
         }
-        turns.tick();
+
         chores.setDue(true);
         startRounds();
     }

@@ -29,8 +29,12 @@ final class RoundTimer {
         return statistics.latencies() == null ? 0 : System.nanoTime();
     }
 
-    void ranTurn(long sinceNanos, int count) {
-        if (count == 0 || statistics.latencies() == null) {
+    void countReply(long sinceNanos) {
+        if (statistics.latencies() == null) {
+            return;
+        }
+        if (turns > 0 && queuedNanos[turns - 1] == sinceNanos) {
+            requests[turns - 1]++;
             return;
         }
         if (turns == requests.length) {
@@ -38,7 +42,7 @@ final class RoundTimer {
             requests = Arrays.copyOf(requests, 2 * turns + 1);
         }
         queuedNanos[turns] = sinceNanos;
-        requests[turns++] = count;
+        requests[turns++] = 1;
     }
 
     void beginCommit() {

@@ -14,7 +14,6 @@ import dev.logkv.server.connection.TurnBounds;
 final class Turn {
     private final Client client;
     private long queuedNanos;
-    private int replies;
 
     Turn(Client client) {
         this.client = client;
@@ -32,17 +31,6 @@ final class Turn {
     /** Returns the time at which the client was queued for its next request. */
     long queuedNanos() {
         return queuedNanos;
-    }
-
-    void countReply() {
-        replies++;
-    }
-
-    /** Returns the number of replies since the last call. */
-    int takeReplies() {
-        int taken = replies;
-        replies = 0;
-        return taken;
     }
 
     /** Returns whether the turn has further requests for a lane, now or after a wait. */

@@ -1,6 +1,5 @@
 package dev.logkv.server.lane;
 
-import dev.logkv.server.command.Flag;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.Owner;
 import dev.logkv.server.connection.Request;
@@ -19,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A {@link Turn} <i>begins</i> with its first request that concerns other clients. From then on
  * it is the lane's one {@linkplain #open open} turn, and no other turn runs until it has ended. It
  * stays open across the end of a round, and across each wait that {@linkplain
- * dev.logkv.server.connection.ClientState.Reason#keepsTurn keeps the turn}.
+ * dev.logkv.server.connection.ClientState.Reason#keepsTurn keeps the turn}. The lane never waits
+ * for a client: a turn whose replies take too much memory is {@linkplain
+ * dev.logkv.server.connection.OutputQueue#interrupts interrupted}, and its rest becomes a new turn.
  */
 final class Turns {
     // The target for the commands in a round. A further turn begins only if a turn as long as the
@@ -30,8 +31,6 @@ final class Turns {
     private static final int LONG_TURN_COMMANDS = Pipeline.PART_REQUESTS_MAX;
 
     private static final int LITTLE_INPUT_BYTES = 1 << 10;
-
-    private static final int READER_TICKS_MAX = 10;
 
     private final Workspace work;
     private final Owner lane;
@@ -51,7 +50,6 @@ final class Turns {
     /** The turn that has begun and not ended, or null. It pins its client too. */
     private @Nullable Turn open;
 
-    private int readerTicks;
     private boolean hadLongTurn;
     private int lastTurnCommands;
     private int roundCommands;
@@ -107,14 +105,6 @@ final class Turns {
     void stop() {
         isStopped = true;
         closeTurn();
-    }
-
-    void tick() {
-        if (open != null && open.client().awaitsReaders() && ++readerTicks > READER_TICKS_MAX) {
-            work.statistics().add(Counter.TOTAL_INTERRUPTED_PIPELINES, 1);
-            open.client().input().turn().markYielded();
-            closeTurn();
-        }
     }
 
     boolean isStopped() {
@@ -202,7 +192,9 @@ final class Turns {
                 continue;
             }
             client.beginRunning();
-            if (work.pause().isOnlyStalled() && work.lookups().turnMayWrite(client)) {
+            if (client.hasBacklog()) {
+                suspend(turn, false); // its last round's replies are unread
+            } else if (work.pause().isOnlyStalled() && work.lookups().turnMayWrite(client)) {
                 // During a write stall, a writing client waits before its turn begins. In the
                 // middle of the turn, it would block the readers too.
                 work.pause().holdForStall(client);
@@ -299,7 +291,7 @@ final class Turns {
             } while (continues);
             lastTurnCommands = roundCommands - earlierCommands;
             hadLongTurn |= lastTurnCommands >= LONG_TURN_COMMANDS;
-            roundTimer.ranTurn(turn.queuedNanos(), turn.takeReplies());
+
         } finally {
             if (!offload.endsWith(turn)) {
                 suspend(turn, mayHaveMore && !client.input().isDrained());
@@ -308,7 +300,11 @@ final class Turns {
     }
 
     private boolean mayContinue(Turn turn) {
-        return turn.client().isRunning() && turn.continuesIn(lane) && !isStopped && hasRoom();
+        return turn.client().isRunning()
+                && turn.continuesIn(lane)
+                && !work.clients().outputQueue().interrupts(turn.client())
+                && !isStopped
+                && hasRoom();
     }
 
     /** Runs a turn's next request. Returns false if it has none for the event loop now. */
@@ -332,7 +328,12 @@ final class Turns {
             }
             roundCommands++;
             if (dispatcher.dispatch(client, request)) {
-                countReply(turn, offload.isEmpty() && concernsOthers(client, request));
+                boolean begins =
+                        request instanceof Run run
+                                ? run.beginsTurn()
+                                : request instanceof Request.Refusal
+                                        && client.session().isAuthenticated();
+                countReply(turn, begins && offload.isEmpty());
             }
             if (client.session().isQuitting()) {
                 client.disconnect(null);
@@ -349,26 +350,12 @@ final class Turns {
      * whose data changes between rounds anyway.
      */
     private void countReply(Turn turn, boolean begins) {
-        turn.countReply();
-        if (begins
-                && open == null
-                && !lane.isFollower()
-                && turn.continuesIn(lane)
-                && !turn.client().input().turn().hasYielded()) {
+        roundTimer.countReply(turn.queuedNanos());
+        if (begins && open == null && !lane.isFollower() && turn.continuesIn(lane)) {
             open = turn;
-            readerTicks = 0;
+
             turn.client().pin(lane);
         }
-    }
-
-    /**
-     * Returns whether a request begins a turn. Requests that only set up a connection or a
-     * transaction do not.
-     */
-    private static boolean concernsOthers(Client client, Request request) {
-        return request instanceof Run run
-                ? !run.command().has(Flag.HANDSHAKE) && !run.command().has(Flag.BEGINS_TRANSACTION)
-                : request instanceof Request.Refusal && client.session().isAuthenticated();
     }
 
     /**
@@ -378,8 +365,16 @@ final class Turns {
      */
     private void suspend(Turn turn, boolean mayHaveMore) {
         Client client = turn.client();
-        if (isOpen(client) && (isStopped || !turn.continuesIn(lane))) {
-            closeTurn();
+        if (isOpen(client)) {
+            boolean continues = turn.continuesIn(lane);
+            boolean isInterrupted =
+                    work.clients().outputQueue().interrupts(client)
+                            && (continues || client.input().hasPending());
+            work.statistics().add(Counter.TOTAL_INTERRUPTED_PIPELINES, isInterrupted ? 1 : 0);
+            hadLongTurn |= isInterrupted;
+            if (isInterrupted || !continues || isStopped) {
+                closeTurn();
+            }
         }
         if (client.isWaiting() && !client.isBlocked()) {
             client.keepQueuedTime(turn.queuedNanos());

@@ -8,6 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.channel.socket.SocketChannel;
@@ -53,6 +54,7 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
     private @Nullable Receiver client;
     private @Nullable ByteBuf piece;
     private int piecesInFlight;
+    private boolean isProbing;
     private boolean closing;
     private boolean inputEnded;
     private boolean hasRead;
@@ -211,6 +213,27 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
             sent(written, bytes);
         } else {
             written.addListener(_ -> sentLater(written, bytes));
+            scheduleProbe();
+        }
+    }
+
+    /**
+     * Retries a blocked write once a second. Linux reports a socket as writable only when a third
+     * of its buffer is free, which takes a slow reader a minute. The server would take it for
+     * paused.
+     */
+    private void scheduleProbe() {
+        if (!isProbing && piecesInFlight > 0 && channel instanceof AbstractNioChannel socket) {
+            Runnable probe =
+                    () -> {
+                        isProbing = false;
+                        if (socket.isActive()) {
+                            socket.unsafe().forceFlush();
+                            scheduleProbe();
+                        }
+                    };
+            var _ = channel.eventLoop().schedule(probe, 1, TimeUnit.SECONDS);
+            isProbing = true;
         }
     }
 

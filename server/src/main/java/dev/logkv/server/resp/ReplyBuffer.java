@@ -128,6 +128,19 @@ public final class ReplyBuffer {
         overflowPosition = length + size;
     }
 
+    /**
+     * Throws {@link Postponed} if the limit from {@link #postponeAbove} rules out streaming the
+     * reply. Only a limit for {@link Reason#REPLY_MEMORY} can allow it.
+     *
+     * @param streamBytes the memory that streaming takes
+     */
+    public void checkMayStream(long streamBytes) {
+        if (allowedBytes < replyBytesMax
+                && (reason != Reason.REPLY_MEMORY || allowedBytes < streamBytes)) {
+            throw new Postponed(reason);
+        }
+    }
+
     public void stopDeferring() {
         overflowPosition = NEVER;
     }
@@ -468,7 +481,7 @@ public final class ReplyBuffer {
         if (pieces != null) {
             passOn();
         } else if (needed - replyStart > replyBytesMax || !prefersBuffering.getAsBoolean()) {
-            throw allowedBytes < replyBytesMax ? new Postponed(reason) : new Deferral();
+            throw new Deferral();
         }
     }
 

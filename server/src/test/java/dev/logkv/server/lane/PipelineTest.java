@@ -2,11 +2,7 @@ package dev.logkv.server.lane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.LogKV;
-import dev.logkv.build.ColdStore;
 import dev.logkv.build.Effort;
-import dev.logkv.server.LogKVServer;
-import dev.logkv.server.ServerOptions;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.testing.TestNode;
 import dev.logkv.testkit.RespClient;
@@ -27,7 +23,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that no other client's command runs in the middle of a short pipeline. */
+/**
+ * Tests on a node of a cluster that no other client's command runs in the middle of a short
+ * pipeline.
+ */
 @Tag("slow")
 @Timeout(120)
 class PipelineTest {
@@ -40,45 +39,10 @@ class PipelineTest {
     @RegisterExtension final TestNode node = new TestNode(3);
 
     @ParameterizedTest
-    @CsvSource({"256, 0.05", "32, 0", "32, 0.01"})
-    void pipelines_ofManyClients_areContiguous(long mebibytes, double misses) throws Exception {
-        var options = ServerOptions.builder().port(0).memoryBytes(mebibytes << 20).build();
-        try (LogKV store = LogKV.inMemory();
-                var server =
-                        LogKVServer.start(ColdStore.random(store, misses, () -> {}), options)) {
-            runRandomPipelines(server.address());
-        }
-    }
-
-    @ParameterizedTest
     @CsvSource({"0", "2"})
     void pipelines_forOneShardOfANode_areContiguous(int threads) throws Exception {
         node.restart(3, options -> options.shardThreads(threads));
         runRandomPipelines(node.server().address());
-    }
-
-    /** The replies to reads wait in snapshots, but those to writes would exhaust the memory. */
-    @ParameterizedTest
-    @CsvSource({"GET, :3, 0", "GETEX, :2, 1"})
-    void pipeline_whoseRepliesAreNotRead_yieldsOnlyForThoseOfWrites(
-            String command, String otherReply, int interruptions) throws Exception {
-        var options = ServerOptions.builder().port(0).memoryBytes(128 << 20).build();
-        try (LogKV store = LogKV.inMemory();
-                var server = LogKVServer.start(store, options);
-                var slow = new RespClient(server.address());
-                var other = new RespClient(server.address())) {
-            other.call("SET", "large", LARGE);
-            String reads = (command + " large\r\n").repeat(300);
-            write(slow, "INCR n\r\n" + reads + "INCR n\r\n");
-            assertThat(slow.read()).isEqualTo(":1");
-
-            assertThat(other.run("INCR n")).isEqualTo(otherReply);
-            assertThat(other.run("INFO stats"))
-                    .contains("total_interrupted_pipelines:" + interruptions + "\r");
-            assertThat(other.run("CLIENT LIST")).doesNotContainPattern("omem=[2-9]\\d{7}");
-            assertThat(slow.read(300)).containsOnly(LARGE);
-            assertThat(slow.read()).isIn(":2", ":3").isNotEqualTo(otherReply);
-        }
     }
 
     @ParameterizedTest
@@ -108,7 +72,7 @@ class PipelineTest {
         try (var client = new RespClient(address)) {
             client.call("SET", "{b}large", LARGE);
             for (int i = 0; i < KEYS; i++) {
-                client.call("RPUSH", "{b}l" + i, "x".repeat(3000), "y".repeat(3000), "z");
+                client.call("RPUSH", "{b}l" + i, "x".repeat(2000), "y".repeat(2000), "z");
             }
         }
         var seeds = new SplittableRandom(Effort.seed(1));
@@ -156,7 +120,7 @@ class PipelineTest {
     private static List<String> randomPipeline(SplittableRandom random) {
         var commands = new ArrayList<>(List.of(COUNT));
         int bytesMax = random.nextBoolean() ? random.nextInt(300) : (16 << 10) - 100;
-        int largeLeft = random.nextInt(4) * 8;
+        int largeLeft = random.nextInt(3); // the replies stay within 1 MiB
         for (int bytes = 0; bytes < bytesMax; ) {
             int key = random.nextInt(KEYS);
             String next =

@@ -1,0 +1,186 @@
+package dev.logkv.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.Durability;
+import dev.logkv.LogKV;
+import dev.logkv.build.ColdStore;
+import dev.logkv.server.PortlessServer;
+import dev.logkv.server.connection.Clients;
+import dev.logkv.server.lane.LocalBackend;
+import dev.logkv.server.measure.Statistics;
+import dev.logkv.server.spi.Committer;
+import dev.logkv.server.spi.Effects;
+import dev.logkv.server.storage.StoreCommitter;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A standalone server in simulated time. Each round's commit takes a millisecond, and so does each
+ * batch of disk reads. The same seed gives the same run, provided that only {@linkplain #download
+ * one client} gets large replies.
+ */
+final class SimulatedServer implements AutoCloseable {
+    private final SimulatedLoop loop = new SimulatedLoop();
+    private final LogKV store = LogKV.inMemory();
+    private final List<Peer> peers = new ArrayList<>();
+    private final PortlessServer server;
+    private @Nullable Peer downloader;
+    private int threads;
+
+    /**
+     * Counts the threads that the server creates, and refuses those for disk reads. The event loop
+     * then makes these reads itself, in a reproducible order. Their requests still park.
+     */
+    private final InheritableThreadLocal<Boolean> threadCreation =
+            new InheritableThreadLocal<>() {
+                @Override
+                protected Boolean childValue(Boolean parents) {
+                    if (StackWalker.getInstance()
+                            .walk(
+                                    frames ->
+                                            frames.anyMatch(
+                                                    frame ->
+                                                            frame.getClassName()
+                                                                    .endsWith(".Loaders")))) {
+                        throw new OutOfMemoryError("the simulation has no loader threads");
+                    }
+                    threads++;
+                    return parents;
+                }
+            };
+
+    /**
+     * Starts a server.
+     *
+     * @param missShare the share of the reads that find their data on disk
+     */
+    SimulatedServer(long memoryBytes, double missShare, SplittableRandom random) {
+        threadCreation.set(true);
+        LogKV cold =
+                ColdStore.of(
+                        store, () -> random.nextDouble() < missShare, () -> loop.delayNextTask(1));
+        var committer = new SlowCommitter(new StoreCommitter(store, Durability.BUFFERED), loop);
+        server =
+                new PortlessServer(
+                        new LocalBackend(cold, committer),
+                        loop,
+                        memoryBytes,
+                        () -> Instant.ofEpochMilli(loop.millis()));
+        server.start();
+    }
+
+    SimulatedLoop loop() {
+        return loop;
+    }
+
+    Statistics statistics() {
+        return server.node().statistics();
+    }
+
+    int threads() {
+        return threads;
+    }
+
+    List<Peer> peers() {
+        return peers;
+    }
+
+    Peer connect(long bytesPerSecond) {
+        peers.add(new Peer(loop, server::connect, bytesPerSecond));
+        return peers.getLast();
+    }
+
+    /** Connects the one client whose replies may be large enough for a thread to produce them. */
+    Peer download(long bytesPerSecond) {
+        Peer peer = connect(bytesPerSecond);
+        downloader = peer;
+        return peer;
+    }
+
+    /** Runs commands on a new connection, and returns the first line of each reply. */
+    List<String> call(String... commands) {
+        var replies = new ArrayList<String>();
+        Peer peer = connect(Peer.PROMPT);
+        peer.send(List.of(commands), replies::addAll);
+        runWhile(peer::awaitsReplies, 100);
+        peer.disconnect();
+        return replies;
+    }
+
+    void runFor(long millis) {
+        long end = loop.millis() + millis;
+        runWhile(() -> loop.millis() < end, millis + 1000);
+    }
+
+    /** Runs while a condition holds, and checks after each task that the memory is bounded. */
+    void runWhile(BooleanSupplier condition, long millisMax) {
+        Clients clients = server.node().clients();
+        for (long end = loop.millis() + millisMax; condition.getAsBoolean(); ) {
+            loop.step();
+            while (clients.hasLargeReplies()
+                    && downloader != null
+                    && downloader.awaitsReplies()
+                    && downloader.unsentBytes() == 0) {
+                loop.runForeignTask();
+            }
+            long unreadBytes = 0;
+            for (Peer peer : peers) {
+                unreadBytes += peer.isClosed() ? 0 : peer.unsentBytes();
+            }
+            if (unreadBytes > clients.limits().totalBytesMax() || loop.millis() > end) {
+                throw new AssertionError(
+                        "%,d bytes are unread at %,d ms; the deadline is %,d ms"
+                                .formatted(unreadBytes, loop.millis(), end));
+            }
+        }
+    }
+
+    /** Disconnects all clients, and checks that they have left nothing behind. */
+    void checkReleased() {
+        peers.forEach(Peer::disconnect);
+        runFor(100);
+        server.close();
+        assertThat(server.node().clients().all()).isEmpty();
+        assertThat(server.node().clients().bufferedBytes()).isZero();
+        assertThat(statistics().get(Statistics.Gauge.BLOCKED_CLIENTS)).isZero();
+        assertThat(statistics().get(Statistics.Gauge.PARKED_CLIENTS)).isZero();
+        assertThat(store.stats().snapshots()).isZero();
+    }
+
+    @Override
+    public void close() {
+        threadCreation.remove();
+        server.close();
+        loop.shutdownNow();
+        store.close();
+    }
+
+    /**
+     * Completes each commit after a millisecond, except at the start, which blocks on its commit.
+     */
+    private record SlowCommitter(Committer real, SimulatedLoop loop) implements Committer {
+        @Override
+        public long bytesMax() {
+            return real.bytesMax();
+        }
+
+        @Override
+        public boolean hasRoomFor(long bytes) {
+            return real.hasRoomFor(bytes);
+        }
+
+        @Override
+        public CompletableFuture<@Nullable Void> commit(Effects effects) {
+            CompletableFuture<@Nullable Void> stored = real.commit(effects);
+            return loop.millis() == 0
+                    ? stored
+                    : stored.thenRunAsync(() -> {}, task -> loop.after(1, task));
+        }
+    }
+}
