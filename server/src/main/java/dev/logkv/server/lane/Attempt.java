@@ -1,5 +1,6 @@
 package dev.logkv.server.lane;
 
+import dev.logkv.server.command.Call;
 import dev.logkv.server.keyspace.KeyEvent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param usedPending whether the request wrote, or may have read an uncommitted write
  */
 record Attempt(
-        Execution execution,
+        Call call,
         Outcome outcome,
         int from,
         int to,
@@ -21,15 +22,19 @@ record Attempt(
         boolean usedPending,
         long nanos) {
 
+    Execution execution() {
+        return Execution.of(call);
+    }
+
     boolean runsAgain() {
         return outcome instanceof Outcome.Again;
     }
 
     boolean wrote() {
-        return error == null && execution.hasWritten();
+        return error == null && execution().hasWritten();
     }
 
     List<KeyEvent> events() {
-        return runsAgain() ? List.of() : execution.trace().events();
+        return runsAgain() ? List.of() : execution().trace().events();
     }
 }

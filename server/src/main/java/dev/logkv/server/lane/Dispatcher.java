@@ -174,7 +174,6 @@ final class Dispatcher {
         }
         ReplyBuffer reply = outbox.replies();
         long accesses = keyspace.overlay().accesses();
-
         Retry retry = request.retry();
         long seed = retry == null ? seeds.nextLong() : retry.seed();
         // Do not park a blocked command that has just been woken (readyKey is set). While it waited
@@ -209,7 +208,7 @@ final class Dispatcher {
         }
         long nanos = (outcome instanceof Again ? timer.restart() : timer.nanos()) - startNanos;
         boolean usedPending = keyspace.overlay().accesses() != accesses;
-        return new Attempt(execution, outcome, from, reply.position(), error, usedPending, nanos);
+        return new Attempt(call, outcome, from, reply.position(), error, usedPending, nanos);
     }
 
     /**
@@ -255,6 +254,7 @@ final class Dispatcher {
      */
     private @Nullable Dependence record(Attempt attempt) {
         Execution execution = attempt.execution();
+        execution.tally().conclude(attempt.call(), attempt.nanos());
         if (attempt.error() != null) {
             statistics.addError(attempt.error());
         }

@@ -11,7 +11,6 @@ import dev.logkv.server.rank.RankView;
 import dev.logkv.server.spi.Postponed;
 import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.storage.Overlay;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -73,22 +72,9 @@ public record EarlierState(Lane writer, @Nullable LogKV store) implements Backen
                         });
     }
 
-    /**
-     * Runs an action once the large command has ended, and returns a task that cancels the action.
-     */
-    Runnable afterCommand(Runnable action) {
-        var isCancelled = new AtomicBoolean();
-        writer.whenOnLoop(
-                () ->
-                        writer.workspace()
-                                .loop()
-                                .execute(
-                                        () -> {
-                                            if (!isCancelled.get()) {
-                                                action.run();
-                                            }
-                                        }));
-        return () -> isCancelled.set(true);
+    /** Runs an action on the event loop once the large command has ended. */
+    void afterCommand(Runnable action) {
+        writer.whenOnLoop(() -> writer.workspace().loop().execute(action));
     }
 
     @Override

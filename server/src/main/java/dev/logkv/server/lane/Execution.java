@@ -53,6 +53,7 @@ public final class Execution implements ClientCaller {
     private final boolean isOffloaded;
     private final Run request;
     private final long seed;
+    private final Tally tally;
 
     /** Where the innermost running command comes from. */
     private Acl.Origin origin = Acl.Origin.REQUEST;
@@ -105,6 +106,7 @@ public final class Execution implements ClientCaller {
         this.savepoints = savepoints;
         this.client = client;
         this.request = request;
+        tally = new Tally(work);
         session = copy == null ? client.session() : copy;
         isOffloaded = copy != null;
         // Decide this now for EXEC: mayOffload inspects the session's transaction, which EXEC has
@@ -256,11 +258,11 @@ public final class Execution implements ClientCaller {
     }
 
     /**
-     * Applies an update to statistics or a log. The update is discarded if the request parks, so
-     * that the retry is not counted twice.
+     * Applies an update to statistics or a log. The update is discarded if the request is undone,
+     * so that the retry is not counted twice.
      */
     public void record(Runnable change) {
-        savepoints.record(change);
+        tally.hold(change);
     }
 
     /** Makes the client watch a key of this lane; see {@link WatchedKeys#add}. */
@@ -287,6 +289,10 @@ public final class Execution implements ClientCaller {
 
     Run request() {
         return request;
+    }
+
+    Tally tally() {
+        return tally;
     }
 
     long seed() {

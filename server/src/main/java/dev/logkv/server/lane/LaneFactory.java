@@ -92,10 +92,10 @@ public final class LaneFactory {
         var undoLog = new UndoLog(work, evictor);
         var events = new KeyEvents(work, node.tracking());
         work.keyspace().keepEventsIf(events::isObserved);
-        var tally = new Tally(node.statistics(), node.slowLog(), node.monitors());
-        var savepoints = new Savepoints(work, evictor, undoLog, node.acl(), node.tracking(), tally);
+
+        var savepoints = new Savepoints(work, evictor, undoLog, node.acl(), node.tracking());
         var dispatcher = new Dispatcher(work, savepoints, events, node.acl());
-        var offload = new Offload(work, dispatcher, tally);
+        var offload = new Offload(work, dispatcher);
         var timer = new RoundTimer(node.statistics());
         var turns = new Turns(work, dispatcher, offload, timer);
         var chores = new Chores(chores(work, evictor), work, dispatcher);
@@ -150,6 +150,7 @@ public final class LaneFactory {
                 node.pause(),
                 node.ticker(),
                 node.monitors(),
+                node.slowLog(),
                 threads,
                 parking,
                 memory);

@@ -47,7 +47,6 @@ final class Offload {
     private final Workspace work;
     private final Keyspace keyspace;
     private final Dispatcher dispatcher;
-    private final Tally tally;
     private final long shareBytes;
     private final ArrayDeque<Part> parts = new ArrayDeque<>();
 
@@ -64,10 +63,9 @@ final class Offload {
     /** Disconnects the client for which the thread has failed outside a handler; otherwise null. */
     private @Nullable Runnable onFailure;
 
-    Offload(Workspace work, Dispatcher dispatcher, Tally tally) {
+    Offload(Workspace work, Dispatcher dispatcher) {
         this.work = work;
         this.dispatcher = dispatcher;
-        this.tally = tally;
         keyspace = work.keyspace();
         shareBytes = work.backend().offloadBytesMax(work.clients().limits());
     }
@@ -144,7 +142,7 @@ final class Offload {
         }
         dispatcher.updateExpiry();
         keyspace.overlay().budget().postponeAbove(shareBytes);
-        tally.beginOffload();
+
         messageBytes = work.outbox().bytes() - work.outbox().replies().position();
         try {
             // Other clients may read a snapshot during the offload only if no turn has
@@ -178,7 +176,7 @@ final class Offload {
      */
     List<Turn> end() {
         keyspace.overlay().budget().postponeAbove(Long.MAX_VALUE);
-        tally.endOffload();
+
         if (onFailure != null) {
             onFailure.run();
         }

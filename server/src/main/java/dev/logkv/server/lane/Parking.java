@@ -140,10 +140,8 @@ final class Parking {
 
     /** Makes a client wait until the large command that it has overtaken has ended. */
     void awaitWriter(EarlierState earlier, Client client) {
-        park(
-                client,
-                new Waiting(
-                        Reason.LARGE_COMMAND, READ_BYTES, earlier.afterCommand(client::resume)));
+        park(client, new Waiting(Reason.LARGE_COMMAND, READ_BYTES, () -> {}));
+        earlier.afterCommand(client::resume); // harmless if the client has ended
     }
 
     /**

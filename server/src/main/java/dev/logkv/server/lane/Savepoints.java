@@ -1,5 +1,7 @@
 package dev.logkv.server.lane;
 
+import static dev.logkv.server.measure.Statistics.CommandCounter.FAILED_CALLS;
+
 import dev.logkv.CacheMiss;
 import dev.logkv.CacheOnly;
 import dev.logkv.server.command.Call;
@@ -9,7 +11,7 @@ import dev.logkv.server.command.Scope;
 import dev.logkv.server.connection.ClientSession;
 import dev.logkv.server.keyspace.CommandTrace;
 import dev.logkv.server.keyspace.Keyspace;
-import dev.logkv.server.measure.Statistics.CommandCounter;
+import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.node.Acl;
 import dev.logkv.server.node.Tracking;
 import dev.logkv.server.rank.Division;
@@ -18,7 +20,6 @@ import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.spi.Postponed;
 import dev.logkv.server.spi.Postponed.Reason;
 import dev.logkv.server.storage.Overlay;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,16 +41,13 @@ final class Savepoints {
     private final Acl acl;
     private final Tracking tracking;
     private final CommandTimer timer;
-    private final Tally tally;
-    private final Executor recorder = this::record;
 
     Savepoints(
             Workspace work,
             @Nullable Evictor evictor,
             UndoLog undoLog,
             Acl acl,
-            Tracking tracking,
-            Tally tally) {
+            Tracking tracking) {
         this.work = work;
         keyspace = work.keyspace();
         timer = work.timer();
@@ -58,7 +56,6 @@ final class Savepoints {
         this.undoLog = undoLog;
         this.acl = acl;
         this.tracking = tracking;
-        this.tally = tally;
     }
 
     /**
@@ -69,7 +66,7 @@ final class Savepoints {
      */
     @Nullable Postponed invoke(Execution execution, Call call) {
         long seed = execution.nextSeed();
-        tally.begin(call);
+        execution.tally().begin(call);
         boolean isRepeatable = call.command().isRepeatable();
         if (!isRepeatable) {
             forbidParking(execution);
@@ -81,10 +78,7 @@ final class Savepoints {
                         : attempt(execution, call, seed, false);
         if (undone != null && Parking.parksFor(undone.reason()) && !execution.mayPark()) {
             work.statistics().addInlineRead();
-            undone = attemptInline(execution, call, seed, false);
-        }
-        if (undone != null) {
-            tally.discard();
+            return attemptInline(execution, call, seed, false);
         }
         return undone;
     }
@@ -104,7 +98,7 @@ final class Savepoints {
         try {
             if (!execution.isOffloaded() || !mayOffload(execution.session(), command, request)) {
                 execution.requireLoop();
-                acl.authorize(execution.client(), command, request, origin, recorder);
+                acl.authorize(execution.client(), command, request, origin, execution::record);
             }
             // Spill the transaction's writes before a script starts, because commands inside the
             // script can spill only the script's own writes.
@@ -113,32 +107,23 @@ final class Savepoints {
                     && keyspace.mayRaiseLayout()) {
                 undone = beginSpill(execution);
             }
-            if (undone == null) {
-                undone =
-                        invoke(
-                                execution,
-                                new Call(command, request, execution, keyspace, reply, null));
-            }
+            var call = new Call(command, request, execution, keyspace, reply, null);
+            undone = undone != null ? undone : invoke(execution, call);
         } catch (CommandException e) {
             if (e.abortsTransaction()) {
                 throw e;
             }
             reply.truncate(from);
             reply.error(e.reply());
-            tally.hold(() -> work.statistics().addError(e.reply()));
+            execution.record(() -> work.statistics().addError(e.reply()));
         }
         if (undone != null) {
             throw undone;
         }
-        if (tally.isFull()) {
+        if (execution.tally().isFull()) {
             execution.requireLoop();
             forbidParking(execution);
         }
-    }
-
-    /** Implements {@link Execution#record}. */
-    void record(Runnable record) {
-        tally.hold(record);
     }
 
     /**
@@ -176,7 +161,6 @@ final class Savepoints {
         var trace = new CommandTrace(seed, command.has(Flag.READONLY), marksUses);
         int undoCount = execution.undoCount();
         int from = call.reply().position();
-
         long writes = overlay.writes();
         long bytes = overlay.bytes();
         long startNanos = timer.nanos();
@@ -189,7 +173,6 @@ final class Savepoints {
             } else if (maySpill) {
                 overlay.allowSpill(command.has(Flag.GROWS));
             }
-
             reads.run(execution, call, seed);
             if (execution.session().tracker() != null) {
                 tracking.afterCommand(
@@ -215,10 +198,8 @@ final class Savepoints {
                             yield new Postponed(Reason.DISK, miss);
                         }
                         default -> {
-                            tally.hold(
-                                    () ->
-                                            work.statistics()
-                                                    .add(command, CommandCounter.FAILED_CALLS, 1));
+                            Statistics statistics = work.statistics();
+                            execution.record(() -> statistics.add(command, FAILED_CALLS, 1));
                             trace.events().clear();
                             count(execution, call, trace, startNanos);
                             throw work.failures().ofCommand(e);
@@ -267,19 +248,18 @@ final class Savepoints {
 
     /** Records a command that has ended, with a reply or an error. */
     private void count(Execution execution, Call call, CommandTrace trace, long startNanos) {
-        long elapsedNanos = timer.restart() - startNanos;
+        long endNanos = timer.restart();
         if (execution.isNested()) {
             keyspace.trace().add(trace);
-            tally.hold(call, elapsedNanos);
+            execution.tally().hold(call, endNanos - startNanos);
         } else {
             execution.setTrace(trace);
-            tally.record(call, elapsedNanos);
         }
     }
 
     private void forbidParking(Execution execution) {
         execution.forbidParking();
-        tally.release();
+        execution.tally().release();
         // Forbid postponing too: a retry would count the statistics just released a second time.
         if (execution.isNested()) {
             work.outbox().replies().stopPostponing();

@@ -11,6 +11,7 @@ import dev.logkv.server.measure.WallClock;
 import dev.logkv.server.node.Failures;
 import dev.logkv.server.node.Monitors;
 import dev.logkv.server.node.Pause;
+import dev.logkv.server.node.SlowLog;
 import dev.logkv.server.node.Ticker;
 import dev.logkv.server.rank.RankIndex;
 import java.util.concurrent.ScheduledExecutorService;
@@ -48,6 +49,7 @@ record Workspace(
         Pause pause,
         Ticker ticker,
         Monitors monitors,
+        SlowLog slowLog,
         ShardThreads threads,
         Parking parking,
         CommitMemory memory) {
