@@ -1,6 +1,5 @@
 package dev.logkv.server.connection;
 
-import dev.logkv.server.acl.User;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.connection.ClientState.Plain;
 import dev.logkv.server.connection.ClientState.Reason;
@@ -9,7 +8,6 @@ import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.resp.ReplyBuffer;
 import java.util.BitSet;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,23 +55,23 @@ public final class Client implements Transport.Receiver {
 
     private long activeMillis;
 
-    /** The shards that this client has written to; null until its first write. */
-    private @Nullable BitSet writtenShards;
+    /** The shards that this client has written to. */
+    private final BitSet writtenShards = new BitSet(0);
 
     /** When the request that now waits for the disk was first queued; 0 if no request waits. */
     private long parkedSinceNanos;
 
-    Client(long id, Transport transport, @Nullable User user, Clients clients, Intake intake) {
+    Client(long id, Transport transport, ClientSession session, Clients clients, Intake intake) {
         this.id = id;
         this.transport = transport;
+        this.session = session;
         this.clients = clients;
         this.intake = intake;
-        session = new ClientSession(user);
         input = new ClientInput(transport, clients.bulkBytesMax());
-        output = new ClientOutput(transport);
+        output = new ClientOutput(transport, clients.outputQueue());
         connectedMillis = clients.millis();
         activeMillis = connectedMillis;
-        branch = null;
+        branch = transport instanceof Branch part ? part : null;
     }
 
     /**
@@ -81,16 +79,7 @@ public final class Client implements Transport.Receiver {
      * original client is registered with {@link Clients}, and subject to its limits.
      */
     Client(Client original, Branch branch) {
-        this.branch = branch;
-        id = original.id;
-        transport = branch;
-        clients = original.clients;
-        intake = original.intake;
-        session = original.session.copy();
-        input = new ClientInput(branch, clients.bulkBytesMax());
-        output = new ClientOutput(branch);
-        connectedMillis = original.connectedMillis;
-        activeMillis = original.activeMillis;
+        this(original.id, branch, original.session.copy(), original.clients, original.intake);
     }
 
     /** Returns the client that sent a command. */
@@ -165,22 +154,15 @@ public final class Client implements Transport.Receiver {
 
     /** Records for {@code WAIT} that this client has changed a shard. */
     public void markWritten(int shard) {
-        if (branch != null) {
-            branch.fanout().client().markWritten(shard);
-            return;
-        }
-        if (writtenShards == null) {
-            writtenShards = new BitSet();
-        }
-        writtenShards.set(shard);
+        (branch == null ? this : branch.fanout().client()).writtenShards.set(shard);
     }
 
     public boolean hasWritten() {
-        return writtenShards != null;
+        return !writtenShards.isEmpty();
     }
 
     public boolean hasWritten(int shard) {
-        return writtenShards != null && writtenShards.get(shard);
+        return writtenShards.get(shard);
     }
 
     /** Returns when this client connected, in epoch milliseconds. */
@@ -383,15 +365,8 @@ public final class Client implements Transport.Receiver {
      * wait for keys and its open turn. That holds between rounds, unless a job is queued for it.
      */
     public boolean hasExpectedPins() {
-        return hasEnded()
-                || pins
-                        == Stream.of(
-                                        isQueued(),
-                                        output.outbox() != null,
-                                        waitsFor(Reason.KEYS),
-                                        isMidTurn())
-                                .filter(holds -> holds)
-                                .count();
+        int expected = (isQueued() ? 1 : 0) + (output.outbox() != null ? 1 : 0);
+        return hasEnded() || pins == expected + (waitsFor(Reason.KEYS) || isMidTurn() ? 1 : 0);
     }
 
     boolean hasOwner() {

@@ -191,9 +191,7 @@ public final class ClientInput {
 
     /** Returns whether the held request waits for a shard thread. */
     public boolean awaitsThread() {
-        return pending != null
-                && pending.request() instanceof Run run
-                && run.place() == Retry.Place.THREAD;
+        return pendingRun() instanceof Run run && run.place() == Retry.Place.THREAD;
     }
 
     /** Removes and returns the held request, if there is one. */
@@ -258,11 +256,6 @@ public final class ClientInput {
 
     void setBulkBytesMax(int bytes) {
         parser.setBulkBytesMax(bytes);
-    }
-
-    /** Returns the size of all input so far. */
-    long receivedBytes() {
-        return turn.received();
     }
 
     /** See {@link RequestParser#announcedBytes}. */

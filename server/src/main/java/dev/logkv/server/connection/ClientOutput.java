@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientOutput {
     private final Transport transport;
+    private final OutputQueue queue;
     private @Nullable Outbox outbox;
-    private long unreadBytes;
+    private long unsentBytes;
     private long writtenBytes;
     private long sentBytes;
 
@@ -23,9 +24,6 @@ public final class ClientOutput {
     /** The size of the replies of the client's current turn, or else of its last turn. */
     private long turnBytes;
 
-    /** The unread output that the {@link OutputQueue} has counted. */
-    private long countedBytes;
-
     /** The last tick at which the client took output, or had none. */
     private long progressTick;
 
@@ -33,7 +31,8 @@ public final class ClientOutput {
     private boolean needsFlush;
     private boolean sendsResp3;
 
-    ClientOutput(Transport transport) {
+    ClientOutput(Transport transport, OutputQueue queue) {
+        this.queue = queue;
         this.transport = transport;
     }
 
@@ -46,7 +45,7 @@ public final class ClientOutput {
 
     /** Returns the memory of the committed output that has not been sent yet. */
     public long unreadBytes() {
-        return unreadBytes + heldBytes;
+        return unsentBytes + heldBytes;
     }
 
     /** Returns the size of all output that the transport has been given. */
@@ -56,10 +55,10 @@ public final class ClientOutput {
 
     /** Returns the size of the output that the transport has, and has not sent. */
     long unsentBytes() {
-        return unreadBytes;
+        return unsentBytes;
     }
 
-    /** Returns the size of all output that the transport has sent or discarded. */
+    /** Returns the size of all output that the transport has sent. */
     long sentBytes() {
         return sentBytes;
     }
@@ -69,7 +68,7 @@ public final class ClientOutput {
      * no large reply is pending.
      */
     public boolean hasSent(long bytes) {
-        return largeReplies.isEmpty() && writtenBytes - unreadBytes >= bytes;
+        return largeReplies.isEmpty() && writtenBytes - unsentBytes >= bytes;
     }
 
     long turnBytes() {
@@ -82,14 +81,6 @@ public final class ClientOutput {
 
     void countReply(long bytes, boolean isMidTurn) {
         turnBytes = bytes + (isMidTurn ? turnBytes : 0);
-    }
-
-    /** Returns the unread output at the previous call, which must follow every change. */
-    long recount(long tick) {
-        long before = countedBytes;
-        countedBytes = unreadBytes();
-        progressTick = before == 0 || countedBytes < before ? tick : progressTick;
-        return before;
     }
 
     void setOutbox(@Nullable Outbox outbox) {
@@ -115,7 +106,7 @@ public final class ClientOutput {
         if (largeReplies.isEmpty()) {
             pass(bytes, from, count);
         } else {
-            heldBytes += count;
+            hold(count);
             largeReplies.getLast().following().write(bytes, from, count);
         }
     }
@@ -125,7 +116,7 @@ public final class ClientOutput {
     }
 
     void hold(long bytes) {
-        heldBytes += bytes;
+        count(0, bytes);
     }
 
     /** Sends a piece of the first large reply. */
@@ -143,7 +134,7 @@ public final class ClientOutput {
      */
     void endLargeReply(long bytes) {
         byte[] following = largeReplies.remove().following().toByteArray();
-        heldBytes -= bytes + following.length;
+        hold(-bytes - following.length);
         pass(following, 0, following.length);
         if (isClosing && largeReplies.isEmpty()) {
             transport.close();
@@ -152,14 +143,23 @@ public final class ClientOutput {
         }
     }
 
+    /** Changes the unread output, and the totals of the {@link OutputQueue} with it. */
+    private void count(long moreUnsent, long moreHeld) {
+        long before = unreadBytes();
+        progressTick = unsentBytes == 0 || moreUnsent < 0 ? queue.ticks() : progressTick;
+        unsentBytes += moreUnsent;
+        heldBytes += moreHeld;
+        queue.count(before, unreadBytes());
+    }
+
     private void pass(byte[] bytes, int from, int count) {
-        unreadBytes += count;
+        count(count, 0);
         transport.write(bytes, from, count);
     }
 
     private void resumeLargeReply() {
         if (!largeReplies.isEmpty()) {
-            largeReplies.element().resume(unreadBytes);
+            largeReplies.element().resume(unsentBytes);
         }
     }
 
@@ -177,7 +177,7 @@ public final class ClientOutput {
 
     /** Subtracts sent bytes from the unread output, unless {@link #discard} has released them. */
     void sent(long bytes) {
-        unreadBytes -= Math.min(bytes, unreadBytes);
+        count(-Math.min(bytes, unsentBytes), 0);
         sentBytes += bytes;
         resumeLargeReply();
     }
@@ -197,7 +197,6 @@ public final class ClientOutput {
         isClosing = true;
         largeReplies.forEach(LargeReply::cancel);
         largeReplies.clear();
-        heldBytes = 0;
-        sent(unreadBytes);
+        count(-unsentBytes, -heldBytes);
     }
 }

@@ -87,7 +87,7 @@ public final class Clients {
      */
     public Client connect(Transport transport, @Nullable User user, Intake intake) {
         var _ = clock.read(System.nanoTime());
-        var client = new Client(++lastId, transport, user, this, intake);
+        var client = new Client(++lastId, transport, new ClientSession(user), this, intake);
         if (refusesNew || (byId.size() >= countMax && !transport.isInProcess())) {
             byte[] error =
                     Outbox.encodeError(
@@ -165,14 +165,13 @@ public final class Clients {
     }
 
     /**
-     * Closes all connections, and resets the memory counters, which an {@code OutOfMemoryError} may
-     * have left wrong.
+     * Closes all connections, and resets the counters of their input, which an {@code
+     * OutOfMemoryError} may have left wrong.
      */
     public void killAll() {
         all().forEach(this::kill);
         inputQueue.reset();
         inputBytes = 0;
-        outputQueue.reset();
     }
 
     /** Returns the limit for connections. Any thread may call this. */
@@ -249,13 +248,8 @@ public final class Clients {
         outputQueue.tick();
         long now = receiving.isEmpty() ? 0 : clock.read(System.nanoTime());
         for (Client client : List.copyOf(receiving)) {
-            if (client.output()
-                    .largeReplies()
-                    .element()
-                    .isStalled(now, client.output().sentBytes())) {
-                evict(
-                        client,
-                        "it reads less than 1 MiB a minute, and its large reply holds a snapshot");
+            if (client.output().largeReplies().element().isStalled(client.output(), now)) {
+                evict(client, "it reads less than 1 MiB a minute of a large reply");
             }
         }
     }
@@ -350,7 +344,6 @@ public final class Clients {
         }
         if (!client.output().isClosing() && makeRoom(client, count)) {
             client.output().write(bytes, from, count);
-            outputQueue.count(client.output());
         }
     }
 
@@ -365,7 +358,6 @@ public final class Clients {
         } else if (!client.output().isClosing() && makeRoom(client, bytes)) {
             client.output().hold(bytes);
             client.output().largeReplies().add(reply);
-            outputQueue.count(client.output());
             startLargeReply(client);
         } else {
             reply.cancel();
@@ -376,20 +368,13 @@ public final class Clients {
     void holdOutput(Client client, long bytes) {
         if (makeRoom(client, bytes)) {
             client.output().hold(bytes);
-            outputQueue.count(client.output());
         }
-    }
-
-    void writePiece(Client client, byte[] piece) {
-        client.output().writePiece(piece);
-        outputQueue.count(client.output());
     }
 
     void endLargeReply(Client client, long heldBytes) {
         receiving.remove(client);
         boolean isLast = client.output().largeReplies().size() == 1;
         client.output().endLargeReply(heldBytes - (isLast ? 0 : LargeReply.BUFFER_BYTES));
-        outputQueue.count(client.output());
         startLargeReply(client);
         client.wake();
     }
@@ -461,7 +446,6 @@ public final class Clients {
 
     void sent(Client client, long bytes) {
         client.output().sent(bytes);
-        outputQueue.count(client.output());
         statistics.add(Counter.TOTAL_NET_OUTPUT_BYTES, bytes);
         outputQueue.resume();
     }
@@ -477,7 +461,6 @@ public final class Clients {
     void discardOutput(Client client) {
         receiving.remove(client);
         client.output().discard();
-        outputQueue.count(client.output());
     }
 
     /** Returns the last clock reading, in epoch milliseconds. */

@@ -61,7 +61,7 @@ final class InputQueue {
 
         Place(Client client) {
             requestNumber = client.session().requestNumber();
-            checkedBytes = client.input().receivedBytes();
+            checkedBytes = client.input().turn().received();
         }
     }
 
@@ -98,7 +98,7 @@ final class InputQueue {
         Place place = places.get(client);
         if (place == null) {
             if (!client.hasLargeInput()
-                    || client.input().receivedBytes() - stalled.getOrDefault(client, 0L)
+                    || client.input().turn().received() - stalled.getOrDefault(client, 0L)
                             < Clients.SMALL_BYTES) {
                 return true;
             }
@@ -163,7 +163,7 @@ final class InputQueue {
         for (Map.Entry<Client, Place> entry : List.copyOf(places.entrySet())) {
             Client client = entry.getKey();
             Place place = entry.getValue();
-            long received = client.input().receivedBytes();
+            long received = client.input().turn().received();
             if (place.waits
                     || client.awaitsServer()
                     || received - place.checkedBytes >= Clients.SMALL_BYTES) {

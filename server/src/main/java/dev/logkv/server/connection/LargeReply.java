@@ -125,9 +125,9 @@ public final class LargeReply {
     }
 
     /** Returns whether the client has read too little for too long. Call it regularly. */
-    boolean isStalled(long millis, long sentBytes) {
-        if (waitingPieces == 0 || sentBytes - checkedBytes >= PROGRESS_BYTES_MIN) {
-            checkedBytes = sentBytes;
+    boolean isStalled(ClientOutput output, long millis) {
+        if (waitingPieces == 0 || output.sentBytes() - checkedBytes >= PROGRESS_BYTES_MIN) {
+            checkedBytes = output.sentBytes();
             checkedMillis = millis;
         }
         return millis - checkedMillis > TIMEOUT_MILLIS;
@@ -213,7 +213,7 @@ public final class LargeReply {
                     () -> {
                         waitingPieces++;
 
-                        clients.writePiece(client, full);
+                        client.output().writePiece(full);
                     });
         }
 

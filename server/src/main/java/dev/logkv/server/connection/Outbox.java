@@ -117,11 +117,6 @@ public final class Outbox {
         this.ordersSubscriptions = ordersSubscriptions;
     }
 
-    /** Starts a reply to a client, and returns its position in {@link #replies}. */
-    private int begin(Client client) {
-        return replies.begin(client.session().isResp3());
-    }
-
     public ReplyBuffer replies() {
         return replies;
     }
@@ -129,13 +124,6 @@ public final class Outbox {
     /** Sets the dependence of output queued from now on; null if it is valid without the commit. */
     public void setDependence(@Nullable Dependence dependence) {
         this.dependence = dependence;
-    }
-
-    /** Replaces what has been written after a position with an error. */
-    private void replaceWithError(int from, String error) {
-        replies.truncate(from);
-        replies.error(error);
-        statistics.addError(error);
     }
 
     /** Queues a command's reply, which is the given range of {@link #replies}. */
@@ -205,7 +193,7 @@ public final class Outbox {
     }
 
     public void reply(Client client, Consumer<ReplyBuffer> writer, @Nullable Dependence basis) {
-        int from = begin(client);
+        int from = replies.begin(client.session().isResp3());
         writer.accept(replies);
         add(client, from, replies.position(), client.session().isMuted(), basis);
     }
@@ -213,7 +201,8 @@ public final class Outbox {
     /** Queues an error that no command produced. */
     public void error(Client client, String error) {
         if (!closesInstead(client, error)) {
-            reply(client, reply -> replaceWithError(reply.position(), error));
+            statistics.addError(error);
+            reply(client, reply -> reply.error(error));
             return;
         }
         // Send an error only to a client that has never used this node as the leader. Many client

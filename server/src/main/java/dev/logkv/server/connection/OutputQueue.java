@@ -29,6 +29,14 @@ public final class OutputQueue {
     private static final int TIMEOUT_TICKS = 50;
     private static final int LONG_TIMEOUT_TICKS = 600;
 
+    /**
+     * The order in which clients are closed: the largest first, and those with {@code CLIENT
+     * NO-EVICT} last.
+     */
+    private static final Comparator<Client> EVICTION_ORDER =
+            Comparator.comparing((Client client) -> client.session().isNoEvict())
+                    .thenComparingLong(client -> -client.output().unreadBytes());
+
     private final Clients clients;
     private final Limits limits;
 
@@ -81,16 +89,16 @@ public final class OutputQueue {
             bytes = Math.max(bytes, contiguous - turnBytes);
         } else if (bytes < contiguous
                 && request.beginsTurn()
-                && client.input().turn().bytesLeft() > 0
-                // A client whose last turn had small replies may use the room for the largest
-                // reply.
-                && (turnBytes > Clients.SMALL_BYTES || freeBytes() < 2 * contiguous)) {
-            return 0;
+                && client.input().turn().bytesLeft() > 0) {
+            // After a turn with small replies, a client may use the room for the largest reply.
+            if (turnBytes > Clients.SMALL_BYTES || freeBytes() < 2 * contiguous) {
+                return 0;
+            }
         }
-        return request.runs(
-                        client.session(), each -> !each.usesOnlyItsCall() && !each.isShardLocal())
-                ? Long.MAX_VALUE
-                : Math.max(bytes, Clients.SMALL_BYTES);
+        boolean isFinal =
+                request.runs(
+                        client.session(), each -> !each.usesOnlyItsCall() && !each.isShardLocal());
+        return isFinal ? Long.MAX_VALUE : Math.max(bytes, Clients.SMALL_BYTES);
     }
 
     /** Returns whether a client's turn must end here, because of the size of its replies. */
@@ -111,18 +119,14 @@ public final class OutputQueue {
         return unreadBytes;
     }
 
-    /** Updates the totals after a change of a client's unread output. */
-    void count(ClientOutput output) {
-        long before = output.recount(ticks);
-        unreadBytes += output.unreadBytes() - before;
-        excessBytes +=
-                Math.max(output.unreadBytes(), ordinaryBytes) - Math.max(before, ordinaryBytes);
+    long ticks() {
+        return ticks;
     }
 
-    /** Resets the totals. All clients must have been closed. */
-    void reset() {
-        unreadBytes = 0;
-        excessBytes = 0;
+    /** Updates the totals after a change of a client's unread output. */
+    void count(long before, long after) {
+        unreadBytes += after - before;
+        excessBytes += Math.max(after, ordinaryBytes) - Math.max(before, ordinaryBytes);
     }
 
     /** Counts replies that await a commit. The size is negative once they are sent or dropped. */
@@ -186,20 +190,13 @@ public final class OutputQueue {
     }
 
     /**
-     * Closes overdue clients until there is room for the largest reply, the largest first and those
-     * with {@code CLIENT NO-EVICT} last. Closes none if all of them together hold too little.
+     * Closes overdue clients until there is room for the largest reply. Closes none if all of them
+     * together hold too little.
      */
     private void closeOverdue() {
         long scarceBytes = limits.totalBytesMax() - limits.commandBytesMax();
         List<Client> overdue =
-                clients.all().stream()
-                        .filter(this::isOverdue)
-                        .sorted(
-                                Comparator.comparing(
-                                                (Client client) -> client.session().isNoEvict())
-                                        .thenComparingLong(
-                                                client -> -client.output().unreadBytes()))
-                        .toList();
+                clients.all().stream().filter(this::isOverdue).sorted(EVICTION_ORDER).toList();
         long heldBytes = overdue.stream().mapToLong(client -> client.output().unreadBytes()).sum();
         if (unreadBytes <= scarceBytes || unreadBytes - heldBytes > scarceBytes) {
             return;
@@ -220,10 +217,8 @@ public final class OutputQueue {
      */
     private boolean isOverdue(Client client) {
         long bytes = client.output().unreadBytes();
-        return isPaused(client)
-                || (bytes > 0
-                        && ticks - movedTick
-                                > (bytes > ordinaryBytes ? TIMEOUT_TICKS : LONG_TIMEOUT_TICKS));
+        long timeout = bytes > ordinaryBytes ? TIMEOUT_TICKS : LONG_TIMEOUT_TICKS;
+        return isPaused(client) || (bytes > 0 && ticks - movedTick > timeout);
     }
 
     private boolean isPaused(Client client) {

@@ -1,7 +1,6 @@
 package dev.logkv.server.connection;
 
 import java.util.ArrayDeque;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Divides a client's input into <i>turns</i>: runs of requests that no other client interrupts.
@@ -30,30 +29,18 @@ public final class TurnBounds {
 
     private long end;
 
-    // Requests that begin before refusedTo are refused with this error.
-    private @Nullable String refusal;
-    private long refusedTo;
-
     /** Returns the size of the turn's requests that have not been taken yet; 0 or less if none. */
     public long bytesLeft() {
         return end - takenTo;
     }
 
-    /** Sets an error for all requests that have arrived, so that no part of a pipeline runs. */
-    public void refuseReceived(String error) {
-        refusal = error;
-        refusedTo = received;
+    /** Returns the position at which the most recently taken request begins. */
+    public long takenFrom() {
+        return takenFrom;
     }
 
-    /**
-     * Returns the error from {@link #refuseReceived} if it applies to the most recently taken
-     * request; otherwise null.
-     */
-    public @Nullable String refusal() {
-        return takenFrom < refusedTo ? refusal : null;
-    }
-
-    long received() {
+    /** Returns the size of all input so far. */
+    public long received() {
         return received;
     }
 

@@ -43,6 +43,7 @@ public final class Admission implements Intake {
     private final Failures failures;
     private final Lanes lanes;
     private final @Nullable Router router;
+    private final BusyRefusals refusals = new BusyRefusals();
     private final boolean hasScripts;
     private final long transactionBytesMax;
 
@@ -146,7 +147,7 @@ public final class Admission implements Intake {
         String busy = lanes.busyError();
         Gather gather = run.gather();
         if (busy != null && gather != null) {
-            client.input().turn().refuseReceived(busy);
+            refusals.refuseReceived(client, busy);
             // Report the error through the multi-shard request's Gather, whose reply says whether
             // some shards were already changed.
             gather.fail(busy);
@@ -230,9 +231,9 @@ public final class Admission implements Intake {
             return;
         }
         if (busy != null) {
-            client.input().turn().refuseReceived(busy);
+            refusals.refuseReceived(client, busy);
         }
-        String error = busy != null ? busy : client.input().turn().refusal();
+        String error = busy != null ? busy : refusals.errorFor(client);
         if (error != null) {
             throw new CommandException(error);
         }
