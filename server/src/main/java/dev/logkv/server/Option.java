@@ -49,7 +49,6 @@ final class Option<T> {
     static final int PORT_MAX = 65_535;
 
     private static final List<Option<?>> ALL = new ArrayList<>();
-    private static final int CORES = Runtime.getRuntime().availableProcessors();
     private static final NodeSettings.Policy POLICY = NodeSettings.Policy.DEFAULT;
 
     // Ports. A node of a cluster has other defaults for its address and port.
@@ -79,8 +78,7 @@ final class Option<T> {
     static final Option<Integer> CLIENTS_MAX =
             integer("clientsMax", 1, Integer.MAX_VALUE).orElse(16_384);
     static final Option<Integer> IO_THREADS =
-            integer("ioThreads", 1, SocketThreads.COUNT_MAX)
-                    .orElse(SocketThreads.defaultCount(CORES));
+            integer("ioThreads", 1, SocketThreads.COUNT_MAX).orElse(1);
     static final Option<Integer> SHARD_THREADS =
             integer("shardThreads", 0, ShardThreads.COUNT_MAX).orElse(0);
     static final Option<Long> MEMORY_BYTES =

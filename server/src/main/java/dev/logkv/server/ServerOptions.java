@@ -274,8 +274,7 @@ public final class ServerOptions {
 
         /**
          * Sets the number of threads for the clients' sockets and TLS, at most 128. As in Redis, it
-         * includes the thread that runs the commands, so 1 means no I/O threads. The default is 1
-         * on up to four cores, and otherwise half the number of cores, but at most 8.
+         * includes the thread that runs the commands, so 1 means no I/O threads. The default is 1.
          */
         public Builder ioThreads(int threads) {
             return set(Option.IO_THREADS, threads);

@@ -87,7 +87,7 @@ enum ServeOption {
             "Maximum number of connections. Default: 16384, or what the limit on open files allows."),
     IO_THREADS(
             integer("N").sets(() -> ServerOptions.Builder::ioThreads),
-            "Threads for sockets and TLS, including the one that runs commands, as in Redis. Default: 1 up to four cores, otherwise half the cores, at most 8."),
+            "Threads for sockets and TLS, including the one that runs commands, as in Redis. Default: 1."),
     SHARD_THREADS(
             integer("N").sets(() -> ServerOptions.Builder::shardThreads),
             "Threads that run the commands of a node's shards in parallel, which helps with slow scripts and commands. Default: 0, for none."),

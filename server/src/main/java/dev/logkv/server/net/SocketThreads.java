@@ -20,18 +20,6 @@ public final class SocketThreads {
     /** Redis's limit for {@code io-threads}. */
     public static final int COUNT_MAX = 128;
 
-    /**
-     * With at most this many cores, the default is no I/O threads, because passing data between
-     * threads is assumed to cost more than it saves.
-     */
-    private static final int FEW_CORES = 4;
-
-    /**
-     * The highest default thread count. More I/O threads would help little, because commands run on
-     * one thread.
-     */
-    private static final int DEFAULT_COUNT_MAX = 8;
-
     private final EventLoop server;
     private final EventLoopGroup group;
     private final Map<EventLoop, IoThread> ioThreads = new HashMap<>();
@@ -56,14 +44,6 @@ public final class SocketThreads {
                 ioThreads.put(loop, new IoThread(loop, server));
             }
         }
-    }
-
-    /**
-     * Returns the default thread count for a number of cores. Half of the cores remain for
-     * compactions and the JVM.
-     */
-    public static int defaultCount(int cores) {
-        return cores <= FEW_CORES ? 1 : Math.min(cores / 2, DEFAULT_COUNT_MAX);
     }
 
     /**

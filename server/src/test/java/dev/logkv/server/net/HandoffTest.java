@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -93,11 +92,5 @@ class HandoffTest {
 
         assertThat(chosen.subList(0, few)).containsOnly(chosen.getFirst());
         assertThat(chosen).filteredOn(chosen.getFirst()::equals).hasSize(few + 1);
-    }
-
-    @Test
-    void defaultCount_hasNoIoThreadsUpToFourCores() {
-        assertThat(IntStream.of(1, 4, 5, 8, 16, 64).map(SocketThreads::defaultCount))
-                .containsExactly(1, 1, 2, 4, 8, 8);
     }
 }
