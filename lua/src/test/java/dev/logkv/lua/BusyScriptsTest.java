@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests scripts that run for longer than {@code busy-reply-threshold}. */
@@ -102,6 +103,40 @@ class BusyScriptsTest {
         assertThat(late.run("INCR n")).isEqualTo("+QUEUED");
         assertThat(late.run("EXEC")).startsWith("-EXECABORT");
         server.expect("GET n", "nil");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PING, 0, [:1]", "SET k new, 0, *nil", "PING, 60001, *nil"})
+    void watch_duringABusyScript_seesLaterChangesAndExpiry(
+            String other, long millis, String result) {
+        server.run("SET k old EX 60");
+        RespClient runner = start(server.connect(), "EVAL", RUNAWAY, 0);
+        RespClient watcher = server.connect();
+        assertThat(watcher.run("WATCH k")).isEqualTo("+OK");
+        server.expect("SCRIPT KILL", "+OK");
+        runner.read();
+
+        server.run(other);
+        List.of("MULTI", "INCR n").forEach(watcher::run);
+        server.advance(millis);
+
+        assertThat(watcher.run("EXEC")).isEqualTo(result);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PING, [:1]", "SET {b}k new, *nil"})
+    void watch_duringABusyScriptOnANode_seesLaterChanges(String other, String result) {
+        node.restart(1, options -> unlimited(options).shardThreads(0));
+        RespClient runner = start(node.connect(), "EVAL", RUNAWAY, 1, "b");
+        RespClient watcher = node.connect();
+        assertThat(watcher.run("WATCH {b}k")).isEqualTo("+OK");
+        node.expect("SCRIPT KILL", "+OK");
+        runner.read();
+
+        node.client().run(other);
+
+        List.of("MULTI", "INCR {b}n").forEach(watcher::run);
+        assertThat(watcher.run("EXEC")).isEqualTo(result);
     }
 
     @Test

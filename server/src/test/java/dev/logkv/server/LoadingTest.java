@@ -13,6 +13,8 @@ import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests a server that opens its ports before it has a store. */
 class LoadingTest {
@@ -37,7 +39,7 @@ class LoadingTest {
         assertThat(client.run("HELLO 2 AUTH default secret")).contains("standalone");
 
         for (String refused :
-                List.of("PING", "GET k", "DBSIZE", "WATCH k", "SAVE", "WAIT 0 0", "KV.GET b k")) {
+                List.of("PING", "GET k", "DBSIZE", "SAVE", "WAIT 0 0", "KV.GET b k")) {
             assertThat(client.run(refused)).as(refused).isEqualTo(LOADING);
         }
         for (String served :
@@ -70,6 +72,19 @@ class LoadingTest {
             assertThat(subscriber.read()).contains("ready");
             assertThat(queuing.run("EXEC")).startsWith("-EXECABORT");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GET k, [+OK]", "SET k new, *nil", "FLUSHALL, *nil", "SET other new, [+OK]"})
+    void watch_duringLoading_seesTheChangesAfterIt(String other, String result) {
+        client.run("AUTH secret");
+        assertThat(client.run("WATCH k")).isEqualTo("+OK");
+        server.serve(store);
+
+        server.execute(other.split(" ", -1));
+
+        List.of("MULTI", "SET k mine").forEach(client::run);
+        assertThat(client.run("EXEC")).isEqualTo(result);
     }
 
     @Test

@@ -113,10 +113,7 @@ public final class Command {
 
     /** Returns whether a server that is still loading its data refuses the command. */
     public boolean needsStore() {
-        return scope == Scope.KEY
-                || has(Flag.NEEDS_STORE)
-                || has(Flag.NEEDS_SCRIPTS)
-                || has(Flag.WATCHES);
+        return scope == Scope.KEY || has(Flag.NEEDS_STORE) || has(Flag.NEEDS_SCRIPTS);
     }
 
     /** Returns whether undoing the command leaves no trace, so that its request can run again. */

@@ -21,6 +21,7 @@ public final class WatchedKeys {
     private long earliestDeadline = Long.MAX_VALUE;
     private long bytes;
     private boolean isDirty;
+    private boolean hasUnread;
 
     WatchedKeys() {}
 
@@ -38,6 +39,16 @@ public final class WatchedKeys {
             earliestDeadline = Math.min(earliestDeadline, deadline);
         }
         return true;
+    }
+
+    /** Records that a key was watched without being read, so that its deadline is unknown. */
+    public void markUnread() {
+        hasUnread = true;
+    }
+
+    /** Returns the keys that {@code EXEC} must check for expiry, because a deadline is unknown. */
+    public Set<Key> unreadKeys() {
+        return hasUnread ? keys() : Set.of();
     }
 
     public Set<Key> keys() {
@@ -75,6 +86,7 @@ public final class WatchedKeys {
         earliestDeadline = Long.MAX_VALUE;
         bytes = 0;
         isDirty = false;
+        hasUnread = false;
     }
 
     long bytes() {

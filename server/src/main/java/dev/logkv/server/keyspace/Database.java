@@ -141,6 +141,12 @@ public final class Database {
         return item.hasExpired() ? item.draft() : item;
     }
 
+    /** Returns whether a key or one of its fields has expired, and has not been deleted yet. */
+    public boolean hasExpired(byte[] name) {
+        Item item = read(name);
+        return item.hasExpired() || item.mayHaveExpiredFields();
+    }
+
     /** Brings a key's entry into memory, without copying it. */
     public void load(byte[] name) {
         bucket(Layout.KEYS).contains(cellOf(name).key());

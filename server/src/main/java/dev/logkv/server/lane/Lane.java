@@ -4,6 +4,9 @@ import dev.logkv.CacheOnly;
 import dev.logkv.Range;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.Outbox;
+import dev.logkv.server.connection.WatchedKeys;
+import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.keyspace.Layout;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Shortage;
@@ -123,6 +126,12 @@ public final class Lane implements Scheduler {
     /** Returns whether a follower's round would see only a part of some command's writes. */
     public boolean hasUnfinishedCommand() {
         return round.hasUnfinishedCommand();
+    }
+
+    /** Watches a key at once, without reading it. It is assumed to exist. */
+    public void watch(WatchedKeys watcher, Key key) {
+        work.watches().add(watcher, key, true, Item.NO_DEADLINE);
+        watcher.markUnread();
     }
 
     /** Returns the hash slots that the lane will own in its next round. */

@@ -16,6 +16,7 @@ import dev.logkv.server.connection.Request.Answer;
 import dev.logkv.server.connection.Request.Refusal;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.connection.Transaction;
+import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.CommandCounter;
 import dev.logkv.server.node.Acl;
@@ -23,6 +24,7 @@ import dev.logkv.server.node.Failures;
 import dev.logkv.server.node.Pause;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ProtocolException;
+import dev.logkv.server.resp.ReplyBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -246,6 +248,10 @@ public final class Admission implements Intake {
         Command command = request.command();
         Transaction transaction = client.session().transaction();
         try {
+            boolean lacksData = lanes.isLoading() || lanes.busyError() != null;
+            if (lacksData && command.has(Flag.WATCHES) && transaction == null) {
+                return watch(client, request, current);
+            }
             if (lanes.isLoading() && command.needsStore()) {
                 throw new CommandException(LOADING);
             }
@@ -265,6 +271,16 @@ public final class Admission implements Intake {
         } catch (CommandException e) {
             return refuse(client, command, e.reply(), current);
         }
+    }
+
+    /** Runs {@code WATCH} while no lane can read the keys. */
+    private Pending watch(Client client, Run request, @Nullable Owner current) {
+        ClientSession session = client.session();
+        for (byte[] name : request.command().keys().keysOf(request.arguments())) {
+            lanes.watch(session.watched(), new Key(session.database(), name));
+        }
+        statistics.add(request.command(), CommandCounter.CALLS, 1);
+        return new Pending(new Answer(ReplyBuffer::ok), current == null ? home() : current);
     }
 
     private Pending refuse(

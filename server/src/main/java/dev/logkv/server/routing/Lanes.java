@@ -8,6 +8,8 @@ import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.ClientSession;
 import dev.logkv.server.connection.Clients;
 import dev.logkv.server.connection.Owner;
+import dev.logkv.server.connection.WatchedKeys;
+import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.keyspace.Slots;
 import dev.logkv.server.lane.Backend;
 import dev.logkv.server.lane.EarlierState;
@@ -22,6 +24,7 @@ import dev.logkv.server.spi.Replica;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -153,6 +156,14 @@ public final class Lanes {
         factory.close();
         homeBackend = backend;
         createHome();
+        for (Client client : node.clients().active()) {
+            WatchedKeys watched = client.session().watched();
+            if (!watched.isDirty(Long.MIN_VALUE)) {
+                List<Key> keys = List.copyOf(watched.keys());
+                watched.clear();
+                keys.forEach(key -> home.watch(watched, key));
+            }
+        }
         announce.run();
         home.scheduleSweep();
         stoppedHome.routeAgain();
@@ -278,6 +289,19 @@ public final class Lanes {
      */
     @Nullable String busyError() {
         return node.busyScripts().error();
+    }
+
+    /**
+     * Watches a key while no command can read it: during loading, or a busy script. If this node
+     * does not lead the key's shard, it cannot see changes, so the key counts as changed.
+     */
+    void watch(WatchedKeys watcher, Key key) {
+        Lane lane = ofKey(key.name());
+        if (lane == null || lane.isFollower()) {
+            watcher.markDirty();
+        } else {
+            lane.watch(watcher, key);
+        }
     }
 
     /** Returns whether a lane is the read-only lane, {@link #readers}. */

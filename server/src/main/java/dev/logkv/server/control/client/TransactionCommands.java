@@ -9,6 +9,7 @@ import static dev.logkv.server.command.Flag.WATCHES;
 import static dev.logkv.server.command.Flag.WHILE_BUSY;
 import static dev.logkv.server.command.Permission.ANY;
 
+import dev.logkv.CacheMiss;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Caller;
 import dev.logkv.server.command.CommandTable;
@@ -26,6 +27,7 @@ import dev.logkv.server.lane.Execution;
 import dev.logkv.server.node.Acl;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.spi.Postponed;
+import java.util.Set;
 
 /** The commands of transactions. A transaction runs as one command, and so commits atomically. */
 public final class TransactionCommands {
@@ -50,7 +52,7 @@ public final class TransactionCommands {
                 .runs(TransactionCommands::discard);
         group.connection("watch", -2, "key [key ...]")
                 .keys(KeyPositions.ALL, ANY)
-                .ordinary(FAST, NOT_QUEUED, NEEDS_SESSION, WATCHES)
+                .ordinary(FAST, NOT_QUEUED, NEEDS_SESSION, WATCHES, WHILE_BUSY)
                 .routed(Route.CURRENT_LANE)
                 .runs(TransactionCommands::watch);
         group.connection("unwatch", 1, "")
@@ -78,8 +80,8 @@ public final class TransactionCommands {
         Transaction transaction = transactionOf(session, "EXEC");
         WatchedKeys watched = session.detachTransaction();
         try {
-            run(call, transaction, watched.isDirty(call.now()));
-        } catch (Postponed e) {
+            run(call, transaction, watched);
+        } catch (CacheMiss | Postponed e) {
             session.restoreTransaction(transaction, watched);
             throw e;
         } finally {
@@ -89,12 +91,12 @@ public final class TransactionCommands {
         }
     }
 
-    private static void run(Call call, Transaction transaction, boolean dirty) {
+    private static void run(Call call, Transaction transaction, WatchedKeys watched) {
         if (transaction.hasFailed()) {
             throw new CommandException(
                     "EXECABORT Transaction discarded because of previous errors.");
         }
-        if (dirty) {
+        if (watched.isDirty(call.now()) || hasExpired(call, watched.unreadKeys())) {
             call.reply().nilArray();
             return;
         }
@@ -109,6 +111,15 @@ public final class TransactionCommands {
         } catch (CommandException e) {
             throw new CommandException("EXECABORT Transaction discarded because of: " + e.reply());
         }
+    }
+
+    private static boolean hasExpired(Call call, Set<Key> keys) {
+        for (Key key : keys) {
+            if (call.keyspace().database(key.database()).hasExpired(key.name())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static void discard(Call call) {
