@@ -22,10 +22,11 @@
  * <p><b>Waiting.</b> A request that cannot finish now puts its client into {@link
  * dev.logkv.server.connection.ClientState.Waiting}. If the request has not run, the client keeps it
  * as pending, and it is admitted again when the wait ends. The state carries the action that
- * unregisters the waiting client, so a disconnect handles all kinds of wait alike. A new kind of
- * wait needs only a new reason. A client that only waits for the disk is not blocked: its socket
- * gets the same backpressure as a running client's, whereas a blocked client is read up to its
- * memory limit.
+ * unregisters the waiting client, so a disconnect handles all kinds of wait alike. Its {@link
+ * dev.logkv.server.connection.ClientState.Reason} says whether the client keeps its turn; the
+ * {@code lane} package lists all waits. A client that only waits for the disk is not blocked: its
+ * socket gets the same backpressure as a running client's, whereas a blocked client is read up to
+ * its memory limit.
  *
  * <p><b>Why a reply may leave.</b> Commands read the writes of earlier commands of their round,
  * which are not committed yet. The outbox therefore holds all output of a round until its commit
@@ -37,8 +38,9 @@
  * server retain: unparsed bytes, a pending request, a transaction, watches, subscriptions and
  * unread output. A client past its own limit is disconnected. Before the limit for all is reached,
  * large requests wait in the {@code InputQueue}, and large replies in the {@link
- * dev.logkv.server.connection.OutputQueue}. If that limit is still exceeded, the largest client is
- * disconnected, starting with the unauthenticated ones and ending with those that set {@code
- * NO-EVICT}. Otherwise an {@link OutOfMemoryError} would pick the victim.
+ * dev.logkv.server.connection.OutputQueue}, which also bounds the replies of a turn. If that limit
+ * is still exceeded, the largest client is disconnected, starting with the unauthenticated ones and
+ * ending with those that set {@code NO-EVICT}. Otherwise an {@link OutOfMemoryError} would pick the
+ * victim.
  */
 package dev.logkv.server.connection;

@@ -13,7 +13,7 @@
  * <p><b>A round</b> has three steps, and the next round starts only after the third.
  *
  * <ol>
- *   <li>{@code Turns} gives each queued client a <i>turn</i>, in which it runs a short pipeline,
+ *   <li>{@code Turns} gives each queued client a {@code Turn}, in which it runs a short pipeline,
  *       until the round reaches a limit of commands, bytes or time. Handlers write to the
  *       <i>overlay</i>, a buffer of pending writes, not to the store, and read through it, so each
  *       sees all earlier commands. A turn that does not fit continues in the next round, before any
@@ -32,6 +32,34 @@
  * command that writes more than fits into a commit after a full round <i>spills</i>: it writes to
  * the store in several commits, and {@code UndoLog} keeps it atomic. A read with a large reply runs
  * after the round, on a snapshot from its place in the command order ({@code DeferredReads}).
+ *
+ * <p><b>Waits.</b> Each {@code Attempt} to run a request ends with an {@code Outcome}, and {@code
+ * Waits} begins every wait that follows from one. A wait that <i>keeps the turn</i> makes the
+ * lane's other clients wait too, if the turn has begun. Only waits for the server's own work do
+ * that, and a turn waits for what can be foreseen before it begins. The lane never waits for a
+ * client.
+ *
+ * <table>
+ * <caption>Why a request waits</caption>
+ * <tr><th>it waits for<th>decided by<th>keeps its turn
+ * <tr><td>the next round, because this one is full<td>{@code Turns}<td>yes
+ * <tr><td>a disk read<td>{@code Parking}<td>yes
+ * <tr><td>the build of a rank tree<td>{@code Parking}<td>yes
+ * <tr><td>the end of a write stall<td>{@code node.Pause}<td>yes
+ * <tr><td>a shard thread, because it needs several commits<td>{@code Execution}<td>yes
+ * <tr><td>the event loop, because a shard thread cannot run it<td>{@code Offload}<td>yes
+ * <tr><td>memory for its reply<td>{@code connection.OutputQueue}<td>no
+ * <tr><td>its client to read earlier replies<td>{@code connection.Client}<td>no turn has begun
+ * <tr><td>memory for the rest of its bytes<td>{@code connection.InputQueue}<td>it is in no turn yet
+ * <tr><td>its client's replies from other shards<td>{@code connection.Fanout}<td>no
+ * <tr><td>another lane, after this one has replied<td>{@code Turns}<td>no
+ * <tr><td>a change of its keys, as {@code BLPOP} does<td>{@code BlockedClients}<td>no
+ * <tr><td>an operation on another thread, as {@code SAVE} does<td>{@code Execution}<td>no
+ * <tr><td>the end of {@code CLIENT PAUSE}<td>{@code node.Pause}<td>no
+ * <tr><td>a leader<td>{@code routing.Leaders}<td>no
+ * <tr><td>a follower to catch up<td>{@code routing.FollowerReads}<td>a follower has no turns
+ * <tr><td>the end of a large command that it has overtaken<td>{@code EarlierState}<td>it is a single read
+ * </table>
  *
  * <p><b>Shard threads.</b> With several shards, the first step passes the {@linkplain
  * dev.logkv.server.command.Command#isShardLocal local} requests to a shard thread, as one {@code
@@ -103,11 +131,11 @@
  * <p>Only immutable blocks cross threads, never a result. A request thus takes effect in the one
  * attempt that completes, as if it had arrived then. There are no key locks, a stale or wrong
  * rehearsal costs only time, and Raft sees nothing of this. An undone attempt must leave no trace:
- * {@code EXEC} restores its transaction and watches, and {@code Tally} holds the statistics of
- * nested commands back. All attempts share a random seed, or {@code SPOP} would favor cached
- * members. Scripts are not rehearsed, because loaders have no interpreter. Only the nested command
- * that has missed is rehearsed, so a script parks once for each read that its declared keys do not
- * cover.
+ * {@code EXEC} restores its transaction and watches, and the attempt's {@code Tally} and {@code
+ * keyspace.CommandTrace} are dropped with its statistics and events. All attempts share a random
+ * seed, or {@code SPOP} would favor cached members. Scripts are not rehearsed, because loaders have
+ * no interpreter. Only the nested command that has missed is rehearsed, so a script parks once for
+ * each read that its declared keys do not cover.
  *
  * <p>A request also parks while {@code Divisions} builds the rank tree of its sorted set.
  *
