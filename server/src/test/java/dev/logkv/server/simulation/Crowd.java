@@ -132,9 +132,11 @@ final class Crowd {
                 () -> sendTimed(peer, longPipeline(), Integer.MAX_VALUE, _ -> {}));
     }
 
-    /** Adds a reader whose replies are streamed, and are queued behind buffered replies. */
+    /**
+     * Adds a reader whose replies are streamed, and wait for over a minute behind buffered replies.
+     */
     void downloader(int replies) {
-        var commands = new ArrayList<>(Collections.nCopies(4, "GET 300000"));
+        var commands = new ArrayList<>(Collections.nCopies(5, "GET 300000"));
         commands.addAll(Collections.nCopies(replies, "GET " + LARGE_BYTES));
         sendTimed(server.download(MINIMUM_RATE), commands, Integer.MAX_VALUE, _ -> {});
     }

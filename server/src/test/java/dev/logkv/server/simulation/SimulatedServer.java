@@ -105,17 +105,22 @@ final class SimulatedServer implements AutoCloseable {
 
     /** Runs commands on a new connection, and returns the first line of each reply. */
     List<String> call(String... commands) {
+        return call(List.of(commands));
+    }
+
+    List<String> call(List<String> commands) {
         var replies = new ArrayList<String>();
         Peer peer = connect(Peer.PROMPT);
-        peer.send(List.of(commands), replies::addAll);
-        runWhile(peer::awaitsReplies, 100);
+        peer.send(commands, replies::addAll);
+        runWhile(peer::awaitsReplies, 100 + commands.size());
         peer.disconnect();
         return replies;
     }
 
     void runFor(long millis) {
         long end = loop.millis() + millis;
-        runWhile(() -> loop.millis() < end, millis + 1000);
+        loop.after(millis, () -> {});
+        runWhile(() -> loop.millis() < end, millis);
     }
 
     /** Runs while a condition holds, and checks after each task that the memory is bounded. */
