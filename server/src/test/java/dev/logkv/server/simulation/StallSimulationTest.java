@@ -7,6 +7,7 @@ import dev.logkv.server.measure.Statistics.Counter;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -14,6 +15,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests that no client stalls another, with a {@link Crowd} of clients on a server that has 16 MiB
  * for unread output. With an odd seed, some data is on disk.
  */
+@Tag("slow")
+@Tag("core")
 class StallSimulationTest {
     private static final long MEMORY_BYTES = 64 << 20;
     private static final int CONTIGUOUS_BYTES = 1 << 20;
