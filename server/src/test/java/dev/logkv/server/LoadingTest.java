@@ -88,6 +88,13 @@ class LoadingTest {
     }
 
     @Test
+    void exec_duringLoading_runsAfterAWatch() {
+        List.of("AUTH secret", "WATCH k", "MULTI", "ECHO a").forEach(client::run);
+
+        assertThat(client.run("EXEC")).isEqualTo("[a]");
+    }
+
+    @Test
     void serve_duringAPipeline_answersEachRequestOnce_inOrder() {
         int count = 20_000;
         client.run("AUTH secret");

@@ -191,7 +191,8 @@ public final class ClientInput {
 
     /** Returns whether the held request waits for a shard thread. */
     public boolean awaitsThread() {
-        return pendingRun() instanceof Run run && run.place() == Retry.Place.THREAD;
+        Run run = pendingRun();
+        return run != null && run.place() == Retry.Place.THREAD;
     }
 
     /** Removes and returns the held request, if there is one. */

@@ -8,6 +8,17 @@ import org.jspecify.annotations.Nullable;
  * {@link LargeReply large replies} with the output queued behind them, and bytes in the transport.
  */
 public final class ClientOutput {
+    /**
+     * At the minimum rate, TCP with its default buffers takes output only every five to eight
+     * seconds.
+     */
+    private static final int PAUSED_TICKS = 100;
+
+    /**
+     * A client whose output stays unsent for longer than this is slow, for {@link #PAUSED_TICKS}.
+     */
+    private static final int PROMPT_TICKS = 2;
+
     private final Transport transport;
     private final OutputQueue queue;
     private @Nullable Outbox outbox;
@@ -24,9 +35,12 @@ public final class ClientOutput {
     /** The size of the replies of the client's current turn, or else of its last turn. */
     private long turnBytes;
 
-    /** The last tick at which the client took output, or had none. */
+    // In ticks of the queue: when the transport last had no output, when it last had none or sent
+    // some,
+    // and until when the client counts as slow.
+    private long emptyTick;
     private long progressTick;
-
+    private long slowUntilTick;
     private boolean isClosing;
     private boolean needsFlush;
     private boolean sendsResp3;
@@ -75,8 +89,16 @@ public final class ClientOutput {
         return turnBytes;
     }
 
-    long progressTick() {
-        return progressTick;
+    /** Returns whether the transport has had output for some time, and has sent none of it. */
+    boolean isPaused() {
+        return unsentBytes > 0 && queue.ticks() - progressTick > PAUSED_TICKS;
+    }
+
+    /**
+     * Returns whether the client has little unread output, and has lately read all output at once.
+     */
+    boolean isPrompt() {
+        return unreadBytes() <= Clients.SMALL_BYTES && queue.ticks() >= slowUntilTick;
     }
 
     void countReply(long bytes, boolean isMidTurn) {
@@ -146,7 +168,10 @@ public final class ClientOutput {
     /** Changes the unread output, and the totals of the {@link OutputQueue} with it. */
     private void count(long moreUnsent, long moreHeld) {
         long before = unreadBytes();
-        progressTick = unsentBytes == 0 || moreUnsent < 0 ? queue.ticks() : progressTick;
+        long tick = queue.ticks();
+        emptyTick = unsentBytes == 0 ? tick : emptyTick;
+        progressTick = unsentBytes == 0 || moreUnsent < 0 ? tick : progressTick;
+        slowUntilTick = tick - emptyTick > PROMPT_TICKS ? tick + PAUSED_TICKS : slowUntilTick;
         unsentBytes += moreUnsent;
         heldBytes += moreHeld;
         queue.count(before, unreadBytes());

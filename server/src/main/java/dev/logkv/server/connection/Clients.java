@@ -34,7 +34,9 @@ public final class Clients {
     /** The longest TCP keepalive idle time that Linux accepts. */
     public static final int KEEP_ALIVE_SECONDS_MAX = 32_767;
 
-    /** A request or a reply of up to this size never waits for memory. */
+    /**
+     * A single request of up to this size, with a reply of up to this size, never waits for memory.
+     */
     static final long SMALL_BYTES = 16 << 10;
 
     private static final System.Logger LOG = System.getLogger(Clients.class.getName());
@@ -379,14 +381,6 @@ public final class Clients {
         client.wake();
     }
 
-    /**
-     * Closes a client whose large reply has failed. No error is sent, because part of the reply may
-     * have been sent already.
-     */
-    void failLargeReply(Client client, Throwable cause) {
-        evict(client, "its large reply has failed: " + cause.getMessage());
-    }
-
     private void startLargeReply(Client client) {
         LargeReply reply = client.output().largeReplies().peek();
         if (reply != null && receiving.add(client)) {
@@ -432,7 +426,6 @@ public final class Clients {
                 killForOutput(slowest);
             }
         }
-
         return isOpen(client);
     }
 
@@ -484,7 +477,7 @@ public final class Clients {
                         limits.totalBytesMax()));
     }
 
-    private void evict(Client client, String reason) {
+    void evict(Client client, String reason) {
         if (byId.containsKey(client.id())) {
             LOG.log(
                     System.Logger.Level.WARNING,

@@ -169,7 +169,15 @@ public final class LargeReply {
         }
 
         void fail(Throwable cause) {
-            post(() -> clients.failLargeReply(client, cause));
+            post(() -> close(cause));
+        }
+
+        /**
+         * Closes the connection. No error is sent, because part of the reply may have been sent
+         * already.
+         */
+        private void close(Throwable cause) {
+            clients.evict(client, "its large reply has failed: " + cause.getMessage());
         }
 
         private void produce() {
@@ -212,7 +220,6 @@ public final class LargeReply {
             post(
                     () -> {
                         waitingPieces++;
-
                         client.output().writePiece(full);
                     });
         }
@@ -280,7 +287,7 @@ public final class LargeReply {
                                     task.run();
                                 }
                             } catch (RuntimeException | Error e) {
-                                clients.failLargeReply(client, e);
+                                close(e);
                             }
                         });
             } catch (RejectedExecutionException _) {

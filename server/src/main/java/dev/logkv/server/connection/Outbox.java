@@ -406,9 +406,8 @@ public final class Outbox {
     private void add(Client client, int from, int to, boolean muted, @Nullable Dependence basis) {
         if (muted) {
             replies.truncate(from);
-        } else {
-            reserveRoom(client, to - from);
         }
+        reserveRoom(client, muted ? 0 : to - from);
         Branch branch = client.branch();
         if (branch != null) {
             branch.countQueued(to - from);
@@ -426,7 +425,6 @@ public final class Outbox {
     private void add(Client client, LargeReply reply, @Nullable Dependence basis) {
         unsent.add(reply);
         messageBytes += reply.bytes();
-
         add(client, replies.position(), replies.position(), client.session().isMuted(), basis);
         if (!client.session().isMuted()) {
             outputs.add(new Large((Reply) outputs.removeLast(), reply));

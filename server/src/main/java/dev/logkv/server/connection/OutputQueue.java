@@ -5,9 +5,9 @@ import dev.logkv.server.connection.ClientState.Reason;
 import dev.logkv.server.connection.ClientState.Waiting;
 import dev.logkv.server.connection.Request.Run;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedSet;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,12 +22,16 @@ import org.jspecify.annotations.Nullable;
  * begins only if there is room for {@link Limits#contiguousBytes} of replies. A turn with more
  * replies is {@linkplain #interrupts interrupted} as soon as they do not fit.
  *
- * <p>While any client waits, those that keep the memory from draining are {@linkplain #isOverdue
+ * <p>Clients that read slowly or not at all can fill the memory only up to the room for the largest
+ * reply. {@linkplain #isLight Light} clients, which hold memory only for a moment, may borrow that
+ * room. While any client waits, those that keep the memory from draining are {@linkplain #isOverdue
  * overdue}, and are closed. Timeouts count calls of {@link #tick}, ten per second.
  */
 public final class OutputQueue {
+
     private static final int TIMEOUT_TICKS = 50;
     private static final int LONG_TIMEOUT_TICKS = 600;
+    private static final int LIGHT_TURN_BYTES = 2 << 10;
 
     /**
      * The order in which clients are closed: the largest first, and those with {@code CLIENT
@@ -39,13 +43,16 @@ public final class OutputQueue {
 
     private final Clients clients;
     private final Limits limits;
+    private final long largestBytes;
+    private final long contiguousBytes;
 
     /**
      * The unread output that a client reaches with ordinary turns. More than that is <i>excess</i>.
      */
     private final long ordinaryBytes;
 
-    private final SequencedSet<Client> waiting = new LinkedHashSet<>();
+    /** Maps each waiting client to whether it lacked even the room for a turn. */
+    private final SequencedMap<Client, Boolean> waiting = new LinkedHashMap<>();
 
     /**
      * The client that has been woken but has not run yet, or null. Room for the largest reply is
@@ -63,10 +70,14 @@ public final class OutputQueue {
     /** The last tick at which the queue was empty or woke a client. */
     private long movedTick;
 
+    private boolean prefersLight;
+
     OutputQueue(Clients clients, Limits limits) {
         this.clients = clients;
         this.limits = limits;
-        ordinaryBytes = limits.turnBytesMax() + limits.contiguousBytes();
+        largestBytes = limits.commandBytesMax();
+        contiguousBytes = limits.contiguousBytes();
+        ordinaryBytes = limits.turnBytesMax() + contiguousBytes;
     }
 
     /**
@@ -74,7 +85,8 @@ public final class OutputQueue {
      * #await wait}. The result is 0 if the request must wait without running.
      */
     public long replyBytesMax(Client client, Run request) {
-        long bytes = roomFor(client);
+        long bytes = client.equals(woken) ? Long.MAX_VALUE : roomFor(client);
+        woken = client.equals(woken) ? null : woken;
         // Never delay a blocking command: its client could disconnect meanwhile, and the retry
         // would pop an element that no client receives.
         if (bytes == Long.MAX_VALUE
@@ -83,17 +95,10 @@ public final class OutputQueue {
                 || request.place() == Retry.Place.THREAD) {
             return Long.MAX_VALUE;
         }
-        long contiguous = limits.contiguousBytes();
-        long turnBytes = client.output().turnBytes();
         if (client.isMidTurn()) {
-            bytes = Math.max(bytes, contiguous - turnBytes);
-        } else if (bytes < contiguous
-                && request.beginsTurn()
-                && client.input().turn().bytesLeft() > 0) {
-            // After a turn with small replies, a client may use the room for the largest reply.
-            if (turnBytes > Clients.SMALL_BYTES || freeBytes() < 2 * contiguous) {
-                return 0;
-            }
+            bytes = Math.max(bytes, contiguousBytes - client.output().turnBytes());
+        } else if (bytes < contiguousBytes && request.beginsTurn() && !mayBegin(client)) {
+            return 0;
         }
         boolean isFinal =
                 request.runs(
@@ -104,14 +109,16 @@ public final class OutputQueue {
     /** Returns whether a client's turn must end here, because of the size of its replies. */
     public boolean interrupts(Client client) {
         boolean isPlentiful = unreadBytes <= limits.totalBytesMax() / 4;
-        return client.waitsFor(Reason.OUTPUT)
-                || client.output().turnBytes()
-                        > (isPlentiful ? limits.turnBytesMax() : limits.contiguousBytes());
+        long bytesMax = isPlentiful ? limits.turnBytesMax() : contiguousBytes;
+        return client.waitsFor(Reason.OUTPUT) || client.output().turnBytes() > bytesMax;
     }
 
-    /** Makes a client wait until there is room for the largest reply. */
+    /**
+     * Makes a client wait for the room for a turn if it lacks that, and otherwise for the largest
+     * reply.
+     */
     public void await(Client client) {
-        waiting.add(client);
+        waiting.put(client, roomFor(client) < contiguousBytes);
         client.beginWait(new Waiting(Reason.OUTPUT, 0, () -> waiting.remove(client)));
     }
 
@@ -135,16 +142,21 @@ public final class OutputQueue {
     }
 
     /**
-     * Wakes the first waiting client if there is room for the largest reply. Sending that client's
-     * reply calls this method again, which wakes the next client.
+     * Wakes a waiting client if there is room for the largest reply: alternately the first client
+     * and the first light client. Sending that client's reply calls this method again, which wakes
+     * the next client.
      */
     void resume() {
-        if (!waiting.isEmpty() && woken == null && freeBytes() >= limits.commandBytesMax()) {
-            Client first = waiting.getFirst();
+        if (!waiting.isEmpty() && woken == null && freeBytes() >= largestBytes) {
+            prefersLight = !prefersLight;
+            Client next = waiting.firstEntry().getKey();
+            if (prefersLight) {
+                next = waiting.keySet().stream().filter(this::isLight).findFirst().orElse(next);
+            }
             // Set no room aside for a client that must first read its own earlier replies.
-            woken = first.hasBacklog() ? null : first;
+            woken = next.hasBacklog() ? null : next;
             movedTick = ticks;
-            first.resume();
+            next.resume();
         }
     }
 
@@ -152,16 +164,24 @@ public final class OutputQueue {
         return waiting.isEmpty();
     }
 
-    /** Advances the timeouts, and closes overdue clients if others wait for their memory. */
+    /**
+     * Advances the timeouts, wakes the clients whose turns now fit, and closes overdue clients if
+     * others still wait.
+     */
     void tick() {
         ticks++;
+        // Free the woken client's room: it may have disconnected, or be waiting for something else.
+        woken = null;
+        for (Client client : List.copyOf(waiting.keySet())) {
+            if (waiting.getOrDefault(client, false) && roomFor(client) >= contiguousBytes) {
+                client.resume();
+            }
+        }
         if (waiting.isEmpty()) {
             movedTick = ticks;
         } else {
             closeOverdue();
         }
-        // Free the woken client's room: it may have disconnected, or be waiting for something else.
-        woken = null;
         resume();
     }
 
@@ -176,17 +196,28 @@ public final class OutputQueue {
      * starve that client.
      */
     private long roomFor(Client client) {
-        if (client.equals(woken)) {
-            woken = null;
+        long free = freeBytes() - (woken == null || woken.hasEnded() ? 0 : largestBytes);
+        if (free >= largestBytes) {
             return Long.MAX_VALUE;
         }
-        long largest = limits.commandBytesMax();
-        long free = freeBytes() - (woken == null || woken.hasEnded() ? 0 : largest);
-        if (free >= largest) {
-            return Long.MAX_VALUE;
-        }
-        long bytesMax = waiting.isEmpty() ? largest : limits.contiguousBytes();
-        return free + excessBytes >= largest ? Math.min(free / 2, bytesMax) : 0;
+        long bytes = free + excessBytes >= largestBytes ? free / 2 : 0;
+        long borrowed = isLight(client) && freeBytes() >= 2 * contiguousBytes ? contiguousBytes : 0;
+        return Math.max(borrowed, waiting.isEmpty() ? bytes : Math.min(bytes, contiguousBytes));
+    }
+
+    /**
+     * Returns whether a turn may begin without its room, provided that its first reply is small: if
+     * it has no further request, or if its client reads promptly and leaves half of the room for
+     * the largest reply to the light clients.
+     */
+    private boolean mayBegin(Client client) {
+        boolean leavesRoom = freeBytes() >= largestBytes / 2 + 2 * contiguousBytes;
+        return client.input().turn().bytesLeft() <= 0 || (client.output().isPrompt() && leavesRoom);
+    }
+
+    /** Returns whether a client reads promptly, and its turn has few requests. */
+    private boolean isLight(Client client) {
+        return client.output().isPrompt() && client.input().turn().bytesLeft() <= LIGHT_TURN_BYTES;
     }
 
     /**
@@ -194,7 +225,7 @@ public final class OutputQueue {
      * together hold too little.
      */
     private void closeOverdue() {
-        long scarceBytes = limits.totalBytesMax() - limits.commandBytesMax();
+        long scarceBytes = limits.totalBytesMax() - largestBytes;
         List<Client> overdue =
                 clients.all().stream().filter(this::isOverdue).sorted(EVICTION_ORDER).toList();
         long heldBytes = overdue.stream().mapToLong(client -> client.output().unreadBytes()).sum();
@@ -204,9 +235,9 @@ public final class OutputQueue {
         long most = overdue.getFirst().output().unreadBytes();
         for (Client client : overdue) {
             // Close a crowd of paused clients at once, rather than one in each tick.
-            boolean isPeer = isPaused(client) && client.output().unreadBytes() > most / 2;
+            boolean isPeer = client.output().isPaused() && client.output().unreadBytes() > most / 2;
             if (unreadBytes > scarceBytes || (isPeer && !client.session().isNoEvict())) {
-                clients.killForOutput(client);
+                clients.evict(client, "other requests wait for the memory of its unread output");
             }
         }
     }
@@ -218,11 +249,6 @@ public final class OutputQueue {
     private boolean isOverdue(Client client) {
         long bytes = client.output().unreadBytes();
         long timeout = bytes > ordinaryBytes ? TIMEOUT_TICKS : LONG_TIMEOUT_TICKS;
-        return isPaused(client) || (bytes > 0 && ticks - movedTick > timeout);
-    }
-
-    private boolean isPaused(Client client) {
-        return client.output().unsentBytes() > 0
-                && ticks - client.output().progressTick() > TIMEOUT_TICKS;
+        return client.output().isPaused() || (bytes > 0 && ticks - movedTick > timeout);
     }
 }

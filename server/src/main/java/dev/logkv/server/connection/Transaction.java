@@ -8,12 +8,12 @@ import dev.logkv.server.resp.RequestParser;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The commands that a client has queued since {@code MULTI}. A long transaction is packed into
@@ -49,25 +49,9 @@ public final class Transaction implements Iterable<Transaction.Queued> {
         if (packs.isEmpty()) {
             return latest.iterator();
         }
-        return new Iterator<>() {
-            private int pack;
-            private Iterator<Queued> current = Collections.emptyIterator();
-
-            @Override
-            public boolean hasNext() {
-                while (!current.hasNext() && pack <= packs.size()) {
-                    current = (pack < packs.size() ? unpack(packs.get(pack)) : latest).iterator();
-                    pack++;
-                }
-                return current.hasNext();
-            }
-
-            @Override
-            public Queued next() {
-                var _ = hasNext();
-                return current.next();
-            }
-        };
+        // Unpack lazily, one pack at a time.
+        Stream<List<Queued>> unpacked = packs.stream().map(Transaction::unpack);
+        return Stream.concat(unpacked, Stream.of(latest)).flatMap(List::stream).iterator();
     }
 
     public int size() {

@@ -10,6 +10,8 @@ import java.util.Set;
 
 /** The keys that one client watches with {@code WATCH}, and whether any has changed. */
 public final class WatchedKeys {
+    /** The deadline of a key that was watched without being read. */
+    public static final long UNKNOWN_DEADLINE = Long.MAX_VALUE;
 
     /**
      * @param existed whether the key existed when it was watched
@@ -35,15 +37,11 @@ public final class WatchedKeys {
             return false;
         }
         bytes += (long) key.name().length + Caller.REGISTRATION_BYTES;
+        hasUnread |= deadline == UNKNOWN_DEADLINE;
         if (deadline != Item.NO_DEADLINE) {
             earliestDeadline = Math.min(earliestDeadline, deadline);
         }
         return true;
-    }
-
-    /** Records that a key was watched without being read, so that its deadline is unknown. */
-    public void markUnread() {
-        hasUnread = true;
     }
 
     /** Returns the keys that {@code EXEC} must check for expiry, because a deadline is unknown. */

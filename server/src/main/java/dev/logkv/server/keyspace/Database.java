@@ -143,6 +143,9 @@ public final class Database {
 
     /** Returns whether a key or one of its fields has expired, and has not been deleted yet. */
     public boolean hasExpired(byte[] name) {
+        if (!keyspace.overlay().hasStore()) {
+            return false; // the server is loading
+        }
         Item item = read(name);
         return item.hasExpired() || item.mayHaveExpiredFields();
     }

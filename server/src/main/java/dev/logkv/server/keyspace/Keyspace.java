@@ -76,7 +76,6 @@ public final class Keyspace {
     public Keyspace(Overlay overlay, int shards) {
         this.shards = shards;
         this.overlay = overlay;
-
         for (int index = 0; index < DATABASES; index++) {
             databases.add(new Database(this, index));
         }

@@ -47,7 +47,6 @@ record KeyEvents(Workspace work, Tracking tracking) {
                 case KeyEvent.Deferred(Runnable action) -> action.run();
             }
         }
-
         tracking.afterEvents(work.outbox());
     }
 

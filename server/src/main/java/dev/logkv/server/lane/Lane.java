@@ -5,7 +5,6 @@ import dev.logkv.Range;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.connection.WatchedKeys;
-import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.keyspace.Layout;
 import dev.logkv.server.spi.Cluster;
@@ -130,8 +129,7 @@ public final class Lane implements Scheduler {
 
     /** Watches a key at once, without reading it. It is assumed to exist. */
     public void watch(WatchedKeys watcher, Key key) {
-        work.watches().add(watcher, key, true, Item.NO_DEADLINE);
-        watcher.markUnread();
+        work.watches().add(watcher, key, true, WatchedKeys.UNKNOWN_DEADLINE);
     }
 
     /** Returns the hash slots that the lane will own in its next round. */
@@ -197,7 +195,6 @@ public final class Lane implements Scheduler {
         if (isBusy()) {
             work.ticker().keepBusy();
         }
-
         chores.setDue(true);
         startRounds();
     }
@@ -207,6 +204,9 @@ public final class Lane implements Scheduler {
         if (isOffloaded()) {
             afterOffload.add(action);
         } else {
+            if (state == State.ABANDONED) {
+                work.threads().awaitIdle(); // its offload may still run
+            }
             action.run();
         }
     }

@@ -92,7 +92,6 @@ public final class LaneFactory {
         var undoLog = new UndoLog(work, evictor);
         var events = new KeyEvents(work, node.tracking());
         work.keyspace().keepEventsIf(events::isObserved);
-
         var savepoints = new Savepoints(work, evictor, undoLog, node.acl(), node.tracking());
         var dispatcher = new Dispatcher(work, savepoints, events, node.acl());
         var offload = new Offload(work, dispatcher);

@@ -142,7 +142,6 @@ final class Offload {
         }
         dispatcher.updateExpiry();
         keyspace.overlay().budget().postponeAbove(shareBytes);
-
         messageBytes = work.outbox().bytes() - work.outbox().replies().position();
         try {
             // Other clients may read a snapshot during the offload only if no turn has
@@ -176,7 +175,6 @@ final class Offload {
      */
     List<Turn> end() {
         keyspace.overlay().budget().postponeAbove(Long.MAX_VALUE);
-
         if (onFailure != null) {
             onFailure.run();
         }

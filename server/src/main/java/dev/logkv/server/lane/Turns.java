@@ -291,7 +291,6 @@ final class Turns {
             } while (continues);
             lastTurnCommands = roundCommands - earlierCommands;
             hadLongTurn |= lastTurnCommands >= LONG_TURN_COMMANDS;
-
         } finally {
             if (!offload.endsWith(turn)) {
                 suspend(turn, mayHaveMore && !client.input().isDrained());
@@ -353,7 +352,6 @@ final class Turns {
         roundTimer.countReply(turn.queuedNanos());
         if (begins && open == null && !lane.isFollower() && turn.continuesIn(lane)) {
             open = turn;
-
             turn.client().pin(lane);
         }
     }

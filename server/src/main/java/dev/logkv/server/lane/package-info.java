@@ -48,7 +48,8 @@
  * <tr><td>the end of a write stall<td>{@code node.Pause}<td>yes
  * <tr><td>a shard thread, because it needs several commits<td>{@code Execution}<td>yes
  * <tr><td>the event loop, because a shard thread cannot run it<td>{@code Offload}<td>yes
- * <tr><td>memory for its reply<td>{@code connection.OutputQueue}<td>no
+ * <tr><td>memory for the replies of its turn<td>{@code connection.OutputQueue}<td>no turn has begun
+ * <tr><td>memory for its own reply<td>{@code connection.OutputQueue}<td>no
  * <tr><td>its client to read earlier replies<td>{@code connection.Client}<td>no turn has begun
  * <tr><td>memory for the rest of its bytes<td>{@code connection.InputQueue}<td>it is in no turn yet
  * <tr><td>its client's replies from other shards<td>{@code connection.Fanout}<td>no

@@ -19,6 +19,7 @@ import dev.logkv.server.connection.Transaction;
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.CommandCounter;
+import dev.logkv.server.measure.Statistics.Counter;
 import dev.logkv.server.node.Acl;
 import dev.logkv.server.node.Failures;
 import dev.logkv.server.node.Pause;
@@ -280,6 +281,7 @@ public final class Admission implements Intake {
             lanes.watch(session.watched(), new Key(session.database(), name));
         }
         statistics.add(request.command(), CommandCounter.CALLS, 1);
+        statistics.add(Counter.TOTAL_COMMANDS_PROCESSED, 1);
         return new Pending(new Answer(ReplyBuffer::ok), current == null ? home() : current);
     }
 

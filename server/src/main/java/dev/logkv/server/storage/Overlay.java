@@ -132,6 +132,10 @@ public final class Overlay {
         return snapshot == null ? 0 : snapshot.get().sequence();
     }
 
+    public boolean hasStore() {
+        return store != null;
+    }
+
     /** Makes the current round read from a snapshot, because another thread changes the store. */
     public void isolateRound() {
         snapshot = store == null ? null : new SharedSnapshot(store.snapshot());

@@ -2,6 +2,7 @@ package dev.logkv.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.server.measure.Statistics.Counter;
 import dev.logkv.server.measure.Statistics.Gauge;
 import java.util.Collections;
 import java.util.List;
@@ -9,6 +10,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests who may pass a request that waits for memory. The output may take 16.7 MB, and a reply 6.1
@@ -32,23 +35,76 @@ class ScarceOutputTest {
         }
     }
 
-    @Test
-    void pipeline_afterATurnWithSmallReplies_passesACrowdThatWaits() {
-        for (int i = 0; i < 16; i++) {
-            send(Peer.PAUSED, "GET 1MB");
+    @ParameterizedTest
+    @ValueSource(strings = {"GET 3KB", "GET 1MB"})
+    void promptClient_passesACrowdOfSlowReaders_whichStayConnected(String read) {
+        server.call("SETRANGE 3KB 2999 x");
+        for (int i = 0; i < 60; i++) {
+            server.connect(Crowd.MINIMUM_RATE).send(Collections.nCopies(1500, read), _ -> {});
         }
-        assertThat(server.statistics().get(Gauge.PARKED_CLIENTS)).isPositive();
+        server.runFor(30_000);
+        assertThat(server.statistics().get(Gauge.PARKED_CLIENTS)).isGreaterThan(30);
 
         assertThat(server.call("INCR n", "GET 1MB", "INCR n"))
                 .containsExactly(":1", "$1000000", ":2");
     }
 
     @Test
+    void longPipeline_ofAPromptClient_passesACrowdThatWaits() {
+        crowdOfPausedClients(20);
+
+        assertThat(server.call(Collections.nCopies(1000, "INCR n"))).last().isEqualTo(":1000");
+    }
+
+    @Test
+    void largerReply_toAPromptClient_waitsOnlyForTheFirstPausedClientsToBeClosed() {
+        crowdOfPausedClients(60);
+
+        Peer prompt = send(Peer.PROMPT, "GETEX 2MB");
+
+        assertThat(prompt.awaitsReplies()).isTrue();
+        server.runWhile(prompt::awaitsReplies, 10_200);
+    }
+
+    @Test
+    void slowClient_borrowsNoRoomFromAWaitingRequest() {
+        Peer slow = send(1_000_000, "GET 1MB");
+        server.runWhile(slow::awaitsReplies, 2_000);
+        crowdOfPausedClients(20);
+
+        slow.send(List.of("GET 1MB"), _ -> {});
+        server.runFor(2_000);
+
+        assertThat(slow.awaitsReplies()).isTrue();
+    }
+
+    @Test
+    void pipeline_thatFindsNoRoomForAMoment_doesNotWaitForAPausedSubscriber() {
+        pausedSubscriber();
+        for (int i = 0; i < 4; i++) {
+            send(1_000_000, "GET 1MB");
+        }
+
+        Peer worker = send(Peer.PROMPT, "INCR n", "INCR n");
+
+        assertThat(worker.awaitsReplies()).isTrue();
+        server.runWhile(worker::awaitsReplies, 600);
+    }
+
+    @Test
+    void mutedPipeline_afterOneWithLargeReplies_isNotInterrupted() {
+        Peer peer = send(Peer.PROMPT, "GETEX 2MB");
+
+        peer.send(List.of("CLIENT REPLY OFF", "INCR n", "INCR n"), _ -> {});
+
+        assertThat(server.call("GET n", "INCR n")).last().isEqualTo(":3");
+        assertThat(server.statistics().get(Counter.TOTAL_INTERRUPTED_PIPELINES)).isZero();
+    }
+
+    @Test
     void reply_beyondATurnsShare_passesAPausedSubscriber_butNotAWaitingRequest() {
-        Peer subscriber = send(Peer.PROMPT, "SUBSCRIBE news");
-        subscriber.setRate(Peer.PAUSED);
+        Peer subscriber = pausedSubscriber();
         subscriber.onEviction(() -> {});
-        server.call(Collections.nCopies(230, "PUBLISH news " + "m".repeat(50_000)));
         assertThat(send(Peer.PROMPT, "GETEX 2MB").awaitsReplies()).isFalse();
 
         Peer first = send(Peer.PROMPT, "GETEX 5MB");
@@ -63,9 +119,7 @@ class ScarceOutputTest {
 
     @Test
     void streamedReply_largerThanTheFreeMemory_passesAPausedSubscriber() {
-        Peer subscriber = send(Peer.PROMPT, "SUBSCRIBE news");
-        subscriber.setRate(Peer.PAUSED);
-        server.call(Collections.nCopies(230, "PUBLISH news " + "m".repeat(50_000)));
+        pausedSubscriber();
         Peer reader = server.download(Peer.PROMPT);
 
         reader.send(List.of("GET 5MB"), replies -> assertThat(replies).containsExactly("$5000000"));
@@ -78,6 +132,24 @@ class ScarceOutputTest {
         Peer paused = send(Peer.PAUSED, "GETEX 5MB", "GETEX 5MB");
 
         assertThat(paused.unsentBytes()).isBetween(1L, 5_000_000L);
+    }
+
+    /** Returns a subscriber with almost as much unread output as one client may have. */
+    private Peer pausedSubscriber() {
+        Peer subscriber = send(Peer.PROMPT, "SUBSCRIBE news");
+        subscriber.setRate(Peer.PAUSED);
+        server.call(Collections.nCopies(230, "PUBLISH news " + "m".repeat(50_000)));
+        return subscriber;
+    }
+
+    private void crowdOfPausedClients(int count) {
+        for (int i = 0; i < count; i++) {
+            Peer peer = server.connect(Peer.PAUSED);
+            peer.onEviction(() -> {});
+            peer.send(Collections.nCopies(1500, "GET 1MB"), _ -> {});
+        }
+        server.runFor(200);
+        assertThat(server.statistics().get(Gauge.PARKED_CLIENTS)).isPositive();
     }
 
     private Peer send(long bytesPerSecond, String... commands) {

@@ -140,8 +140,11 @@ final class SimulatedServer implements AutoCloseable {
             }
             if (unreadBytes > clients.limits().totalBytesMax() || loop.millis() > end) {
                 throw new AssertionError(
-                        "%,d bytes are unread at %,d ms; the deadline is %,d ms"
-                                .formatted(unreadBytes, loop.millis(), end));
+                        unreadBytes
+                                + " bytes are unread at "
+                                + loop.millis()
+                                + " ms; the deadline is "
+                                + end);
             }
         }
     }

@@ -25,7 +25,10 @@ class StallSimulationTest {
     /** Longer than the minute over which the minimum rate is measured. */
     private static final long MILLIS = 70_000;
 
-    /** The wait for two generations of paused clients to be closed, after five seconds each. */
+    /**
+     * The wait for paused clients to be closed, if they have taken the room of the prompt clients
+     * too.
+     */
     private static final long CROWDED_WAIT_MILLIS = 10_500;
 
     static LongStream seeds() {
