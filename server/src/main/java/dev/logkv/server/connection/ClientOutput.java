@@ -89,9 +89,13 @@ public final class ClientOutput {
         return turnBytes;
     }
 
-    /** Returns whether the transport has had output for some time, and has sent none of it. */
+    /**
+     * Returns whether the transport has sent nothing for {@link #PAUSED_TICKS} longer than it had
+     * been sending before. A client that has read slowly thus gets more time, because TCP's bursts
+     * grow with its buffer.
+     */
     boolean isPaused() {
-        return unsentBytes > 0 && queue.ticks() - progressTick > PAUSED_TICKS;
+        return unsentBytes > 0 && queue.ticks() > 2 * progressTick - emptyTick + PAUSED_TICKS;
     }
 
     /**

@@ -258,7 +258,7 @@ public final class Clients {
 
     /** Returns whether {@link #tick} has a timeout to count for any client. */
     public boolean needsTicks() {
-        return !inputQueue.isEmpty() || !outputQueue.isEmpty() || !receiving.isEmpty();
+        return !inputQueue.isEmpty() || outputQueue.unreadBytes() > 0;
     }
 
     /**

@@ -160,10 +160,6 @@ public final class OutputQueue {
         }
     }
 
-    boolean isEmpty() {
-        return waiting.isEmpty();
-    }
-
     /**
      * Advances the timeouts, wakes the clients whose turns now fit, and closes overdue clients if
      * others still wait.

@@ -67,6 +67,19 @@ class ScarceOutputTest {
     }
 
     @Test
+    void slowReader_thatHesitates_outlastsPausedClients() {
+        Peer slow = send(Crowd.MINIMUM_RATE, "GETEX 2MB");
+        server.runFor(20_000);
+        slow.setRate(Peer.PAUSED);
+
+        crowdOfPausedClients(60);
+        server.runFor(21_000);
+
+        assertThat(slow.isClosed()).isFalse();
+        assertThat(server.statistics().get(Counter.EVICTED_CLIENTS)).isPositive();
+    }
+
+    @Test
     void slowClient_borrowsNoRoomFromAWaitingRequest() {
         Peer slow = send(1_000_000, "GET 1MB");
         server.runWhile(slow::awaitsReplies, 2_000);

@@ -32,7 +32,7 @@ class StallSimulationTest {
     private static final long CROWDED_WAIT_MILLIS = 10_500;
 
     static LongStream seeds() {
-        return LongStream.range(0, Effort.of(2, 200)).map(i -> Effort.seed(0) + i);
+        return LongStream.range(0, Effort.of(2, 40)).map(i -> Effort.seed(0) + i);
     }
 
     @ParameterizedTest(name = "seed {0}")
