@@ -41,6 +41,7 @@ public final class ClientOutput {
     private long emptyTick;
     private long progressTick;
     private long slowUntilTick;
+
     private boolean isClosing;
     private boolean needsFlush;
     private boolean sendsResp3;

@@ -28,9 +28,11 @@ import org.jspecify.annotations.Nullable;
  * overdue}, and are closed. Timeouts count calls of {@link #tick}, ten per second.
  */
 public final class OutputQueue {
-
+    // How long the queue may stall before clients with excess, and then any clients, are overdue.
     private static final int TIMEOUT_TICKS = 50;
     private static final int LONG_TIMEOUT_TICKS = 600;
+
+    /** The most input that the turn of a light client has after its first request. */
     private static final int LIGHT_TURN_BYTES = 2 << 10;
 
     /**
@@ -70,6 +72,7 @@ public final class OutputQueue {
     /** The last tick at which the queue was empty or woke a client. */
     private long movedTick;
 
+    /** Whether the last wake-up has preferred a light client. */
     private boolean prefersLight;
 
     OutputQueue(Clients clients, Limits limits) {
