@@ -234,7 +234,7 @@ class FairnessTest {
         connect(CROWD, GET).forEach(peer -> peer.readsBytes = 0);
         run();
         List<Peer> healthy = connect(1, GET);
-        tick(250);
+        tick(350);
         assertOutput(healthy, REPLY);
     }
 
@@ -278,7 +278,7 @@ class FairnessTest {
         Peer paused = connect(1, "PING\r\n").getFirst();
         paused.readsBytes = 0;
         List<Peer> readers = readersOfLargestValue(4);
-        for (int i = 0; i < 150; i++) {
+        for (int i = 0; i < 200; i++) {
             readers.forEach(peer -> peer.read(1));
             tick(1);
         }
@@ -319,7 +319,7 @@ class FairnessTest {
         assertOutput(waiting, "");
         assertOutput(worker, "*2\r\n$4\r\njobs\r\n" + REPLY);
 
-        tick(110);
+        tick(160);
         Peer observer = connect(1, "INFO commandstats\r\n").getFirst();
         run();
         assertOutput(waiting, REPLY);

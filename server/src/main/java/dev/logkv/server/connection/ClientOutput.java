@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientOutput {
     /**
-     * At the minimum rate, TCP with its default buffers takes output only every five to eight
-     * seconds.
+     * At the minimum rate, TCP with its default buffers takes a piece of output only every five to
+     * twelve seconds.
      */
-    private static final int PAUSED_TICKS = 100;
+    private static final int PAUSED_TICKS = 150;
 
     /**
      * A client whose output stays unsent for longer than this is slow, for {@link #PAUSED_TICKS}.

@@ -63,7 +63,7 @@ class ScarceOutputTest {
         Peer prompt = send(Peer.PROMPT, "GETEX 2MB");
 
         assertThat(prompt.awaitsReplies()).isTrue();
-        server.runWhile(prompt::awaitsReplies, 10_200);
+        server.runWhile(prompt::awaitsReplies, 15_200);
     }
 
     @Test

@@ -29,7 +29,7 @@ class StallSimulationTest {
      * The wait for paused clients to be closed, if they have taken the room of the prompt clients
      * too.
      */
-    private static final long CROWDED_WAIT_MILLIS = 10_500;
+    private static final long CROWDED_WAIT_MILLIS = 15_500;
 
     static LongStream seeds() {
         return LongStream.range(0, Effort.of(2, 40)).map(i -> Effort.seed(0) + i);
