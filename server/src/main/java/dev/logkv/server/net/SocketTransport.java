@@ -16,6 +16,7 @@ import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -30,7 +31,9 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
     private static final System.Logger LOG = System.getLogger(SocketTransport.class.getName());
 
     /**
-     * Output is handed to Netty in pieces of this size, so that memory is released as it is sent.
+     * Output is handed to Netty one piece of this size at a time, so that its progress is reported,
+     * and its memory released, as it is sent. Netty's TLS handler would report several pieces only
+     * together.
      */
     static final int PIECE_BYTES = 64 << 10;
 
@@ -51,6 +54,10 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
 
     private final DuplexChannel channel;
     private final Function<Transport, Receiver> connector;
+
+    /** The full pieces that wait for the write in progress. */
+    private final ArrayDeque<ByteBuf> fullPieces = new ArrayDeque<>(0);
+
     private @Nullable Receiver client;
     private @Nullable ByteBuf piece;
     private int piecesInFlight;
@@ -150,9 +157,8 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        if (piece != null) {
-            piece.release();
-            piece = null;
+        for (ByteBuf next = takePiece(); next != null; next = takePiece()) {
+            next.release();
         }
         closing = true;
         if (client != null) {
@@ -183,7 +189,9 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
             piece.writeBytes(bytes, from + done, part);
             done += part;
             if (piece.writerIndex() == PIECE_BYTES) {
-                sendPiece();
+                fullPieces.add(piece);
+                piece = null;
+                flush();
             }
         }
     }
@@ -195,17 +203,27 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
      */
     @Override
     public void flush() {
-        if (piecesInFlight == 0) {
-            sendPiece();
+        while (piecesInFlight == 0 && sendPiece()) {
+            // The socket has taken the piece at once.
         }
     }
 
-    private void sendPiece() {
-        ByteBuf output = piece;
-        if (output == null) {
-            return;
+    /** Removes and returns the oldest buffered output, or returns null if there is none. */
+    private @Nullable ByteBuf takePiece() {
+        if (!fullPieces.isEmpty()) {
+            return fullPieces.remove();
         }
+        ByteBuf last = piece;
         piece = null;
+        return last;
+    }
+
+    /** Writes the oldest buffered output, and returns false if there is none. */
+    private boolean sendPiece() {
+        ByteBuf output = takePiece();
+        if (output == null) {
+            return false;
+        }
         int bytes = output.readableBytes();
         piecesInFlight++;
         ChannelFuture written = channel.writeAndFlush(output);
@@ -215,6 +233,7 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
             written.addListener(_ -> sentLater(written, bytes));
             scheduleProbe();
         }
+        return true;
     }
 
     /**
@@ -244,6 +263,7 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
     private void sentLater(ChannelFuture written, int bytes) {
         try {
             sent(written, bytes);
+            flush();
         } catch (RuntimeException | Error e) {
             channel.pipeline().fireExceptionCaught(e);
         }
@@ -257,7 +277,6 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
             abort();
         } else if (client != null) {
             client.sent(bytes);
-            flush();
         }
     }
 
@@ -276,7 +295,9 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
      * half-closed its side, closes the connection fully instead.
      */
     private void finishOutput(Runnable then) {
-        sendPiece();
+        while (sendPiece()) {
+            // The close follows the last piece.
+        }
         closing = true;
         setReading(true);
         if (channel.isOutputShutdown()) {

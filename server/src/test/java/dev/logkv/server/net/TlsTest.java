@@ -24,6 +24,7 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -65,6 +66,27 @@ class TlsTest {
                     .containsExactly("+OK", value, "+OK", "closed");
         }
         assertThat(server.execute("EXISTS", "k")).isEqualTo(new Reply.Int(1));
+    }
+
+    /** The sockets' buffers take only some of the 24 MB, and then a part of the rest. */
+    @Test
+    @Timeout(60)
+    void reply_thatIsReadInPart_releasesThatPartOfItsMemory() throws Exception {
+        start(tls().memoryBytes(512 << 20));
+        try (RespClient reader = connect(SERVER, null);
+                RespClient observer = connect(SERVER, null)) {
+            observer.call("SETRANGE", "k", 23_999_999, "x");
+            reader.socket().setReceiveBufferSize(1 << 16);
+            reader.send("GETEX", "k").flush();
+            observer.runUntil("CLIENT LIST", list -> list.matches("(?s).*omem=\\d{8} .*"));
+
+            reader.socket().getInputStream().skipNBytes(15_000_000);
+
+            assertThat(
+                            observer.runUntil(
+                                    "CLIENT LIST", list -> !list.matches("(?s).*omem=\\d{8} .*")))
+                    .contains("cmd=getex");
+        }
     }
 
     @Test
