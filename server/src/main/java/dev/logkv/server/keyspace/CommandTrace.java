@@ -14,7 +14,7 @@ public final class CommandTrace {
     private final long seed;
     private final boolean countsLookups;
     private final boolean marksUses;
-    private final List<KeyEvent> events = new ArrayList<>();
+    private @Nullable List<KeyEvent> events;
     private @Nullable RandomGenerator random;
     private long hits;
     private long misses;
@@ -37,9 +37,16 @@ public final class CommandTrace {
         this.marksUses = marksUses;
     }
 
-    /** Returns the modifiable list of the events so far, in order. */
+    /** Returns the modifiable list of the events so far, in order. It is created on first use. */
     public List<KeyEvent> events() {
+        if (events == null) {
+            events = new ArrayList<>();
+        }
         return events;
+    }
+
+    public boolean hasEvents() {
+        return events != null && !events.isEmpty();
     }
 
     public long hits() {
@@ -52,7 +59,9 @@ public final class CommandTrace {
 
     /** Appends the trace of a nested command that has ended. */
     public void add(CommandTrace nested) {
-        events.addAll(nested.events);
+        if (nested.hasEvents()) {
+            events().addAll(nested.events());
+        }
         hits += nested.hits;
         misses += nested.misses;
     }

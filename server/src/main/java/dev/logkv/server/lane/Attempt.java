@@ -35,6 +35,7 @@ record Attempt(
     }
 
     List<KeyEvent> events() {
-        return runsAgain() ? List.of() : execution().trace().events();
+        boolean hasEvents = !runsAgain() && execution().trace().hasEvents();
+        return hasEvents ? execution().trace().events() : List.of();
     }
 }

@@ -29,8 +29,10 @@ final class Tally {
     private record Timed(Command command, long nanos) {}
 
     private final Workspace work;
-    private final List<Timed> calls = new ArrayList<>();
-    private final List<Runnable> others = new ArrayList<>();
+
+    // Both lists are created on first use, because most requests need neither.
+    private List<Timed> calls = List.of();
+    private List<Runnable> others = List.of();
 
     Tally(Workspace work) {
         this.work = work;
@@ -42,7 +44,7 @@ final class Tally {
      */
     void begin(Call call) {
         if (isShown(call, true)) {
-            others.add(work.monitors().prepare(call));
+            hold(work.monitors().prepare(call));
         }
     }
 
@@ -51,12 +53,14 @@ final class Tally {
         if (calls.size() == CALLS_MAX) {
             sumUp();
         }
+        calls = calls.isEmpty() ? new ArrayList<>() : calls;
         calls.add(new Timed(call.command(), nanos));
         holdLogs(call, nanos);
     }
 
     /** Holds an arbitrary statistics or log update. */
     void hold(Runnable record) {
+        others = others.isEmpty() ? new ArrayList<>() : others;
         others.add(record);
     }
 
@@ -82,18 +86,18 @@ final class Tally {
     void release() {
         if (!calls.isEmpty() || !others.isEmpty()) {
             calls.forEach(call -> count(call.command(), 1, call.nanos()));
-            calls.clear();
+            calls = List.of();
             others.forEach(Runnable::run);
-            others.clear();
+            others = List.of();
         }
     }
 
     private void holdLogs(Call call, long nanos) {
         if (work.slowLog().isSlow(call, nanos)) {
-            others.add(work.slowLog().prepare(call, nanos));
+            hold(work.slowLog().prepare(call, nanos));
         }
         if (isShown(call, false)) {
-            others.add(work.monitors().prepare(call));
+            hold(work.monitors().prepare(call));
         }
     }
 
@@ -103,8 +107,8 @@ final class Tally {
             sums.computeIfAbsent(call.command(), _ -> new LongSummaryStatistics())
                     .accept(call.nanos());
         }
-        calls.clear();
-        others.add(
+        calls = List.of();
+        hold(
                 () ->
                         sums.forEach(
                                 (command, sum) ->
