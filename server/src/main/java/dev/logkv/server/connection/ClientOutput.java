@@ -35,11 +35,13 @@ public final class ClientOutput {
     /** The size of the replies of the client's current turn, or else of its last turn. */
     private long turnBytes;
 
-    // In ticks of the queue: when the transport last had no output, when it last had none or sent
-    // some,
-    // and until when the client counts as slow.
+    /** The last tick of the {@link OutputQueue} at which the transport had no output. */
     private long emptyTick;
+
+    /** The last tick at which the transport had no output, or sent some. */
     private long progressTick;
+
+    /** The tick until which the client does not count as {@linkplain #isPrompt prompt}. */
     private long slowUntilTick;
 
     private boolean isClosing;
@@ -222,7 +224,10 @@ public final class ClientOutput {
         }
     }
 
-    /** Drops all unsent output, and refuses further output. */
+    /**
+     * Cancels the large replies, releases the memory of all unsent output, and marks the connection
+     * as closing, so that nothing more is written to it.
+     */
     void discard() {
         isClosing = true;
         largeReplies.forEach(LargeReply::cancel);

@@ -38,27 +38,33 @@ public sealed interface ClientState {
      * requests, it either {@linkplain #keepsTurn keeps the turn} or ends it.
      */
     enum Reason {
-        /** A change of the keys of a blocking command. It ends the turn, as in Redis. */
+        /**
+         * A write to a key on which a command such as {@code BLPOP} is blocked. This wait ends the
+         * turn, as in Redis.
+         */
         KEYS,
-        /** The end of {@code CLIENT PAUSE}. It ends the turn, as in Redis. */
+        /** The end of {@code CLIENT PAUSE}. This wait ends the turn, as in Redis. */
         PAUSE,
-        /** The election of its shard's leader. It ends the turn. */
+        /** The election of its shard's leader. This wait ends the turn. */
         LEADER,
-        /** The result of an operation on another thread. It ends the turn. */
+        /**
+         * The result of an operation on another thread, such as {@code SAVE}. This wait ends the
+         * turn.
+         */
         RESULT,
-        /** A disk read. Such a client is called <i>parked</i>. It keeps the turn. */
+        /** A disk read. Such a client is called <i>parked</i>. This wait keeps the turn. */
         DISK,
-        /** The build of a large sorted set's rank tree. It keeps the turn. */
+        /** The build of a large sorted set's rank tree. This wait keeps the turn. */
         RANK_TREE,
-        /** The end of a write stall. It keeps the turn. */
+        /** The end of a write stall. This wait keeps the turn. */
         STALL,
         /** The end of a large command that the read had overtaken. Such a read has no turn. */
         LARGE_COMMAND,
-        /** Room for its reply, in the {@link OutputQueue}. It ends the turn. */
+        /** Room for its reply, in the {@link OutputQueue}. This wait ends the turn. */
         OUTPUT,
         /** The writes that a follower must apply before it runs a read. Such a read has no turn. */
         CATCH_UP,
-        /** The other parts of a {@link Fanout}. It ends the turn. */
+        /** The other parts of a {@link Fanout}. This wait ends the turn. */
         FANOUT;
 
         /**

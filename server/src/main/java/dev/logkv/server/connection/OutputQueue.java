@@ -139,7 +139,10 @@ public final class OutputQueue {
         excessBytes += Math.max(after, ordinaryBytes) - Math.max(before, ordinaryBytes);
     }
 
-    /** Counts replies that await a commit. The size is negative once they are sent or dropped. */
+    /**
+     * Reserves memory for replies that an {@link Outbox} holds until their round has committed. A
+     * negative size releases that memory.
+     */
     void reserve(long bytes) {
         reservedBytes += bytes;
     }

@@ -20,7 +20,7 @@ final class Futures {
         var _ = future.whenComplete((_, _) -> loop.execute(task));
     }
 
-    /** Returns what a completed future has failed with, or null. */
+    /** Returns the exception of a completed future, or null if the future has succeeded. */
     static @Nullable Throwable failureOf(CompletableFuture<?> future) {
         return switch (future.state()) {
             case FAILED -> future.exceptionNow();

@@ -127,7 +127,10 @@ public final class Lane implements Scheduler {
         return round.hasUnfinishedCommand();
     }
 
-    /** Watches a key at once, without reading it. It is assumed to exist. */
+    /**
+     * Registers a client's watch on a key outside any round, and so without reading the key. The
+     * key counts as existing, so that a flush of its database aborts the client's transaction.
+     */
     public void watch(WatchedKeys watcher, Key key) {
         work.watches().add(watcher, key, true, WatchedKeys.UNKNOWN_DEADLINE);
     }

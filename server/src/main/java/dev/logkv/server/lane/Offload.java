@@ -213,7 +213,8 @@ final class Offload {
             return !(client.hasEnded() && attempt.runsAgain()) && dispatcher.conclude(attempt);
         } catch (RuntimeException | Error e) {
             Shortage.rethrow(e);
-            // Close the client, which would mistake the next reply for the lost reply.
+            // This request's reply may be lost. Close the client, or it would take its next reply
+            // for the reply to this request.
             work.clients().kill(client);
             work.failures().ofCommand(e);
             return false;
@@ -253,7 +254,10 @@ final class Offload {
         }
     }
 
-    /** Attempts the requests of one turn, and returns whether the next turn may follow. */
+    /**
+     * Runs the handlers of one turn's requests. Returns false if the shard thread must stop,
+     * because the round is full or the event loop must act before the next turn.
+     */
     private boolean attemptAll(Part part, long startNanos) {
         long replyBytesLeft = part.replyBytesMax();
         for (Run request : part.requests()) {

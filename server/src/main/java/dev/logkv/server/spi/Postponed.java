@@ -22,13 +22,25 @@ public final class Postponed extends RuntimeException {
         LARGE_COMMAND,
         /** Its reply exceeds the free output memory. */
         REPLY_MEMORY,
-        /** Its reply is too large to wait for the client's earlier replies from other shards. */
+        /**
+         * The request is in a pipeline over several shards, and its reply is too large to buffer
+         * until the other shards have sent the client's earlier replies.
+         */
         FANOUT,
-        /** Its writes exceed what its thread may put into one commit. */
+        /**
+         * The request's writes exceed the limit for one commit, which is lower on a shard thread
+         * than on the event loop.
+         */
         SPILL,
-        /** It needs several commits, for which the event loop must not wait. */
+        /**
+         * The request needs several commits, so it must run on a shard thread. The event loop must
+         * not wait for them.
+         */
         THREAD,
-        /** It needs the node's shared state, or more memory than a shard thread has. */
+        /**
+         * The request must run on the event loop, because it needs the node's shared state, or more
+         * memory than a shard thread has.
+         */
         LOOP
     }
 
