@@ -218,7 +218,7 @@ public final class Backup {
      * every point in time between two backups can be restored. Otherwise the store releases log
      * once it is flushed, and only points in time close to a backup can be restored.
      *
-     * <p>The store retains log for at most seven days, and less if the disk is full. Each backup
+     * <p>The store retains log for about seven days, and less if the disk is full. Each backup
      * releases the log that it has copied. After a {@linkplain Bucket#load bulk load}, the next
      * backup also creates an extra backup that ends just before the load. Points in time between
      * the load and the next backup may be missing. A restored or repaired store keeps this setting.
@@ -460,8 +460,8 @@ public final class Backup {
      *     its series when it is renamed, or restored or repaired in place
      * @param source the store's host and path, for display; empty if the backup does not record
      *     them
-     * @param isExtra whether a bulk load or a gap in the log forced this backup between the
-     *     requested ones
+     * @param isExtra whether this backup was made between the requested ones, as after a bulk load,
+     *     a gap in the log or a restart
      */
     public record Entry(
             long number,

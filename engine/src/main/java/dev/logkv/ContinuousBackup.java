@@ -1,6 +1,7 @@
 package dev.logkv;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
@@ -17,8 +18,12 @@ public interface ContinuousBackup extends AutoCloseable {
     Status status();
 
     /**
-     * Copies the remaining writes and stops. Gives up with a logged warning after ten seconds. The
-     * store may be open or closed. Idempotent.
+     * Copies the remaining writes and stops. If a backup of the tables was due at the start and has
+     * not completed, this also copies the new tables and prunes, so that the repository of a
+     * program that runs only briefly stays bounded.
+     *
+     * <p>This waits for at most ten seconds. If the repository then lacks writes, a warning is
+     * logged and {@link Status#problem} is present. The store may be open or closed. Idempotent.
      */
     @Override
     void close();
@@ -39,8 +44,8 @@ public interface ContinuousBackup extends AutoCloseable {
     interface Replica {
 
         /**
-         * How far a replica may lag behind its shard. Beyond this, its backup pauses, and resumes
-         * in a new timeline once the replica has caught up.
+         * How far a replica may lag behind its shard. Beyond this, its backup pauses until the
+         * replica has caught up.
          */
         Duration STALENESS_MAX = Duration.ofSeconds(5);
 
@@ -56,8 +61,22 @@ public interface ContinuousBackup extends AutoCloseable {
         /** Returns how long ago the replica last had all writes of its shard. */
         Duration staleness();
 
-        /** Returns how often the replica has caught up after exceeding {@link #STALENESS_MAX}. */
+        /**
+         * Returns how often the replica has caught up after exceeding {@link #STALENESS_MAX}, and
+         * has given the missed writes a late timestamp. Each lapse leaves a period that cannot be
+         * restored.
+         */
         long lapses();
+
+        /**
+         * Returns a time before which the store has every acknowledged write, if the replica's log
+         * has the {@linkplain Options.Builder#logClock timestamps of the shard's leader}. Such a
+         * replica has no {@link #lapses}. By default, the log has the time at which the replica
+         * applied each write, and the result is empty.
+         */
+        default Optional<Instant> completeUntil() {
+            return Optional.empty();
+        }
 
         /**
          * Returns whether this replica should take the backup over now.
@@ -80,7 +99,8 @@ public interface ContinuousBackup extends AutoCloseable {
      * @param retention how long each point in time stays restorable. The two newest backups are
      *     kept regardless
      * @param every the interval between backups of the tables, which shorten the log that a restore
-     *     replays. They are more frequent under heavy writes, and an idle store gets none
+     *     replays. They are more frequent under heavy writes, and none is made unless the store has
+     *     changed
      * @param logBytesMax the disk space for log that has yet to be copied. If the log exceeds this
      *     during an outage, the backup resumes from the tables, and the points in time in between
      *     cannot be restored

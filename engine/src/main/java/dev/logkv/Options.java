@@ -1,6 +1,7 @@
 package dev.logkv;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -24,6 +25,7 @@ import java.util.function.Consumer;
  * @param verifyReads see {@link Builder#verifyReads}
  * @param scrubBytesPerSecond see {@link Builder#scrubBytesPerSecond}
  * @param diskBytesMax see {@link Builder#diskBytesMax}
+ * @param logClock see {@link Builder#logClock}
  */
 public record Options(
         Durability durability,
@@ -40,7 +42,8 @@ public record Options(
         InstantSource expiryClock,
         boolean verifyReads,
         long scrubBytesPerSecond,
-        long diskBytesMax) {
+        long diskBytesMax,
+        InstantSource logClock) {
 
     /** The largest {@code syncInterval}. */
     public static final Duration SYNC_INTERVAL_MAX = Duration.ofDays(1);
@@ -89,6 +92,7 @@ public record Options(
         Objects.requireNonNull(eventListener, "eventListener");
         Objects.requireNonNull(resources, "resources");
         Objects.requireNonNull(expiryClock, "expiryClock");
+        Objects.requireNonNull(logClock, "logClock");
         OptionRanges.checkSyncInterval(syncInterval);
         OptionRanges.checkSegmentBytes(segmentBytes);
         OptionRanges.checkMemoryBudget(memoryBudget);
@@ -100,6 +104,42 @@ public record Options(
         }
         OptionRanges.checkScrubBytesPerSecond(scrubBytesPerSecond);
         OptionRanges.checkDiskBytesMax(diskBytesMax);
+    }
+
+    /** Creates options with which the log has the times of the system clock. */
+    public Options(
+            Durability durability,
+            Duration syncInterval,
+            long segmentBytes,
+            long memoryBudget,
+            long tableBytes,
+            int valueSeparationBytes,
+            Compression compression,
+            long freeSpaceFloor,
+            Duration stallTimeout,
+            Consumer<? super Event> eventListener,
+            Resources resources,
+            InstantSource expiryClock,
+            boolean verifyReads,
+            long scrubBytesPerSecond,
+            long diskBytesMax) {
+        this(
+                durability,
+                syncInterval,
+                segmentBytes,
+                memoryBudget,
+                tableBytes,
+                valueSeparationBytes,
+                compression,
+                freeSpaceFloor,
+                stallTimeout,
+                eventListener,
+                resources,
+                expiryClock,
+                verifyReads,
+                scrubBytesPerSecond,
+                diskBytesMax,
+                InstantSource.system());
     }
 
     /** Creates options without a limit on disk space. */
@@ -258,7 +298,7 @@ public record Options(
                         + " tableBytes=%s, valueSeparationBytes=%s, compression=%s,"
                         + " freeSpaceFloor=%s, stallTimeout=%s, eventListener=%s, resources=%s,"
                         + " expiryClock=%s, verifyReads=%s, scrubBytesPerSecond=%s,"
-                        + " diskBytesMax=%s]")
+                        + " diskBytesMax=%s, logClock=%s]")
                 .formatted(
                         durability,
                         syncInterval,
@@ -274,7 +314,8 @@ public record Options(
                         expiryClock,
                         verifyReads,
                         scrubBytesPerSecond,
-                        diskBytesMax);
+                        diskBytesMax,
+                        logClock);
     }
 
     /** Returns a builder that starts from the defaults. */
@@ -297,6 +338,7 @@ public record Options(
         private Consumer<? super Event> eventListener = event -> {};
         private Resources resources = Resources.shared();
         private InstantSource expiryClock = InstantSource.system();
+        private InstantSource logClock = InstantSource.system();
         private boolean verifyReads;
         private long scrubBytesPerSecond = SCRUB_BYTES_PER_SECOND;
         private long diskBytesMax;
@@ -467,8 +509,7 @@ public record Options(
         /**
          * Sets the clock by which entries expire. The default is {@link InstantSource#system}. It
          * decides what reads and transactions see, when a time to live starts, and what flushes and
-         * compactions drop. The timestamps of the log, which feeds and backups use, stay on the
-         * system clock.
+         * compactions drop. The timestamps of the log have {@linkplain #logClock their own clock}.
          *
          * <p>Use it in tests, or on a replica that must expire entries by a replicated time. The
          * clock may stop, or jump in either direction. If it goes back, expired entries reappear,
@@ -518,6 +559,21 @@ public record Options(
         }
 
         /**
+         * Sets the clock for the timestamps of the log, which feeds report and by which a backup is
+         * {@linkplain Backup#restoreUntil restored to a time}. The default is {@link
+         * InstantSource#system}.
+         *
+         * <p>Use it on a replica, so that a write has the time at which it was first made, and not
+         * the time at which the replica applied it. While the clock returns {@link Instant#EPOCH},
+         * the log repeats its last timestamp. The rules for calls are those of {@link
+         * #expiryClock}.
+         */
+        public Builder logClock(InstantSource logClock) {
+            this.logClock = logClock;
+            return this;
+        }
+
+        /**
          * Validates and returns the options.
          *
          * @throws IllegalArgumentException if a value is out of range
@@ -538,7 +594,8 @@ public record Options(
                     expiryClock,
                     verifyReads,
                     scrubBytesPerSecond,
-                    diskBytesMax);
+                    diskBytesMax,
+                    logClock);
         }
     }
 }

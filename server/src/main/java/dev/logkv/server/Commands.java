@@ -162,7 +162,12 @@ final class Commands {
         }
 
         KeyCommands.declare(
-                table, server.map(s -> new FlushLog(s.deployment().backups().hasTarget())));
+                table,
+                server.map(
+                        s ->
+                                new FlushLog(
+                                        s.deployment().backups().hasTarget(),
+                                        s.deployment().cluster() != null)));
         DumpCommands.declare(table, nodeLimits);
         StringCommands.declare(table);
         HyperLogLogCommands.declare(table);

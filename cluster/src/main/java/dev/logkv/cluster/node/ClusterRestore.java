@@ -44,8 +44,8 @@ final class ClusterRestore {
 
     /**
      * The offsets before a split at which to try a restore of the parent shard, in milliseconds.
-     * Several are needed because the split's time comes from the cluster's clock, but a backup's
-     * times come from one node's clock.
+     * The first suffices unless a release before 0.6.0 wrote the log, which then has the times of
+     * one node's clock.
      */
     private static final List<Integer> BEFORE_SPLIT_MILLIS = List.of(1, 100, 3_000, 30_000);
 
@@ -186,11 +186,7 @@ final class ClusterRestore {
             if (time == null) {
                 throw e;
             }
-            boolean isPruned =
-                    source.list().backups().stream().noneMatch(backup -> backup.number() == 1);
-            if (isPruned || ShardSurvey.lastUse(source, time).isAfter(Instant.MIN)) {
-                uncovered = e.getMessage();
-            }
+            uncovered = e.getMessage();
         }
     }
 

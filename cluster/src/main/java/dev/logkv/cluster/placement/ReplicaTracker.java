@@ -3,6 +3,7 @@ package dev.logkv.cluster.placement;
 import dev.logkv.cluster.base.NodeClock;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +33,15 @@ public final class ReplicaTracker {
 
     private record Key(String id, long run, int shard) {}
 
-    private record Proof(long goal, long goalNanos, @Nullable Long provenNanos) {}
+    /**
+     * A point in time at which a leader had not applied more than a goal.
+     *
+     * @param nanos when this node noted the goal
+     * @param millis the result of {@link #confirmedMillis} at that time
+     */
+    private record Noted(long nanos, long millis) {}
+
+    private record Proof(long goal, Noted noted, @Nullable Noted proven) {}
 
     private final Reports reports;
     private final NodeClock clock;
@@ -66,7 +75,8 @@ public final class ReplicaTracker {
                 if (leader != null
                         && follows(id, copy.shard())
                         && copy.term() == leader.copy().term()) {
-                    advance(key, copy.applied(), leader.copy().applied(), now);
+                    var noted = new Noted(now, confirmedMillis(leader));
+                    advance(key, copy.applied(), leader.copy().applied(), noted);
                 }
             }
         }
@@ -93,13 +103,27 @@ public final class ReplicaTracker {
      * Returns how long ago a replica was last up to date, or empty if it has not caught up since
      * its node started.
      */
-    public synchronized OptionalLong behindMillis(String id, int shard) {
-        Report report = reports.last(id);
-        Proof proof = report == null ? null : proofs.get(new Key(id, report.run(), shard));
-        Long proven = proof == null ? null : proof.provenNanos();
+    public OptionalLong behindMillis(String id, int shard) {
+        Noted proven = proven(id, shard);
         return proven == null
                 ? OptionalLong.empty()
-                : OptionalLong.of(TimeUnit.NANOSECONDS.toMillis(clock.nanos() - proven));
+                : OptionalLong.of(TimeUnit.NANOSECONDS.toMillis(clock.nanos() - proven.nanos));
+    }
+
+    /**
+     * Returns a time before which a replica has every acknowledged write, in epoch milliseconds, or
+     * 0 if none is known. Unlike {@link #behindMillis}, this does not depend on when the reports
+     * arrived, so it also holds after a pause of this node.
+     */
+    public long completeMillis(String id, int shard) {
+        Noted proven = proven(id, shard);
+        return proven == null ? 0 : proven.millis;
+    }
+
+    private synchronized @Nullable Noted proven(String id, int shard) {
+        Report report = reports.last(id);
+        Proof proof = report == null ? null : proofs.get(new Key(id, report.run(), shard));
+        return proof == null ? null : proof.proven;
     }
 
     /**
@@ -119,14 +143,33 @@ public final class ReplicaTracker {
                 .allMatch(shard -> isCurrent(id, shard));
     }
 
-    private void advance(Key key, long applied, long goal, long now) {
+    /**
+     * Returns the time of a leader's report, or the earlier time at which a majority of the voters
+     * last reported that leader's term. No other leader can have acknowledged a write before that
+     * time. Returns 0 without such a majority.
+     */
+    private long confirmedMillis(Reports.Leader leader) {
+        List<String> voters = leader.copy().configuration().voters();
+        long[] times = voters.stream().mapToLong(id -> millisInTerm(id, leader)).sorted().toArray();
+        return times.length == 0 ? 0 : Math.min(leader.millis(), times[(times.length - 1) / 2]);
+    }
+
+    private long millisInTerm(String id, Reports.Leader leader) {
+        Report report = reports.last(id);
+        Report.Copy copy = report == null ? null : report.copy(leader.copy().shard());
+        return report != null && copy != null && copy.term() == leader.copy().term()
+                ? report.clockMillis()
+                : 0;
+    }
+
+    private void advance(Key key, long applied, long goal, Noted now) {
         Proof proof = proofs.get(key);
         if (applied >= goal) {
             proofs.put(key, new Proof(goal, now, now));
         } else if (proof == null) {
             proofs.put(key, new Proof(goal, now, null));
         } else if (applied >= proof.goal()) {
-            proofs.put(key, new Proof(goal, now, proof.goalNanos()));
+            proofs.put(key, new Proof(goal, now, proof.noted()));
         }
     }
 

@@ -37,8 +37,8 @@ public final class Reports {
 
     private record Received(Report report, long nanos) {}
 
-    /** A replica that has reported that it leads. */
-    public record Leader(String id, Report.Copy copy) {}
+    /** A replica that has reported that it leads, with its clock's reading in that report. */
+    public record Leader(String id, Report.Copy copy, long millis) {}
 
     private final Map<String, Received> latest = new ConcurrentHashMap<>();
     private final Set<String> answering = ConcurrentHashMap.newKeySet();
@@ -201,12 +201,13 @@ public final class Reports {
      */
     public @Nullable Leader leader(int shard) {
         Leader leader = null;
-        for (String id : latest.keySet()) {
-            Report.Copy copy = copy(id, shard);
+        for (Received received : latest.values()) {
+            Report report = received.report;
+            Report.Copy copy = isRecent(received.nanos) ? report.copy(shard) : null;
             if (copy != null
                     && copy.leads()
                     && (leader == null || copy.term() > leader.copy.term())) {
-                leader = new Leader(id, copy);
+                leader = new Leader(report.id(), copy, report.clockMillis());
             }
         }
         return leader;

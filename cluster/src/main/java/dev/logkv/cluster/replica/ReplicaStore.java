@@ -53,6 +53,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The store's compactions judge expiry by the timestamp of the last synced log entry, not by the
  * node's clock. With a later time, they could drop a key that is still live in the state to which a
  * crash returns the store.
+ *
+ * <p>The store's log dates each round by the round's own timestamp, so that a backup restores the
+ * same state for a point in time from any replica, however late that replica applied the round.
  */
 public final class ReplicaStore implements AutoCloseable {
     // The keys of the replica's metadata in the state bucket. They are stored: never change them.
@@ -79,13 +82,22 @@ public final class ReplicaStore implements AutoCloseable {
      */
     private static final Object LARGE_ROUND = new Object();
 
+    /**
+     * The clocks that the store reads.
+     *
+     * @param expiryMillis the timestamp of the last entry that is applied and durable
+     * @param logMillis the timestamp of the last entry that has changed data since the store was
+     *     opened, or 0. The replica's own records have no time, and so repeat the log's last
+     *     timestamp
+     */
+    private record StoreClocks(AtomicLong expiryMillis, AtomicLong logMillis) {}
+
     private final LogKV store;
     private final Bucket state;
     private final Fragments fragments;
     private final UUID opening = UUID.randomUUID();
 
-    /** The store's expiry clock: the timestamp of the last entry that is applied and durable. */
-    private final AtomicLong expiryMillis;
+    private final StoreClocks clocks;
 
     private volatile Applied applied;
     private volatile Applied synced;
@@ -99,9 +111,9 @@ public final class ReplicaStore implements AutoCloseable {
      */
     private volatile long writeSequence = -1;
 
-    private ReplicaStore(LogKV store, AtomicLong expiryMillis, Applied applied) {
+    private ReplicaStore(LogKV store, StoreClocks clocks, Applied applied) {
         this.store = store;
-        this.expiryMillis = expiryMillis;
+        this.clocks = clocks;
         this.state = store.bucket(Replica.STATE_BUCKET);
         this.fragments = new Fragments(state);
         this.applied = applied;
@@ -109,7 +121,7 @@ public final class ReplicaStore implements AutoCloseable {
         leftovers = Leftovers.decode(state.get(LEFTOVERS_KEY));
         store.sync();
         this.synced = applied;
-        expiryMillis.set(applied.millis());
+        clocks.expiryMillis.set(applied.millis());
     }
 
     /**
@@ -132,10 +144,10 @@ public final class ReplicaStore implements AutoCloseable {
         if (!Files.isDirectory(directory)) {
             throw new UnusableException("the store is missing");
         }
-        var expiryMillis = new AtomicLong();
+        var clocks = new StoreClocks(new AtomicLong(), new AtomicLong());
         LogKV store = null;
         try {
-            store = open(directory, options, expiryMillis);
+            store = open(directory, options, clocks);
             Applied.Stored stored = stored(store);
             if (stored == null || !belongs.test(stored.applied())) {
                 throw new UnusableException(
@@ -148,7 +160,7 @@ public final class ReplicaStore implements AutoCloseable {
             // while a log entry is being applied.
             read(store, CONFIGURATION_KEY);
             read(store, PLACEMENT_KEY);
-            var opened = new ReplicaStore(store, expiryMillis, stored.applied());
+            var opened = new ReplicaStore(store, clocks, stored.applied());
             store = null;
             return opened;
         } catch (LogKVException.Corruption e) {
@@ -171,13 +183,13 @@ public final class ReplicaStore implements AutoCloseable {
             Options.Builder options,
             Consumer<LogKV> preparer,
             Placement placement) {
-        var expiryMillis = new AtomicLong();
-        try (LogKV store = open(directory, options, expiryMillis)) {
+        var clocks = new StoreClocks(new AtomicLong(), new AtomicLong());
+        try (LogKV store = open(directory, options, clocks)) {
             Applied.Stored former = stored(store);
             long millis = former == null ? 0 : former.applied().millis();
             preparer.accept(store);
             var first = new Applied(shard, placement.extent(shard.index()), 0, -1, -1, millis);
-            new ReplicaStore(store, expiryMillis, former == null ? first : former.applied())
+            new ReplicaStore(store, clocks, former == null ? first : former.applied())
                     .begin(first, null, placement, null);
         }
     }
@@ -334,6 +346,7 @@ public final class ReplicaStore implements AutoCloseable {
                         store,
                         logged);
                 leftovers = Leftovers.DATA;
+                clocks.logMillis.set(split.round().millis());
                 var kept = new SlotRange(applied.slots().first(), split.firstSlot() - 1);
                 change(
                         applied.accepting(logged, split.round().millis()).with(kept),
@@ -378,7 +391,7 @@ public final class ReplicaStore implements AutoCloseable {
         synchronized (this) {
             if (target.index() > synced.index()) {
                 synced = target;
-                expiryMillis.set(Math.min(target.millis(), applied.millis()));
+                clocks.expiryMillis.set(Math.min(target.millis(), applied.millis()));
             }
         }
     }
@@ -412,6 +425,7 @@ public final class ReplicaStore implements AutoCloseable {
             applied = next;
             return true;
         }
+        clocks.logMillis.set(round.millis());
         try {
             change(next, round.changes(), _ -> {});
             if (leftovers != Leftovers.NONE) {
@@ -465,7 +479,7 @@ public final class ReplicaStore implements AutoCloseable {
      * yet.
      */
     private void rewind(Applied next) {
-        expiryMillis.accumulateAndGet(next.millis(), Math::min);
+        clocks.expiryMillis.accumulateAndGet(next.millis(), Math::min);
         for (Bucket bucket : dataBuckets().values()) {
             try (Cursor cursor = bucket.scan(Range.all())) {
                 var keys = new ArrayList<byte[]>();
@@ -481,6 +495,7 @@ public final class ReplicaStore implements AutoCloseable {
                 }
             }
         }
+        clocks.logMillis.set(next.millis());
         write(next, _ -> {});
     }
 
@@ -535,10 +550,11 @@ public final class ReplicaStore implements AutoCloseable {
         applied = next;
     }
 
-    private static LogKV open(Path directory, Options.Builder options, AtomicLong expiryMillis) {
+    private static LogKV open(Path directory, Options.Builder options, StoreClocks clocks) {
         return LogKV.open(
                 directory,
-                options.expiryClock(() -> Instant.ofEpochMilli(expiryMillis.get()))
+                options.expiryClock(() -> Instant.ofEpochMilli(clocks.expiryMillis.get()))
+                        .logClock(() -> Instant.ofEpochMilli(clocks.logMillis.get()))
                         .stallTimeout(STALL_TIMEOUT)
                         .build());
     }

@@ -75,6 +75,7 @@ public final class ShardReplica implements Replica {
     private final ShardMachine machine;
     private final RaftGroup group;
     private final ClusterView view;
+    private final NodeClock clock;
     private final Headroom headroom;
     private final SplitState split;
     private final ReadIndex reads;
@@ -104,6 +105,7 @@ public final class ShardReplica implements Replica {
             throws IOException {
         this.store = store;
         this.view = view;
+        this.clock = clock;
         shard = directory.shard();
         machine = new ShardMachine(store, resources.clones(), clock, listener);
         headroom = new Headroom(this::headroomBytes);
@@ -144,6 +146,13 @@ public final class ShardReplica implements Replica {
     @Override
     public long appliedMillis() {
         return store.applied().millis();
+    }
+
+    @Override
+    public long completeMillis() {
+        // A leader whose clock is ahead must not vouch for the future.
+        long now = Objects.requireNonNull(view.clocks().time(clock.millis(), true)).millis();
+        return Math.min(now, view.tracker().completeMillis(view.id(), shard.index()));
     }
 
     @Override

@@ -28,6 +28,8 @@ class ReplicaTrackerTest {
     private final ClusterView view =
             new ClusterView("leader", placement, new NodeClock(InstantSource.system(), nanos::get));
     private long run;
+    private long delayMillis;
+    private long followerTerm = 1;
     private long fsyncMillis;
     private List<Integer> leaderless = List.of();
     private List<String> unreached = List.of();
@@ -54,6 +56,35 @@ class ReplicaTrackerTest {
         second(7, 7);
 
         assertThat(isCurrent()).isFalse();
+    }
+
+    @Test
+    void completeMillis_isTheTimeOfAReportWhoseIndexTheReplicaHasReached() {
+        second(7, 7);
+        second(9, 7);
+        second(12, 8);
+        assertThat(view.tracker().completeMillis("follower", 0)).isEqualTo(1_000);
+
+        second(15, 9);
+        assertThat(view.tracker().completeMillis("follower", 0)).isEqualTo(2_000);
+    }
+
+    @Test
+    void completeMillis_reportsThatArriveLate_vouchOnlyForTheirOwnTime() {
+        delayMillis = 3_000;
+        nanos.set(TimeUnit.SECONDS.toNanos(9));
+        second(7, 7);
+
+        assertThat(view.tracker().completeMillis("follower", 0)).isEqualTo(7_000);
+    }
+
+    @Test
+    void completeMillis_leaderWithoutAMajorityInItsTerm_isUnknown() {
+        followerTerm = 2;
+        second(7, 7);
+
+        assertThat(view.tracker().isCurrent("leader", 0)).isTrue();
+        assertThat(view.tracker().completeMillis("leader", 0)).isZero();
     }
 
     @Test
@@ -226,13 +257,24 @@ class ReplicaTrackerTest {
                         0,
                         true,
                         id.equals("leader"),
-                        1,
+                        id.equals("leader") ? 1 : followerTerm,
                         applied,
-                        Report.Configuration.UNKNOWN,
+                        new Report.Configuration(0, true, List.of("follower", "leader")),
                         Map.of(),
                         0,
                         0);
         view.reports()
-                .add(new Report(id, run, nanos.get(), 2, 1, 0, 0, true, List.of(copy), details));
+                .add(
+                        new Report(
+                                id,
+                                run,
+                                nanos.get(),
+                                2,
+                                1,
+                                TimeUnit.NANOSECONDS.toMillis(nanos.get()) - delayMillis,
+                                0,
+                                true,
+                                List.of(copy),
+                                details));
     }
 }

@@ -4,7 +4,10 @@ import static dev.logkv.cluster.node.TestNode.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.ChangeBatch;
+import dev.logkv.ChangeFeed;
 import dev.logkv.Cursor;
+import dev.logkv.FeedStart;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
@@ -23,10 +26,13 @@ import dev.logkv.server.spi.Write;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -125,6 +131,24 @@ class ReplicaStoreTest {
                 assertThat(keys(each)).containsExactly("live", "new");
             }
             assertThat(store.digest()).isEqualTo(compacted.digest());
+        }
+    }
+
+    @Test
+    void apply_datesTheLogByTheEntries_andItsOwnRecordsByTheLastOfThem()
+            throws InterruptedException {
+        try (ChangeFeed feed = store.store().changes("times", FeedStart.now())) {
+            apply(store, 1, round(1, -1, 10_000, "a", Write.NO_DEADLINE));
+            apply(store, 1, new Entry.Round(new Entry.Basis(1, 0), 20_000, List.of()));
+            apply(store, 1, place(2, "own record"));
+            apply(store, 1, round(1, 1, 30_000, "b", Write.NO_DEADLINE));
+            store.sync();
+
+            Set<Long> times = new LinkedHashSet<>();
+            for (ChangeBatch batch; (batch = feed.next(Duration.ZERO)) != null; ) {
+                times.add(batch.time().toEpochMilli());
+            }
+            assertThat(times).containsExactly(10_000L, 30_000L);
         }
     }
 

@@ -51,12 +51,6 @@ public final class BackgroundBackup implements ContinuousBackup {
      */
     private static final long PAUSE_MILLIS_MIN = 1_000;
 
-    /**
-     * The number of backups that are kept at any age, so that a clock that jumps ahead cannot
-     * expire all but the newest backup.
-     */
-    private static final int KEEP_MIN = 2;
-
     private final RepositoryPaths places;
     private final Scheduler scheduler;
     private final InstantSource clock;
@@ -77,6 +71,11 @@ public final class BackgroundBackup implements ContinuousBackup {
     private volatile @Nullable Throwable unreported;
 
     private volatile boolean isAbandoned;
+
+    /**
+     * Why {@link #close} has given up before the last writes were copied, or null if it has not.
+     */
+    private volatile @Nullable String closeProblem;
 
     // The latest backup and the total bytes written by the followers that are already closed.
     private volatile BackupFollower.@Nullable Reach earlierReach;
@@ -214,7 +213,7 @@ public final class BackgroundBackup implements ContinuousBackup {
         ShardRole role = Objects.requireNonNull(places.role());
         BackupFollower current = follower;
         if (role.isBehind()) {
-            caughtUp = null;
+            caughtUp = role.hasLeaderTimes() ? caughtUp : null;
             if (current != null && current.isLocal()) {
                 closeFollower(); // Unlocks the directory for the replica that takes over.
             }
@@ -225,7 +224,7 @@ public final class BackgroundBackup implements ContinuousBackup {
         }
         long lapses = role.replica().lapses();
         if (caughtUp == null || caughtUp.lapses() != lapses) {
-            caughtUp = new BackupFollower.CatchUp(clock.millis(), lapses);
+            caughtUp = new BackupFollower.CatchUp(role.completeMillis(clock), lapses);
             if (current != null) {
                 current.fork(caughtUp);
                 mustResume = true;
@@ -248,7 +247,7 @@ public final class BackgroundBackup implements ContinuousBackup {
             current.cycle(
                     isLast,
                     (ignored, unused) -> {
-                        if (isAbandoned || (stopping.isDone() && current.isTailing())) {
+                        if (isAbandoned || (!isLast && stopping.isDone() && current.isTailing())) {
                             throw new CancellationException();
                         }
                     });
@@ -293,7 +292,7 @@ public final class BackgroundBackup implements ContinuousBackup {
                                                     inherited == null ? 0 : inherited.generation()),
                             new BackupFollower.Schedule(
                                     policy.every(),
-                                    KEEP_MIN,
+                                    0,
                                     policy.retention(),
                                     policy.logBytesMax(),
                                     policy.interval().toMillis()));
@@ -390,7 +389,8 @@ public final class BackgroundBackup implements ContinuousBackup {
                 failures.get(),
                 Optional.ofNullable(unreported)
                         .map(Throwable::toString)
-                        .or(() -> Optional.ofNullable(problem)),
+                        .or(() -> Optional.ofNullable(problem))
+                        .or(() -> Optional.ofNullable(closeProblem)),
                 current == null ? Optional.empty() : current.warning(),
                 standsBy);
     }
@@ -400,10 +400,18 @@ public final class BackgroundBackup implements ContinuousBackup {
         stopping.complete(true);
         if (!isAbandoned && !scheduler.await(stopped, CLOSE_MILLIS)) {
             isAbandoned = true;
+            BackupFollower current = follower;
+            String text =
+                    "the backup to %s did not finish in time, and ".formatted(places.site().text());
+            if (current != null && current.isFinished()) {
+                text += "has all writes, but has not copied the new tables and pruned";
+            } else {
+                text += "lacks the latest writes";
+                closeProblem = text;
+            }
             SystemLog.logNow(
                     Level.WARNING,
-                    "the backup to %s did not finish in time, and lacks the latest writes"
-                            .formatted(places.site().text()));
+                    text + ". If this recurs, run 'logkv backup' (Backup.create) once");
         }
     }
 }

@@ -29,10 +29,9 @@ final class BackupFollower implements AutoCloseable {
      * The intervals and retention limits of a continuous backup.
      *
      * @param every the interval between new backups
-     * @param keep the number of backups that are kept regardless of their age
-     * @param retention the age up to which all backups are kept. Null prunes by count alone. With a
-     *     retention, a due backup is skipped if the store has not changed; without one, every due
-     *     backup is made
+     * @param keep the number of scheduled backups that are kept if there is no retention period
+     * @param retention the period that stays restorable, or null. With a retention, a due backup is
+     *     skipped if the store has not changed; without one, every due backup is made
      * @param heldBytes the maximum size of the log that the store retains for the backup
      * @param copyMillis the interval at which the log is copied
      */
@@ -68,7 +67,7 @@ final class BackupFollower implements AutoCloseable {
     /**
      * The latest backup in the repository, and how up to date it is.
      *
-     * @param millis the time up to which the backup contains all writes
+     * @param millis the time up to which the backup contains all writes, by this machine's clock
      */
     record Reach(StoredBackup backup, long millis) {}
 
@@ -114,11 +113,23 @@ final class BackupFollower implements AutoCloseable {
     private long beatMillis;
 
     private long dueMillis = Long.MIN_VALUE;
+
+    /** Whether a backup was already due when this follower started, and is still not complete. */
+    private boolean isOverdue;
+
+    private volatile boolean isFinished;
+
     private boolean isBackupOwed;
     private long backedUpSequence = -1;
     private long backedUpLogBytes;
     private boolean lacksObjects;
-    private int auditedLosses;
+
+    /**
+     * The number of lost heads at the last audit. It starts at -1, so that the first cycle prunes
+     * and audits.
+     */
+    private int auditedLosses = -1;
+
     private volatile @Nullable String olderLoss;
     private long lapses;
 
@@ -158,32 +169,35 @@ final class BackupFollower implements AutoCloseable {
      * until the backup is retried.
      *
      * @param isLast whether this is the final cycle, which also syncs and copies the records that
-     *     are not durable yet, and makes no new backup unless the log has a gap
+     *     are not durable yet. It makes a new backup only if the log has a gap, or the backup
+     *     {@link #isOverdue}
      * @param listener receives the progress of a new backup
      */
     void cycle(boolean isLast, ProgressListener listener) throws IOException {
         long now = clock.millis();
         // Limit the wait to one interval, in case the clock was set back.
         dueMillis = Math.min(dueMillis, now + schedule.every.toMillis());
-        boolean isDue = now >= dueMillis;
+        boolean isDue = isLast ? isOverdue : now >= dueMillis;
         boolean isExtended = extend(isLast);
+        isFinished = isLast && isExtended;
         // If the head (the object that lists the backups) was found missing, check whether other
         // objects were deleted too.
         boolean mustAudit = repository.catalog().chain().losses() != auditedLosses;
-        if (isExtended && !mustAudit && (isLast || !(isDue || (!isBackupOwed && hasLongLog())))) {
+        boolean wantsBackup = !isExtended || isDue || (!isLast && !isBackupOwed && hasLongLog());
+        if (!wantsBackup && (isLast || !mustAudit)) {
             return;
         }
         isBackupOwed = true;
         try {
-            if (schedule.retention == null
-                    || tail == null
-                    || latest().sequence() != backedUpSequence) {
-                backUp(isDue, listener);
+            if (wantsBackup && needsBackup()) {
+                backUp(isDue, isLast, listener);
+                isFinished = isLast;
                 backedUpSequence = latest().sequence();
                 backedUpLogBytes = logBytes(latest());
             }
             prune(listener);
             isBackupOwed = false;
+            isOverdue = false;
         } catch (UncheckedIOException e) {
             throw Objects.requireNonNull(e.getCause());
         } finally {
@@ -193,6 +207,31 @@ final class BackupFollower implements AutoCloseable {
                 dueMillis = now + schedule.every.toMillis();
             }
         }
+    }
+
+    /**
+     * Returns whether a backup that is due must be made. An unchanged store needs one only to
+     * displace an outdated backup with other files, which may contain erased values, from the two
+     * newest.
+     */
+    private boolean needsBackup() throws IOException {
+        if (!(rule() instanceof RetentionRule.ByAge rule)
+                || tail == null
+                || latest().sequence() != backedUpSequence
+                || tail.hasOtherTables()) {
+            return true;
+        }
+        Series series = Series.all(repository.contents().backups()).getLast();
+        int second = series.backups().size() - 2;
+        return rule.firstNeeded(series.dated()) > second
+                && second >= 0
+                && !series.backups().get(second).allFiles().equals(latest().allFiles());
+    }
+
+    private RetentionRule rule() {
+        return schedule.retention == null
+                ? new RetentionRule.ByCount(schedule.keep)
+                : new RetentionRule.ByAge(completeMillis(), schedule.retention.toMillis());
     }
 
     private boolean hasLongLog() {
@@ -208,6 +247,11 @@ final class BackupFollower implements AutoCloseable {
     /** Returns whether the latest attempt to make a new backup failed. */
     boolean isBackupOwed() {
         return isBackupOwed;
+    }
+
+    /** Returns whether the last cycle has copied all writes. Any thread may call this. */
+    boolean isFinished() {
+        return isFinished;
     }
 
     /** Returns whether the newest backup lacks objects, which the next cycle uploads. */
@@ -231,8 +275,7 @@ final class BackupFollower implements AutoCloseable {
 
     /**
      * Makes the next {@link #resume} start a new timeline, which is a separate history of restore
-     * points. A replica that was behind has logged writes long after clients made them, so its log
-     * must not be used to restore a point in time within that period.
+     * points. The replica's log is not used to restore a time before the timeline's start.
      */
     void fork(CatchUp since) {
         forkMillis = OptionalLong.of(since.millis);
@@ -257,12 +300,20 @@ final class BackupFollower implements AutoCloseable {
     }
 
     /**
-     * Returns the time up to which the store has all writes: the current time, minus the
-     * replication lag if the store is a cluster replica.
+     * Returns the time up to which the store has all writes, by the clock of its log. That is the
+     * current time, unless the store is a cluster replica.
      */
-    private long currentMillis() {
+    private long completeMillis() {
         ShardRole role = places.role();
-        return clock.millis() - (role == null ? 0 : role.replica().staleness().toMillis());
+        return role == null ? clock.millis() : role.completeMillis(clock);
+    }
+
+    /** Returns what must be added to a time of the log to get the time of this machine. */
+    private long offsetMillis() {
+        ShardRole role = places.role();
+        return role == null || !role.hasLeaderTimes()
+                ? 0
+                : clock.millis() - role.replica().staleness().toMillis() - completeMillis();
     }
 
     /**
@@ -285,8 +336,9 @@ final class BackupFollower implements AutoCloseable {
 
     /**
      * Resumes copying the log after a failure or a restart, if the store still has its log from the
-     * end of the repository's newest backup. A backup of another writer is not modified: the log is
-     * appended to an extra backup that shares its tables.
+     * end of the repository's newest backup. The scheduled backup of another writer is not
+     * modified: the log is appended to an extra backup that shares its tables. Later writers append
+     * to the same extra backup, so the number of backups does not grow with the number of restarts.
      */
     void resume() throws IOException {
         closeTail();
@@ -297,6 +349,7 @@ final class BackupFollower implements AutoCloseable {
         if (previous == null || !previous.files().equals(compared)) {
             compared = List.of();
         }
+
         if (previous != null
                 && previous.number() + 1 == contents.nextNumber()
                 && repository.objects().hasAll(previous)) {
@@ -306,7 +359,8 @@ final class BackupFollower implements AutoCloseable {
                                 places.fileSystem(),
                                 store,
                                 repository,
-                                reach != null && forkMillis.isEmpty()
+                                forkMillis.isEmpty()
+                                                && (reach != null || isReusable(previous, accepted))
                                         ? previous
                                         : previous.asExtra(
                                                 contents.nextNumber(), accepted.lineage()));
@@ -315,10 +369,35 @@ final class BackupFollower implements AutoCloseable {
                 // if the store is really corrupt.
             }
         }
+        if (reach == null && schedule.retention != null) {
+            resumeSchedule(tail == null ? List.of() : contents.backups());
+        }
     }
 
     /**
-     * Extends the latest backup with new log records.
+     * Makes the next backup due one interval after the end of the last scheduled backup, or now if
+     * there is none.
+     */
+    private void resumeSchedule(List<StoredBackup> continued) {
+        long waitMillis =
+                continued.reversed().stream()
+                        .filter(backup -> !backup.isExtra())
+                        .mapToLong(backup -> completeMillis() - backup.madeMillis())
+                        .map(age -> age < 0 ? 0 : schedule.every.toMillis() - age)
+                        .findFirst()
+                        .orElse(0);
+        dueMillis = clock.millis() + waitMillis;
+        isOverdue = waitMillis <= 0;
+    }
+
+    private static boolean isReusable(StoredBackup previous, Ownership.Accepted accepted) {
+        return previous.isExtra()
+                && previous.lineage().isAdopting()
+                && previous.lineage().location().equals(accepted.lineage().location());
+    }
+
+    /**
+     * * Extends the latest backup with new log records.
      *
      * @param isLast see {@link LogTail#copy}
      * @return false if the backup cannot be extended, so that a new backup is needed
@@ -335,7 +414,8 @@ final class BackupFollower implements AutoCloseable {
         }
         checkCurrent();
         long before = present.newBytes();
-        long began = currentMillis();
+        long offset = offsetMillis();
+        long began = completeMillis();
         StoredBackup longer;
         try {
             present.checkPath(places.fileSystem(), store);
@@ -356,7 +436,7 @@ final class BackupFollower implements AutoCloseable {
         }
         copiedMillis = clock.millis();
         newBytes += present.newBytes() - before;
-        advanceTo(longer, present.completeMillis());
+        advanceTo(longer, present.completeMillis() + offset);
         return true;
     }
 
@@ -365,8 +445,10 @@ final class BackupFollower implements AutoCloseable {
      * shares with the previous backup.
      *
      * @param isDue whether the schedule calls for this backup
+     * @param isLast whether a caller waits to stop, so that the backup must read only the new files
      */
-    private void backUp(boolean isDue, ProgressListener listener) throws IOException {
+    private void backUp(boolean isDue, boolean isLast, ProgressListener listener)
+            throws IOException {
         long began = System.nanoTime();
         copiedMillis = clock.millis();
         if (reach != null) {
@@ -388,17 +470,20 @@ final class BackupFollower implements AutoCloseable {
                         places,
                         store,
                         repository,
-                        currentMillis(),
+                        completeMillis(),
                         !isDue,
                         forkMillis,
-                        () -> isSameStore() && !rereads ? compared : List.of(),
+                        isLast
+                                ? UnchangedFiles.byManifest(repository.objects())
+                                : (state, previous) ->
+                                        isSameStore() && !rereads ? compared : List.of(),
                         copying(listener));
         closeTail();
         compared = written.backup().files();
         newBytes = written.newBytes();
         sharedBytes = written.sharedBytes();
         duration = Duration.ofNanos(System.nanoTime() - began);
-        advanceTo(written.backup(), written.backup().madeMillis());
+        advanceTo(written.backup(), written.backup().madeMillis() + offsetMillis());
     }
 
     /**
@@ -407,11 +492,7 @@ final class BackupFollower implements AutoCloseable {
      */
     private void prune(ProgressListener listener) throws IOException {
         closeTail();
-        long sinceMillis =
-                schedule.retention == null
-                        ? Long.MAX_VALUE
-                        : clock.millis() - schedule.retention.toMillis();
-        Sweep.Deletion deletion = Sweep.prune(repository, schedule.keep, sinceMillis);
+        Sweep.Deletion deletion = Sweep.prune(repository, rule());
         long chunks = repository.chunks();
         if (chunks * HEAP_BYTES_PER_CHUNK > Runtime.getRuntime().maxMemory() / 2) {
             warnings()
@@ -419,7 +500,7 @@ final class BackupFollower implements AutoCloseable {
                             "tracking the %s objects in %s takes half of the heap; shorten the retention, or enlarge the heap"
                                     .formatted(chunks, places.site().text()));
         }
-        if (sinceMillis != Long.MAX_VALUE && !repository.contents().damaged().isEmpty()) {
+        if (schedule.retention != null && !repository.contents().damaged().isEmpty()) {
             var damaged = repository.contents().damaged();
             warnings()
                     .add(

@@ -330,7 +330,7 @@ public final class BackupRepository {
                             now,
                             false,
                             OptionalLong.empty(),
-                            List::of,
+                            UnchangedFiles.NONE,
                             listener);
             Sweep.unneeded(repository);
             warnings.addAll(repository.objects().warnings);
@@ -390,7 +390,7 @@ public final class BackupRepository {
                     try (Repository repository = places.openLocked()) {
                         repository.claimToPrune();
                         Backup.Pruned pruned =
-                                Sweep.prune(repository, keep, Long.MAX_VALUE)
+                                Sweep.prune(repository, new RetentionRule.ByCount(keep))
                                         .finish(ProgressCounter.none());
                         String problem = repository.objects().deletionProblem();
                         if (problem != null) {

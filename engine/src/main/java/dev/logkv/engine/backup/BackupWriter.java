@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Writes one incremental backup. It first copies the files that the repository lacks, and then
@@ -81,8 +80,7 @@ final class BackupWriter {
      *
      * @param isExtra see {@link StoredBackup#isExtra}
      * @param caughtUpMillis see {@link Ownership#accept}
-     * @param unchanged called once the state is open; returns files that are known to equal those
-     *     of the store
+     * @param unchanged called once the state is open
      * @param listener may extend the previous backup meanwhile
      * @throws IllegalArgumentException if the store is not accepted
      */
@@ -93,7 +91,7 @@ final class BackupWriter {
             long nowMillis,
             boolean isExtra,
             OptionalLong caughtUpMillis,
-            Supplier<List<StoredFile>> unchanged,
+            UnchangedFiles unchanged,
             ProgressListener listener)
             throws IOException {
         try (StoredState state = StoredState.open(places.fileSystem(), store, nowMillis)) {
@@ -130,7 +128,7 @@ final class BackupWriter {
                             nowMillis,
                             places.hold(store).bytes(),
                             state.version(),
-                            writer.takeFiles(unchanged.get()),
+                            writer.takeFiles(unchanged.find(state, accepted.previous())),
                             writer.takeLog(gaps),
                             accepted.lineage(),
                             isExtra,

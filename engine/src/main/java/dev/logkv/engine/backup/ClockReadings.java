@@ -7,6 +7,7 @@ import java.lang.foreign.Arena;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -101,8 +102,15 @@ final class ClockReadings {
                 addBatches(part, history, repository);
             }
         }
+        Map<Long, Long> lastSequences = new HashMap<>();
+        readings.forEach(reading -> lastSequences.merge(reading.millis, reading.after, Math::max));
         for (StoredBackup backup : timeline.backups()) {
-            if (history.contains(backup)) {
+            // A replica's records that change no data repeat the log's last timestamp. The time of
+            // a
+            // backup before such a record would make the record seem out of order.
+            boolean isRepeated =
+                    lastSequences.getOrDefault(backup.lastMillis(), 0L) > backup.sequence();
+            if (history.contains(backup) && !isRepeated) {
                 boolean isInOrder = backup.lastMillis() - backup.madeMillis() <= BACKUP_MILLIS;
                 add(
                         isInOrder ? backup.knownMillis() : backup.madeMillis(),

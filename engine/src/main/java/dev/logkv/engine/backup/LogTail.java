@@ -127,15 +127,19 @@ final class LogTail implements AutoCloseable {
      */
     StoredBackup copy(long nowMillis, boolean isLast, boolean recordsTime) throws IOException {
         boolean isLonger = readOn(nowMillis, isLast);
-        if (!isLonger && batches.isBeforeLoad()) {
+        if (isLonger || !batches.isBeforeLoad()) {
+            write(
+                    isLonger,
+                    nowMillis,
+                    recordsTime
+                            || Math.abs(nowMillis - backup.madeMillis())
+                                    >= heartbeatMillis(nowMillis));
+        }
+        if (batches.isBeforeLoad() && (isLast || !isLonger)) {
             throw new IOException(
                     "the log continues with a bulk load, which requires a new backup");
         }
-        return write(
-                isLonger,
-                nowMillis,
-                recordsTime
-                        || Math.abs(nowMillis - backup.madeMillis()) >= heartbeatMillis(nowMillis));
+        return backup;
     }
 
     /**
@@ -168,6 +172,14 @@ final class LogTail implements AutoCloseable {
      */
     long completeMillis() {
         return completeMillis;
+    }
+
+    /**
+     * Returns whether a flush or a compaction has changed the store's tables since the backup
+     * copied them.
+     */
+    boolean hasOtherTables() throws IOException {
+        return !LiveManifest.read(store, StoredManifest::version).equals(backup.version());
     }
 
     /** Returns whether a path still contains the store being tailed. */
@@ -218,8 +230,7 @@ final class LogTail implements AutoCloseable {
      * @param recordsTime whether to record the time even if the log has not grown, because a
      *     restore to that time needs it.
      */
-    private StoredBackup write(boolean isLonger, long nowMillis, boolean recordsTime)
-            throws IOException {
+    private void write(boolean isLonger, long nowMillis, boolean recordsTime) throws IOException {
         // The backup lacks any batch that is written but not yet durable, so it is complete only
         // until just before the timestamp of the first such batch.
         long knownMillis = Math.min(nowMillis, batches.nextMillis() - 1);
@@ -235,7 +246,6 @@ final class LogTail implements AutoCloseable {
             backup = longer;
         }
         completeMillis = knownMillis;
-        return backup;
     }
 
     /**

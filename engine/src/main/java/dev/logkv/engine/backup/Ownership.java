@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param repository the repository's path or URL; for a shard, that of the cluster's root
  *     repository
+ * @param hasLeaderTimes see {@link ShardRole#hasLeaderTimes}
  * @param adopts whether the store's series includes all earlier backups
  * @param continuity whether the store's log continues its newest backup in each series, by backup
  *     number
@@ -28,6 +29,7 @@ record Ownership(
         RepositoryListing contents,
         Store store,
         boolean isReplica,
+        boolean hasLeaderTimes,
         boolean adopts,
         Map<Long, Continuity> continuity,
         Map<Location, Store> others) {
@@ -302,7 +304,9 @@ record Ownership(
                         store.location,
                         series == null ? next : series.first(),
                         adopts || (last != null && last.isAdopting()),
-                        timeline == null ? newFork(caughtUpMillis) : timeline.fork(),
+                        timeline == null
+                                ? newFork(caughtUpMillis, previous != null)
+                                : timeline.fork(),
                         timeline == null ? contents.nextLine() : timeline.line(),
                         last != null && last.location().host().equals(store.location.host())),
                 previous,
@@ -402,11 +406,13 @@ record Ownership(
                 && series.first() != last.number();
     }
 
-    private Lineage.Fork newFork(OptionalLong caughtUpMillis) {
+    private Lineage.Fork newFork(OptionalLong caughtUpMillis, boolean isContinued) {
         Lineage.Fork after = Lineage.Fork.after(contents.nextNumber(), contents.backups());
         if (caughtUpMillis.isPresent()) {
-            return new Lineage.Fork(
-                    after.number(), Math.max(caughtUpMillis.getAsLong(), after.millis()), true);
+            // A log with the leader's timestamps also covers the period in which its node was down.
+            long millis =
+                    hasLeaderTimes && isContinued ? after.millis() : caughtUpMillis.getAsLong();
+            return new Lineage.Fork(after.number(), Math.max(millis, after.millis()), true);
         }
         OptionalLong restored = StoreIds.restoredMillis(store.id.branch());
         return restored.isPresent()

@@ -65,12 +65,7 @@ record Series(long first, List<StoredBackup> backups) {
         return newest().lineage().location();
     }
 
-    /**
-     * Returns the number of the oldest backup that pruning keeps, or 0 if there are fewer than
-     * {@code keep}.
-     */
-    long oldestKept(int keep) {
-        List<StoredBackup> counted = backups.stream().filter(backup -> !backup.isExtra()).toList();
-        return counted.size() < keep ? 0 : counted.get(counted.size() - keep).number();
+    List<RetentionRule.Dated> dated() {
+        return backups.stream().map(RetentionRule.Dated::of).toList();
     }
 }

@@ -2,6 +2,7 @@ package dev.logkv.engine.backup;
 
 import dev.logkv.ContinuousBackup;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,21 @@ record ShardRole(RepositoryPaths root, ContinuousBackup.Replica replica) {
     /** Returns whether the replica is too far behind for its backup to continue. */
     boolean isBehind() {
         return replica.staleness().compareTo(ContinuousBackup.Replica.STALENESS_MAX) > 0;
+    }
+
+    /** Returns whether the replica's log has the timestamps of the shard's leader. */
+    boolean hasLeaderTimes() {
+        return replica.completeUntil().isPresent();
+    }
+
+    /**
+     * Returns the time before which the store has every acknowledged write, by the clock of its
+     * log.
+     */
+    long completeMillis(InstantSource clock) {
+        return replica.completeUntil()
+                .orElseGet(() -> clock.instant().minus(replica.staleness()))
+                .toEpochMilli();
     }
 
     /** A leader that always backs its shard up itself. */

@@ -28,7 +28,8 @@ import java.util.stream.Stream;
  * @param parts the log, oldest first; at least one part. Parts before {@link Version#log} are
  *     already flushed, and only connect this backup to earlier ones
  * @param lineage how it relates to earlier backups
- * @param isExtra whether a bulk load or a gap in the log caused it; pruning does not count it
+ * @param isExtra whether it was made between the scheduled backups, as after a bulk load, a gap in
+ *     the log or a restart
  * @param feeds the names of the store's feeds; see {@link dev.logkv.engine.log.retention.LostFeeds}
  */
 record StoredBackup(

@@ -61,19 +61,17 @@ final class Sweep {
      * later needs none of them.
      */
     static void unneeded(Repository repository) throws IOException {
-        prune(repository, Integer.MAX_VALUE, Long.MAX_VALUE).finish(ProgressCounter.none());
+        prune(repository, new RetentionRule.ByCount(Integer.MAX_VALUE))
+                .finish(ProgressCounter.none());
     }
 
     /**
-     * Removes all but the newest {@code keep} backups of each series. The returned {@link Deletion}
+     * Removes the backups of each series that a rule does not keep. The returned {@link Deletion}
      * deletes the files that only the removed backups needed. Does nothing while a restore from a
      * directory is running.
-     *
-     * @param sinceMillis the start of the retention period. The first backup that ends at or after
-     *     this time is kept too, as are all later backups
      */
-    static Deletion prune(Repository repository, int keep, long sinceMillis) throws IOException {
-        List<Long> expired = expired(repository.contents(), keep, sinceMillis);
+    static Deletion prune(Repository repository, RetentionRule rule) throws IOException {
+        List<Long> expired = expired(repository.contents(), rule);
         if (!repository.remove(expired)) {
             return ignored -> new Backup.Pruned(0, 0, !expired.isEmpty());
         }
@@ -111,30 +109,24 @@ final class Sweep {
     }
 
     /**
-     * Returns the numbers of the backups to remove. An unreadable backup does not count toward
-     * {@code keep}. It may only lack its encryption key, and its time is unknown. It is therefore
-     * removed only if it precedes the kept backups, and a later backup is older than {@code
-     * sinceMillis}.
+     * Returns the numbers of the backups to remove. An unreadable backup may only lack its
+     * encryption key, and its time is unknown. It is therefore removed only if it precedes the kept
+     * backups, and a later backup is outdated.
      */
-    private static List<Long> expired(RepositoryListing contents, int keep, long sinceMillis) {
+    private static List<Long> expired(RepositoryListing contents, RetentionRule rule) {
         Set<Long> expired = new TreeSet<>();
         for (Series series : Series.all(contents.backups())) {
-            long oldest =
-                    series.backups().stream()
-                            .filter(backup -> backup.knownMillis() >= sinceMillis)
-                            .mapToLong(StoredBackup::number)
-                            .reduce(series.oldestKept(keep), Math::min);
-            series.backups().stream()
-                    .map(StoredBackup::number)
-                    .filter(number -> number < oldest)
-                    .forEach(expired::add);
-            long outdated =
-                    series.backups().stream()
-                            .filter(backup -> backup.knownMillis() < sinceMillis)
-                            .mapToLong(StoredBackup::number)
-                            .max()
-                            .orElse(0);
-            expired.addAll(contents.damaged().headMap(Math.min(oldest, outdated)).keySet());
+            List<RetentionRule.Dated> backups = series.dated();
+            long oldest = rule.oldestKept(backups);
+            for (RetentionRule.Dated backup : backups) {
+                if (backup.number() < oldest) {
+                    expired.add(backup.number());
+                }
+                if (rule.isOutdated(backup)) {
+                    expired.addAll(
+                            contents.damaged().headMap(Math.min(oldest, backup.number())).keySet());
+                }
+            }
         }
         return List.copyOf(expired);
     }

@@ -83,6 +83,7 @@ final class Takeover {
                 contents,
                 describe(state, location),
                 shard != null,
+                shard != null && shard.hasLeaderTimes(),
                 places.isAdopting(),
                 continuity,
                 hasSeries ? Map.of() : others(places, contents, location));

@@ -59,9 +59,9 @@ record Timeline(int line, Lineage.Fork fork, List<StoredBackup> backups) {
     }
 
     /**
-     * Returns whether a cluster replica started this timeline. A replica's log records when the
-     * replica applied each write. Before the timeline's start, that may be long after the client
-     * made the write.
+     * Returns whether a cluster replica started this timeline. Before the timeline's start, the
+     * replica's log may have the times at which the replica applied the writes, or belong to an
+     * earlier cluster.
      */
     boolean isOfReplica() {
         return fork.isExact()

@@ -4,9 +4,11 @@ import dev.logkv.Options;
 import dev.logkv.engine.cache.ReadResources;
 import dev.logkv.engine.fs.Entropy;
 import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.log.Log;
 import dev.logkv.engine.memtable.MemoryAllocator;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.ThreadScheduler;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.random.RandomGenerator;
 
@@ -16,7 +18,7 @@ import java.util.random.RandomGenerator;
  *
  * @param fileSystem the file system
  * @param scheduler runs the background work
- * @param clock the system clock, for append times and by default for expiry
+ * @param clock the system clock, by default also for expiry and the timestamps of the log
  * @param random the source of store ids and hash seeds
  * @param memory the allocator for memtables
  * @param reads the block cache and the threads for parallel reads
@@ -64,5 +66,17 @@ public record Environment(
      */
     InstantSource expiryClock(Options options) {
         return options.expiryClock().equals(InstantSource.system()) ? clock : options.expiryClock();
+    }
+
+    /** Returns the clock for the timestamps of a log; see {@link Options.Builder#logClock}. */
+    InstantSource logClock(Options options, Log log) {
+        InstantSource chosen = options.logClock();
+        if (chosen.equals(InstantSource.system())) {
+            return clock;
+        }
+        return () -> {
+            long millis = chosen.millis();
+            return Instant.ofEpochMilli(millis == 0 ? log.presentEnd().millis() : millis);
+        };
     }
 }

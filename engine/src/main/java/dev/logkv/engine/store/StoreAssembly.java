@@ -56,6 +56,7 @@ import dev.logkv.engine.write.WriteLock;
 import dev.logkv.engine.write.WritePath;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.InstantSource;
 
 /**
  * Constructs the components of an open store in dependency order, and starts its background tasks.
@@ -201,6 +202,7 @@ final class StoreAssembly {
         WriteLock writeLock = new WriteLock();
         scheduler.pinHolders(
                 () -> writeLock.isHeldByCurrentThread() || starvationGuard.own() != null);
+        InstantSource logClock = environment.logClock(options, log);
         Appender appender = new Appender(log, directory, health, scheduler, measures);
         ActiveMemtable memtable =
                 new ActiveMemtable(log, appender, state, health, rebuilder, reclaimer, toSync);
@@ -214,7 +216,7 @@ final class StoreAssembly {
                         health,
                         supply,
                         throttle,
-                        environment.clock(),
+                        logClock,
                         manifest.hashSeed(),
                         valueSettings.separatedFrom(),
                         memoryBudget,
@@ -236,20 +238,12 @@ final class StoreAssembly {
                         throttle,
                         spaceWait,
                         starvationGuard,
-                        environment.clock(),
+                        logClock,
                         measures);
         DurableWrites durableWrites =
                 new DurableWrites(
-                        writeLock,
-                        log,
-                        appender,
-                        active,
-                        memtable,
-                        state,
-                        health,
-                        throttle,
-                        environment.clock(),
-                        scheduler);
+                        writeLock, log, appender, active, memtable, state, health, throttle,
+                        logClock, scheduler);
         health.onUnsettled(writePath::settleDoubt);
         GroupCommit groupCommit =
                 new GroupCommit(

@@ -125,7 +125,8 @@ public final class StoreOpener {
                 options.expiryClock(),
                 options.verifyReads(),
                 0, // no disk to scrub
-                options.diskBytesMax());
+                options.diskBytesMax(),
+                options.logClock());
     }
 
     /** Opens the store in a directory of any file system. */

@@ -6,6 +6,7 @@ import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.spi.Topology;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -36,6 +37,7 @@ final class BackupDuty implements ContinuousBackup.Replica {
 
     private final int index;
     private final LongSupplier term;
+    private final LongSupplier complete;
     private final SlotRange slots;
     private final OptionalInt parent;
     private final LongSupplier nanos;
@@ -50,25 +52,28 @@ final class BackupDuty implements ContinuousBackup.Replica {
     private Topology topology;
     private long observedNanos;
     private @Nullable Long currentNanos;
-    private long lapses;
+    private long completeMillis;
     private boolean backsUpParent;
     private @Nullable UUID writer;
 
     /**
      * Creates the duty.
      *
+     * @param complete see {@link dev.logkv.server.spi.Replica#completeMillis}
      * @param parent the shard from which this shard was split, or empty if this node did not see
      *     the split
      */
     BackupDuty(
             int index,
             LongSupplier term,
+            LongSupplier complete,
             SlotRange slots,
             OptionalInt parent,
             Topology topology,
             LongSupplier nanos) {
         this.index = index;
         this.term = term;
+        this.complete = complete;
         this.slots = slots;
         this.parent = parent;
         this.topology = topology;
@@ -108,8 +113,9 @@ final class BackupDuty implements ContinuousBackup.Replica {
                             idleNanos,
                             TimeUnit.SECONDS.toNanos(graceSeconds() - GRACE_SECONDS_MIN));
         }
-        if (copyOf(node()).filter(Topology.Copy::isCurrent).isPresent()) {
-            lapses += currentNanos != null && now - currentNanos > STALENESS_MAX.toNanos() ? 1 : 0;
+        long millis = complete.getAsLong();
+        if (millis > 0 && copyOf(node()).filter(Topology.Copy::isCurrent).isPresent()) {
+            completeMillis = millis;
             currentNanos = now;
         }
     }
@@ -138,8 +144,13 @@ final class BackupDuty implements ContinuousBackup.Replica {
     }
 
     @Override
-    public synchronized long lapses() {
-        return lapses;
+    public long lapses() {
+        return 0;
+    }
+
+    @Override
+    public synchronized Optional<Instant> completeUntil() {
+        return Optional.of(Instant.ofEpochMilli(completeMillis));
     }
 
     @Override

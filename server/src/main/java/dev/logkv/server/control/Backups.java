@@ -338,6 +338,7 @@ public final class Backups implements AutoCloseable {
                             new BackupDuty(
                                     source.shard,
                                     replica::appliedTerm,
+                                    replica::completeMillis,
                                     source.slots,
                                     parent(source, topology),
                                     topology,

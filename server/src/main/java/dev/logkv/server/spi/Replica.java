@@ -47,6 +47,14 @@ public interface Replica extends Committer {
     long appliedMillis();
 
     /**
+     * Returns a time of the cluster's clock before which the store has every acknowledged write, in
+     * epoch milliseconds, or 0 if none is known now. Any thread may call this.
+     */
+    default long completeMillis() {
+        return appliedMillis();
+    }
+
+    /**
      * Returns a number that grows with the term of the last applied entry, and with each recovery
      * of the shard. Any thread may call this.
      */

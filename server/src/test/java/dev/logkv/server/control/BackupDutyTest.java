@@ -6,6 +6,7 @@ import dev.logkv.server.spi.BackupState;
 import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.spi.Topology;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -23,6 +24,7 @@ class BackupDutyTest {
     private final UUID writer = duty("writer", OptionalInt.empty()).node();
     private BackupDuty duty = duty("self", OptionalInt.empty());
     private String leader = "self";
+    private long completeMillis = 1;
 
     BackupDutyTest() {
         set("self", BackupState.STANDBY, true);
@@ -101,7 +103,17 @@ class BackupDutyTest {
         leader = "self";
         set("self", BackupState.STANDBY, true);
         assertThat(replacesAfter(9)).isFalse();
-        assertThat(duty.lapses()).isOne();
+    }
+
+    @Test
+    void staleness_withoutAProofOfCompleteness_grows() {
+        completeMillis = 5_000;
+        observe(1);
+        completeMillis = 0;
+        observe(7);
+
+        assertThat(duty.staleness()).isEqualTo(Duration.ofSeconds(7));
+        assertThat(duty.completeUntil()).contains(Instant.ofEpochMilli(5_000));
     }
 
     @Test
@@ -163,7 +175,14 @@ class BackupDutyTest {
     }
 
     private BackupDuty duty(String self, OptionalInt parent) {
-        return new BackupDuty(0, () -> 1, SlotRange.ALL, parent, topology(self), nanos::get);
+        return new BackupDuty(
+                0,
+                () -> 1,
+                () -> completeMillis,
+                SlotRange.ALL,
+                parent,
+                topology(self),
+                nanos::get);
     }
 
     private Topology topology(String self) {

@@ -27,7 +27,8 @@ public final class Compressed {
                 options.expiryClock(),
                 options.verifyReads(),
                 options.scrubBytesPerSecond(),
-                options.diskBytesMax());
+                options.diskBytesMax(),
+                options.logClock());
     }
 
     /** Returns random bytes; for half of the seeds they repeat, so that they compress. */

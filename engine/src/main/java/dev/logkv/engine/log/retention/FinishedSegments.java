@@ -13,6 +13,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -124,6 +125,9 @@ public final class FinishedSegments {
      * Registers the flushed segments that an earlier process left, and deletes those that are not
      * held.
      *
+     * <p>A segment's age omits the longest interval between two clock readings since it was sealed.
+     * That interval may be a jump to or from a wrong clock, which must not cost a consumer its log.
+     *
      * @param numbers their segment numbers
      * @param clock the wall clock, used to compute their age
      */
@@ -137,8 +141,14 @@ public final class FinishedSegments {
             return;
         }
         LogFiles files = LogFiles.of(directory);
-        for (long number : numbers) {
-            long ageMillis = Math.max(0, clock.millis() - sealedMillis(files, number));
+        long wallMillis = clock.millis();
+        long laterMillis = wallMillis;
+        long gapMillisMax = 0;
+        for (long number : new TreeSet<>(numbers).reversed()) {
+            long sealedMillis = sealedMillis(files, number);
+            gapMillisMax = Math.max(gapMillisMax, laterMillis - sealedMillis);
+            laterMillis = sealedMillis;
+            long ageMillis = Math.max(0, wallMillis - sealedMillis - gapMillisMax);
             String name = SegmentFiles.name(number);
             finished.put(
                     number,

@@ -2,6 +2,7 @@ package dev.logkv.tests.backup;
 
 import static dev.logkv.ProgressListener.NONE;
 import static dev.logkv.tests.backup.BackupSite.COPY;
+import static dev.logkv.tests.backup.BackupSite.MINUTE;
 import static dev.logkv.tests.backup.BackupSite.STORE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,16 +13,23 @@ import dev.logkv.ContinuousBackup;
 import dev.logkv.ContinuousBackup.Leader;
 import dev.logkv.ContinuousBackup.Policy;
 import dev.logkv.LogKV;
+import dev.logkv.Options;
 import dev.logkv.encryption.TinkCipher;
 import dev.logkv.engine.backup.BackgroundBackup;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.RestorePoint;
+import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.tests.support.Interception;
 import dev.logkv.tests.support.QuietLog;
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
@@ -39,6 +47,7 @@ class ReplicaBackupTest {
     private final QuietLog quiet = new QuietLog();
     private final Node first = new Node(0);
     private final Node second = new Node(0);
+    private long entryMillis;
 
     /** A leader replaces a writer that is unknown or lost. */
     private static final class Node implements ContinuousBackup.Replica {
@@ -49,6 +58,9 @@ class ReplicaBackupTest {
         boolean leads;
         boolean hasLostWriter;
         Duration staleness = Duration.ZERO;
+
+        /** The shard's clock, if the log has the leader's timestamps. */
+        InstantSource shardClock;
 
         Node(int shard) {
             this.shard = shard;
@@ -72,6 +84,11 @@ class ReplicaBackupTest {
         @Override
         public long lapses() {
             return lapses;
+        }
+
+        @Override
+        public Optional<Instant> completeUntil() {
+            return Optional.ofNullable(shardClock).map(clock -> clock.instant().minus(staleness));
         }
 
         @Override
@@ -248,6 +265,96 @@ class ReplicaBackupTest {
             assertThatThrownBy(() -> site.text(shard, new RestorePoint.AtTime(millis), span.line()))
                     .hasMessageContaining("not cover");
         }
+    }
+
+    /** Opens a replica's store, whose log has the timestamps of {@link #entryMillis}. */
+    private LogKV openReplica(Path path) {
+        entryMillis = 0;
+        Options options =
+                Options.builder().logClock(() -> Instant.ofEpochMilli(entryMillis)).build();
+        return SimulatedStore.open(
+                        site.fs, path, options, BackupFixture.SHAPE, 1, site.clock, Arena::allocate)
+                .db();
+    }
+
+    private void apply(LogKV store, long millis, String text) {
+        entryMillis = millis;
+        store.put(BackupSite.KEY, text.getBytes(StandardCharsets.UTF_8));
+        store.sync();
+    }
+
+    /**
+     * Each write is made a minute after the one before, while the node is paused, down, or not the
+     * writer.
+     */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5_000, 7_200_000})
+    void leaderTimes_areRestoredExactly_whicheverReplicaAppliesThemWhenever(int clockLagMillis) {
+        InstantSource shardClock = () -> site.clock.instant().plusMillis(clockLagMillis);
+        first.shardClock = shardClock;
+        second.shardClock = shardClock;
+        first.leads = true;
+        long[] times = new long[4];
+        BackgroundBackup standby;
+        try (LogKV other = openReplica(COPY)) {
+            try (LogKV store = openReplica(STORE)) {
+                BackgroundBackup writer = start(root, first, STORE);
+                standby = start(root, second, COPY);
+                times[0] = shardClock.millis();
+                apply(store, times[0], "0");
+                site.run(writer, 1);
+
+                first.staleness = Duration.ofMinutes(2);
+                site.run(writer, 60);
+                times[1] = shardClock.millis();
+                site.run(writer, 60);
+                assertThatThrownBy(() -> site.textAt(root.shard(0), times[1]))
+                        .hasMessageContaining("do not cover");
+                apply(store, times[1], "1");
+                first.staleness = Duration.ZERO;
+                site.run(writer, 1);
+                assertThat(writer.status().lag()).isLessThan(Duration.ofSeconds(2));
+                writer.finish();
+            }
+            times[2] = shardClock.millis() + MINUTE;
+            site.clock.advance(2 * MINUTE);
+            try (LogKV store = openReplica(STORE)) {
+                store.put(new byte[] {2}, new byte[0]); // the replica's own record of an election
+                apply(store, times[2], "2");
+                start(root, first, STORE).finish();
+            }
+            times[3] = shardClock.millis() + MINUTE;
+            second.staleness = Duration.ofMinutes(2);
+            site.run(standby, 120);
+            for (int i = 0; i < times.length; i++) {
+                apply(other, times[i], Integer.toString(i));
+            }
+            second.staleness = Duration.ZERO;
+            second.leads = true;
+            second.hasLostWriter = true;
+            site.run(standby, 1);
+            standby.finish();
+        }
+
+        site.clock.advance(clockLagMillis); // a restore distrusts timestamps in its future
+        for (int i = 1; i < times.length; i++) {
+            assertThat(site.textAt(root.shard(0), times[i] - 1)).isEqualTo(Integer.toString(i - 1));
+            assertThat(site.textAt(root.shard(0), times[i])).isEqualTo(Integer.toString(i));
+        }
+    }
+
+    @Test
+    void scheduledBackups_ofAnIdleReplica_coverTheTimeAroundItsOwnRecords() {
+        try (LogKV store = openReplica(STORE)) {
+            apply(store, site.clock.millis(), "idle");
+            site.clock.advance(MINUTE);
+            site.create(STORE);
+            store.put(new byte[] {2}, new byte[0]);
+            site.clock.advance(MINUTE);
+            site.create(STORE);
+        }
+
+        assertThat(site.textAt(site.clock.millis() - 2 * MINUTE)).isEqualTo("idle");
     }
 
     @Test

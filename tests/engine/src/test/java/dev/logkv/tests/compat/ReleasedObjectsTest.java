@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Backup;
 import dev.logkv.Codec;
+import dev.logkv.ContinuousBackup.Policy;
 import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
 import dev.logkv.build.GoldenArchive;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -95,6 +97,23 @@ class ReleasedObjectsTest {
 
         assertThat(backups.verify().isSound()).isTrue();
         assertHolds(backups.restore(root.resolve("extended")).store(), 4 * KEYS);
+    }
+
+    @ParameterizedTest
+    @MethodSource("repositories")
+    void repository_isPrunedByAge_andKeepsEachTimeOfThePeriod(String archive, Kind kind)
+            throws IOException {
+        Backup backups = unpack(archive, kind);
+        Instant first = backups.list().backups().getFirst().made();
+        Path store = backups.restore(root.resolve("newest")).store();
+        long sequence = backups.restoreUntil(root.resolve("before"), first).sequence();
+        Duration age = Duration.between(first, Instant.now());
+
+        backups.start(store, new Policy(age.plusHours(1), Duration.ofSeconds(1), 1 << 20)).close();
+
+        assertThat(backups.restoreUntil(root.resolve("after"), first).sequence())
+                .isEqualTo(sequence);
+        assertThat(backups.verify().sound()).containsExactly(1L, 2L, 3L);
     }
 
     private Backup unpack(String archive, Kind kind) throws IOException {

@@ -31,6 +31,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests the retention of flushed log segments: holds that pin them, the size and age limits of
@@ -172,22 +174,54 @@ class FinishedSegmentsTest {
     }
 
     @Test
-    void open_again_keepsWhatIsHeld_withTheAgeThatItHas() throws IOException {
+    void open_again_keepsWhatIsHeld_withItsAgeLessTheLongestPause() throws IOException {
         Hold hold = hold("slow", Hold.BYTES_MAX, HOUR_MILLIS);
-        fillSegments(2);
-        store.scheduler().advance(HOUR_MILLIS / 2);
-        fillSegments(1);
+        for (int segment = 1; segment <= 3; segment++) {
+            fillSegments(1);
+            store.scheduler().advance(HOUR_MILLIS / 4);
+        }
         reopen();
         assertThat(segments()).contains(1L, 2L, 3L);
-        assertThat(holds.gap(hold)).isNull();
         assertThat(db.stats().tree().releasableBytes()).isEqualTo(3 * SEGMENT_BYTES);
 
-        store.scheduler().advance(HOUR_MILLIS / 2 - SOON_MILLIS);
-        assertThat(firstLeft(hold)).isEqualTo(3);
+        store.scheduler().advance(HOUR_MILLIS / 2 - 3 * SOON_MILLIS);
+        assertThat(holds.gap(hold)).isNull();
+        store.scheduler().advance(3 * SOON_MILLIS);
+        assertThat(firstLeft(hold)).isEqualTo(2);
+    }
+
+    @Test
+    void open_inShortRuns_releasesWhatHasBecomeTooOld() throws IOException {
+        Hold hold = hold("slow", Hold.BYTES_MAX, HOUR_MILLIS);
+        for (int run = 1; run <= 5; run++) {
+            fillSegments(1);
+            db.close();
+            clock.advance(HOUR_MILLIS / 2);
+            reopen();
+        }
+
+        assertThat(firstLeft(hold)).isEqualTo(4);
+    }
+
+    /** The clock is wrong at one boot, and is corrected while the store is open. */
+    @ParameterizedTest
+    @CsvSource({"-20000, 0", "-20000, 2", "-8, 1", "8, 0", "8, 2", "4000, 1"})
+    void open_withAWrongClockOnce_releasesNothing(int errorDays, int segmentsMeanwhile)
+            throws IOException {
+        Hold hold = hold("slow");
+        fillSegments(2);
+        long error = Duration.ofDays(errorDays).toMillis();
         db.close();
-        clock.set(clock.millis() + HOUR_MILLIS);
+        clock.set(clock.millis() + error);
         reopen();
-        assertThat(segments()).doesNotContain(3L);
+        db.put(new byte[1], new byte[1]);
+        fillSegments(segmentsMeanwhile);
+        clock.set(clock.millis() - error);
+        db.put(new byte[1], new byte[1]);
+        fillSegments(1);
+        reopen();
+
+        assertThat(holds.gap(hold)).isNull();
     }
 
     @Test
