@@ -99,8 +99,8 @@ public interface ContinuousBackup extends AutoCloseable {
      * @param retention how long each point in time stays restorable. The two newest backups are
      *     kept regardless
      * @param every the interval between backups of the tables, which shorten the log that a restore
-     *     replays. They are more frequent under heavy writes, and none is made unless the store has
-     *     changed
+     *     replays. They are more frequent under heavy writes, and an unchanged store gets only one
+     *     after each start
      * @param logBytesMax the disk space for log that has yet to be copied. If the log exceeds this
      *     during an outage, the backup resumes from the tables, and the points in time in between
      *     cannot be restored

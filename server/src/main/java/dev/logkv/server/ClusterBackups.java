@@ -31,7 +31,7 @@ public interface ClusterBackups {
     enum StaleSlots {
         /**
          * Refuses the restore if using the parent's backup would lose more than three minutes of
-         * writes.
+         * writes, or if a time was requested.
          */
         REFUSE,
 

@@ -134,6 +134,9 @@ class ClusterRestoreTest {
         assertThat(Cli.run("backups", backups, "--verify").out().lines().toList().getLast())
                 .contains("has failed");
         assertThat(restore("target").err()).contains("--allow-stale-slots");
+        Instant end = Backup.in(backups).shard(0).list().spans().getFirst().last();
+        assertThat(Cli.run("restore", backups, root.resolve("until"), "--until", end).err())
+                .contains("no backup for that time");
 
         backUp(1, 1, 8_192, 16_383);
         assertThat(Cli.run("backups", backups, "--verify").exitCode()).isZero();

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * together. Shard 0 determines the cluster. A shard is omitted if it did not exist at the requested
  * time, or is left over from another cluster. If a split is backed up but its new shard is not, the
  * old shard's state from just before the split supplies the new shard's slots, provided that the
- * split is recent.
+ * split is recent and no time was requested.
  */
 final class ClusterRestore {
     /**
@@ -186,7 +186,11 @@ final class ClusterRestore {
             if (time == null) {
                 throw e;
             }
-            uncovered = e.getMessage();
+            boolean isPruned =
+                    source.list().backups().stream().noneMatch(backup -> backup.number() == 1);
+            if (isPruned || ShardSurvey.lastUse(source, time).isAfter(Instant.MIN)) {
+                uncovered = e.getMessage();
+            }
         }
     }
 
@@ -278,10 +282,15 @@ final class ClusterRestore {
 
     private @Nullable Part before(Part parent, Instant split) throws IOException {
         if (staleSlots == StaleSlots.REFUSE
-                && split.plus(AGE_MAX).isBefore(ShardSurvey.lastUse(parent.source, time))) {
+                && (time != null
+                        || split.plus(AGE_MAX)
+                                .isBefore(ShardSurvey.lastUse(parent.source, null)))) {
             throw new IllegalStateException(
-                    "the slots from %s have no backup since their split at %s, so nothing was restored. To accept the loss of their later writes, use 'logkv restore --allow-stale-slots', or StaleSlots.ALLOW in Java"
-                            .formatted(parent.endSlot(), split));
+                    "the slots from %s have no backup %s their split at %s, so nothing was restored. To accept the loss of their later writes, use 'logkv restore --allow-stale-slots', or StaleSlots.ALLOW in Java"
+                            .formatted(
+                                    parent.endSlot(),
+                                    time == null ? "since" : "for that time, which is after",
+                                    split));
         }
         for (int millis : BEFORE_SPLIT_MILLIS) {
             try {

@@ -480,6 +480,7 @@ public final class ReplicaStore implements AutoCloseable {
      */
     private void rewind(Applied next) {
         clocks.expiryMillis.accumulateAndGet(next.millis(), Math::min);
+        clocks.logMillis.set(next.millis());
         for (Bucket bucket : dataBuckets().values()) {
             try (Cursor cursor = bucket.scan(Range.all())) {
                 var keys = new ArrayList<byte[]>();
@@ -495,7 +496,6 @@ public final class ReplicaStore implements AutoCloseable {
                 }
             }
         }
-        clocks.logMillis.set(next.millis());
         write(next, _ -> {});
     }
 

@@ -29,10 +29,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -141,14 +139,18 @@ class ReplicaStoreTest {
             apply(store, 1, round(1, -1, 10_000, "a", Write.NO_DEADLINE));
             apply(store, 1, new Entry.Round(new Entry.Basis(1, 0), 20_000, List.of()));
             apply(store, 1, place(2, "own record"));
-            apply(store, 1, round(1, 1, 30_000, "b", Write.NO_DEADLINE));
+            apply(store, 1, round(1, 1, 30_000, "b", 40_000));
+            apply(store, 1, new Entry.Round(new Entry.Basis(1, 3), 900_000, List.of()));
+            apply(store, 1, new Entry.Rewind(new Entry.Basis(1, 4), 50_000));
             store.sync();
 
-            Set<Long> times = new LinkedHashSet<>();
+            List<Long> times = new ArrayList<>();
             for (ChangeBatch batch; (batch = feed.next(Duration.ZERO)) != null; ) {
                 times.add(batch.time().toEpochMilli());
             }
-            assertThat(times).containsExactly(10_000L, 30_000L);
+            assertThat(times)
+                    .startsWith(10_000L)
+                    .endsWith(10_000L, 10_000L, 30_000L, 50_000L, 50_000L);
         }
     }
 

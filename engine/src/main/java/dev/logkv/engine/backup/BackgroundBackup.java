@@ -72,9 +72,7 @@ public final class BackgroundBackup implements ContinuousBackup {
 
     private volatile boolean isAbandoned;
 
-    /**
-     * Why {@link #close} has given up before the last writes were copied, or null if it has not.
-     */
+    /** Why {@link #close} has not copied the last writes, or null. */
     private volatile @Nullable String closeProblem;
 
     // The latest backup and the total bytes written by the followers that are already closed.
@@ -213,6 +211,13 @@ public final class BackgroundBackup implements ContinuousBackup {
         ShardRole role = Objects.requireNonNull(places.role());
         BackupFollower current = follower;
         if (role.isBehind()) {
+            if (isLast && current != null && role.hasLeaderTimes()) {
+                return false;
+            }
+            if (isLast && !isStandingBy) {
+                closeProblem =
+                        "the replica is behind its leader, so its backup may lack the latest writes";
+            }
             caughtUp = role.hasLeaderTimes() ? caughtUp : null;
             if (current != null && current.isLocal()) {
                 closeFollower(); // Unlocks the directory for the replica that takes over.

@@ -284,11 +284,13 @@ final class BackupFollower implements AutoCloseable {
 
     /**
      * Cancels the cycle if the store is a replica that is behind its leader, or has been behind
-     * since the last {@link #fork}.
+     * since the last {@link #fork}. A log with the leader's timestamps can be copied at any time.
      */
     private void checkCurrent() {
         ShardRole role = places.role();
-        if (role != null && (role.isBehind() || role.replica().lapses() != lapses)) {
+        if (role != null
+                && !role.hasLeaderTimes()
+                && (role.isBehind() || role.replica().lapses() != lapses)) {
             // The caller must call fork before the next cycle.
             throw new CancellationException();
         }
@@ -397,7 +399,7 @@ final class BackupFollower implements AutoCloseable {
     }
 
     /**
-     * * Extends the latest backup with new log records.
+     * Extends the latest backup with new log records.
      *
      * @param isLast see {@link LogTail#copy}
      * @return false if the backup cannot be extended, so that a new backup is needed

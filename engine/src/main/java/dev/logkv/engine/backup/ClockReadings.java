@@ -105,9 +105,8 @@ final class ClockReadings {
         Map<Long, Long> lastSequences = new HashMap<>();
         readings.forEach(reading -> lastSequences.merge(reading.millis, reading.after, Math::max));
         for (StoredBackup backup : timeline.backups()) {
-            // A replica's records that change no data repeat the log's last timestamp. The time of
-            // a
-            // backup before such a record would make the record seem out of order.
+            // A replica's records that change no data repeat the log's last timestamp. An earlier
+            // backup's time would make such a record seem out of order.
             boolean isRepeated =
                     lastSequences.getOrDefault(backup.lastMillis(), 0L) > backup.sequence();
             if (history.contains(backup) && !isRepeated) {

@@ -232,8 +232,10 @@ final class LogTail implements AutoCloseable {
      */
     private void write(boolean isLonger, long nowMillis, boolean recordsTime) throws IOException {
         // The backup lacks any batch that is written but not yet durable, so it is complete only
-        // until just before the timestamp of the first such batch.
-        long knownMillis = Math.min(nowMillis, batches.nextMillis() - 1);
+        // until just before the timestamp of the first such batch. That cannot move the end back: a
+        // replica's own records repeat an old timestamp.
+        long reachedMillis = Math.max(completeMillis, backup.madeMillis());
+        long knownMillis = Math.min(nowMillis, Math.max(reachedMillis, batches.nextMillis() - 1));
         List<String> feeds = LostFeeds.namesIn(store);
         if (isLonger
                 || (recordsTime && knownMillis != backup.madeMillis())

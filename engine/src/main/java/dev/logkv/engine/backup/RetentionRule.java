@@ -63,15 +63,24 @@ sealed interface RetentionRule {
 
         /**
          * Returns the index of the first backup that the period needs, or the list's size if it
-         * needs none. A backup that is dated in the future counts as being as old as its successor.
-         * Otherwise one wrong clock reading would stop all pruning until that date.
+         * needs none.
+         *
+         * <p>A backup that is dated in the future is needed until the later backups span the
+         * period. Their longest interval does not count, because it may be a jump from another
+         * wrong clock.
          */
         int firstNeeded(List<Dated> backups) {
             int first = backups.size();
+            long laterMillis = nowMillis;
+            long gapMillisMax = 0;
             for (int i = backups.size() - 1; i >= 0; i--) {
                 Dated backup = backups.get(i);
-                if (backup.endMillis > nowMillis ? first == i + 1 : !isOutdated(backup)) {
-                    first = i;
+                if (backup.endMillis > nowMillis) {
+                    first = nowMillis - laterMillis - gapMillisMax <= periodMillis ? i : first;
+                } else {
+                    first = isOutdated(backup) ? first : i;
+                    gapMillisMax = Math.max(gapMillisMax, laterMillis - backup.endMillis);
+                    laterMillis = backup.endMillis;
                 }
             }
             boolean needsPrevious =

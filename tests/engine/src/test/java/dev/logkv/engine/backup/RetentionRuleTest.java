@@ -36,6 +36,33 @@ class RetentionRuleTest {
     }
 
     @Test
+    void oldestKept_afterTwoBootsWithClocksThatAreBehind_isTheFirst() {
+        long behind = NOW - 60 * WEEK;
+        assertThat(
+                        oldestKept(
+                                behind,
+                                ended(1, NOW),
+                                ended(2, 20_000),
+                                ended(3, behind),
+                                ended(4, behind)))
+                .isEqualTo(1);
+    }
+
+    @Test
+    void oldestKept_withADateInTheFuture_movesOnOnceLaterBackupsSpanThePeriod() {
+        Dated future = ended(1, NOW + 500 * WEEK);
+        assertThat(
+                        oldestKept(
+                                NOW,
+                                future,
+                                ended(2, NOW - 3 * WEEK),
+                                ended(3, NOW - 2 * WEEK),
+                                ended(4, NOW - WEEK / 2),
+                                ended(5, NOW)))
+                .isEqualTo(4);
+    }
+
+    @Test
     void oldestKept_withALogThatNeedsEarlierTables_includesThem() {
         Dated first = ended(1, NOW - 3 * WEEK);
         Dated second = ended(2, NOW - 2 * WEEK);
@@ -86,8 +113,6 @@ class RetentionRuleTest {
                 assertThat(kept).hasSizeGreaterThanOrEqualTo((int) Math.min(2, number));
             }
             if (error == 0 && kept.size() > 2) {
-                // A backup with a wrong date may last as long as its successor.
-                assertThat(trueEnds.get(kept.get(1).number())).isGreaterThanOrEqualTo(now - WEEK);
                 assertThat(kept.getFirst().endMillis()).isGreaterThanOrEqualTo(now - WEEK);
             }
         }

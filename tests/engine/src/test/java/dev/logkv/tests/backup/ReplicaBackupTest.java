@@ -344,6 +344,26 @@ class ReplicaBackupTest {
     }
 
     @Test
+    void idleReplica_keepsItsReachAtARecordOfItsOwn_andCopiesItWhenItStopsWithoutALeader() {
+        first.shardClock = site.clock;
+        first.leads = true;
+        try (LogKV store = openReplica(STORE)) {
+            apply(store, site.clock.millis(), "idle");
+            BackgroundBackup writer = start(root, first, STORE);
+            site.run(writer, 200);
+            store.put(new byte[] {2}, new byte[0]);
+            site.run(writer, 1);
+            assertThat(site.textAt(root.shard(0), site.clock.millis() - 2 * MINUTE))
+                    .isEqualTo("idle");
+            assertThat(writer.status().lag()).isLessThan(Duration.ofSeconds(5));
+
+            first.staleness = Duration.ofSeconds(6);
+            writer.finish();
+            assertThat(writer.status().sequence()).isEqualTo(store.stats().sequence());
+        }
+    }
+
+    @Test
     void scheduledBackups_ofAnIdleReplica_coverTheTimeAroundItsOwnRecords() {
         try (LogKV store = openReplica(STORE)) {
             apply(store, site.clock.millis(), "idle");
