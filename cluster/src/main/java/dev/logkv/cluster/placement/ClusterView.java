@@ -25,7 +25,7 @@ public final class ClusterView {
         this.clock = clock;
         reports = new Reports(clock, activity);
         clocks = new Clocks(clock);
-        tracker = new ReplicaTracker(reports, clock);
+        tracker = new ReplicaTracker(reports, clocks, clock);
         fsyncs = new FsyncLatency(clock);
     }
 

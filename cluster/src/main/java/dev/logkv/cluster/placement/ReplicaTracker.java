@@ -44,12 +44,14 @@ public final class ReplicaTracker {
     private record Proof(long goal, Noted noted, @Nullable Noted proven) {}
 
     private final Reports reports;
+    private final Clocks clocks;
     private final NodeClock clock;
     private final Map<Key, Proof> proofs = new HashMap<>();
     private final Map<String, Long> silentNanos = new HashMap<>();
     private long updatedNanos;
 
-    ReplicaTracker(Reports reports, NodeClock clock) {
+    ReplicaTracker(Reports reports, Clocks clocks, NodeClock clock) {
+        this.clocks = clocks;
         this.reports = reports;
         this.clock = clock;
         updatedNanos = clock.nanos();
@@ -154,11 +156,15 @@ public final class ReplicaTracker {
         return times.length == 0 ? 0 : Math.min(leader.millis(), times[(times.length - 1) / 2]);
     }
 
+    /**
+     * Returns the time of a voter's recent report in the leader's term, by the leader's clock, or
+     * 0.
+     */
     private long millisInTerm(String id, Reports.Leader leader) {
-        Report report = reports.last(id);
+        Report report = reports.recent(id);
         Report.Copy copy = report == null ? null : report.copy(leader.copy().shard());
         return report != null && copy != null && copy.term() == leader.copy().term()
-                ? report.clockMillis()
+                ? report.clockMillis() - clocks.offsetMillis(id) + clocks.offsetMillis(leader.id())
                 : 0;
     }
 

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +81,9 @@ public final class ShardReplica implements Replica {
     private final SplitState split;
     private final ReadIndex reads;
     private final CatchUp catchUp;
+
+    /** The last result of {@link #completeMillis}. */
+    private final AtomicLong complete = new AtomicLong();
 
     /**
      * The result of {@link #suspend}, or null if the replica is not suspended. It completes once no
@@ -150,9 +154,13 @@ public final class ShardReplica implements Replica {
 
     @Override
     public long completeMillis() {
-        // A leader whose clock is ahead must not vouch for the future.
+        long proven = view.tracker().completeMillis(view.id(), shard.index());
         long now = Objects.requireNonNull(view.clocks().time(clock.millis(), true)).millis();
-        return Math.min(now, view.tracker().completeMillis(view.id(), shard.index()));
+        // The result goes back only with the cluster's clock, because a restore distrusts
+        // timestamps that are out of order.
+        return proven == 0
+                ? 0
+                : complete.updateAndGet(earlier -> Math.min(now, Math.max(earlier, proven)));
     }
 
     @Override

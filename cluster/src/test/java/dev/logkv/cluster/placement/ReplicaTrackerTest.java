@@ -79,6 +79,21 @@ class ReplicaTrackerTest {
     }
 
     @Test
+    void completeMillis_withTheOldReportOfADeadVoter_isUnknown() {
+        second(7, 7);
+        nanos.addAndGet(TimeUnit.MINUTES.toNanos(1));
+        report(
+                "leader",
+                0,
+                7,
+                new Report.Details(
+                        "", false, 0, List.of(), List.of(), Map.of(), List.of(), Map.of()));
+        view.tracker().update(placement);
+
+        assertThat(view.tracker().completeMillis("leader", 0)).isZero();
+    }
+
+    @Test
     void completeMillis_leaderWithoutAMajorityInItsTerm_isUnknown() {
         followerTerm = 2;
         second(7, 7);
