@@ -198,6 +198,16 @@ final class Parts {
                             suspended. Background work counts for the test during which it
                             runs, so the means say more than a single row."""),
                     new Part(
+                            "server-pages",
+                            "Server: larger values and pages",
+                            80,
+                            List.of(LAUNCHER, VALKEY, REDIS_BENCHMARK),
+                            "server pages",
+                            "--keys 10 --requests 160 --rounds 1 --warm-up-rounds 1",
+"""
+Strings of 4 to 200 KB, and replies with 20 to 500 elements of a collection. There are
+300 keys of each kind, and all elements of each collection have been replaced twice."""),
+                    new Part(
                             "server-latency",
                             "Server: latency",
                             200,

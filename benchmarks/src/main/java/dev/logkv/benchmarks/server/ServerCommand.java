@@ -19,6 +19,11 @@ public final class ServerCommand {
     public static CommandLine commandLine() {
         var server = new CommandLine(new ServerCommand());
         add(server, "mix", Rates.mix(), "16 commands in turn, beside Valkey.", "rates");
+        add(
+                server,
+                "pages",
+                Rates.pages(),
+                "Larger values and pages of collections, beside Valkey.");
         add(server, "latency", new ServerLatency(), "Latency at a fixed rate, from the start on.");
         add(server, "synced", Rates.synced(), "SET with an fsync before each reply.");
         add(

@@ -72,6 +72,21 @@ final class Keyspace {
         return zincrby(loadedScores++ % size);
     }
 
+    Request loadPage() {
+        int key = loadedStrings++ % size;
+        return expect("OK", "SET", key("page", key), page(key));
+    }
+
+    Request getPage() {
+        int key = pick();
+        return expect(page(key), "GET", key("page", key));
+    }
+
+    /** Returns a value of 30 KB. */
+    private static String page(int index) {
+        return value(index).repeat(300);
+    }
+
     Request get() {
         int key = pick();
         return expect(string(key), "GET", key("key", key));

@@ -41,6 +41,7 @@ import picocli.CommandLine.Spec;
                   burst      put, with one scan before the fill, and a few after it and after the overwrites
                   set, mix   a server with a heap of 64 MiB: pipelined SET, or 16 commands on all types
                   ranks      ZINCRBY and ZREVRANK on that server
+                  pages      GET of 30 KB on that server
                   cluster    pipelined SET and GET on three nodes with one shard
                   reader     one GET at a time on those nodes
                   quiet      a library with ten writes a second, a server with one, and an idle node

@@ -49,6 +49,10 @@ record Traffic(int keys, List<Command> load, List<Share> slice, int clients, int
                     List.of(Keyspace::loadBoard),
                     List.of(new Share(Keyspace::zincrby, 16), new Share(Keyspace::zrevrank, 16)));
 
+    static final Traffic PAGES =
+            new Traffic(
+                    256, List.of(Keyspace::loadPage), List.of(new Share(Keyspace::getPage, 16)));
+
     static final Traffic ONE_READER =
             new Traffic(
                     20,

@@ -26,6 +26,7 @@ enum Workload {
     MIX(15, 45, 180),
 
     RANKS(10, 30, 40),
+    PAGES(10, 30, 40),
     CLUSTER(8, 24, 28),
 
     /** The warm-up lasts until most of the code of a read is optimized. */
@@ -51,6 +52,7 @@ enum Workload {
             case STEP -> new EngineInstance(setup, Step.SCAN, 2_000).compacted();
             case BURST -> new EngineInstance(setup, Step.PUT, 50_000).withScans();
             case RANKS -> new ServerInstance(setup, Traffic.RANKS, false);
+            case PAGES -> new ServerInstance(setup, Traffic.PAGES, false);
             case READER -> new ServerInstance(setup, Traffic.ONE_READER, true);
             case SET -> new ServerInstance(setup, Traffic.SET, false);
             case MIX -> new ServerInstance(setup, Traffic.MIX, false);

@@ -35,8 +35,8 @@ class RecorderTest {
     }
 
     @Test
-    void parts_estimates_addUpToAtMostEightyMinutes() {
-        assertThat(Parts.ALL.stream().mapToInt(Part::seconds).sum()).isLessThanOrEqualTo(80 * 60);
+    void parts_estimates_addUpToAtMostEightyTwoMinutes() {
+        assertThat(Parts.ALL.stream().mapToInt(Part::seconds).sum()).isLessThanOrEqualTo(82 * 60);
     }
 
     @Test

@@ -27,6 +27,11 @@ final class Relocation {
     /** Relocated values take at most the free space divided by this. Compactions need the rest. */
     static final int SPACE_PART = 2;
 
+    /**
+     * Small segments are gathered only if the result is this many times as large as each of them.
+     */
+    private static final int GROWTH_MIN = 4;
+
     private Relocation() {}
 
     /**
@@ -36,14 +41,35 @@ final class Relocation {
      * @param freeBytes free disk space
      */
     static Set<Long> inPassing(Version version, ValueSettings settings, long freeBytes) {
-        long smallBytes = settings.segmentBytes() / TreeShape.SMALL_PART;
+        long gatheredBytes =
+                gatheredBytesMax(version, settings.segmentBytes() / TreeShape.SMALL_PART);
         return idsOf(
                 within(
                         freeBytes,
                         version,
                         segment ->
                                 reclaimable(segment) > segment.liveBytes()
-                                        || segment.fileBytes() < smallBytes));
+                                        || segment.fileBytes() <= gatheredBytes));
+    }
+
+    /**
+     * Returns the size up to which small segments are worth gathering, or 0. Each relocation
+     * multiplies the size of a value's segment by {@link #GROWTH_MIN}, so a value that never
+     * changes is copied only a few times.
+     */
+    private static long gatheredBytesMax(Version version, long smallBytes) {
+        long total = 0;
+        long largest = 0;
+        for (long bytes :
+                version.segments().stream()
+                        .mapToLong(SegmentMeta::fileBytes)
+                        .filter(size -> size < smallBytes)
+                        .sorted()
+                        .toArray()) {
+            total += bytes;
+            largest = total >= GROWTH_MIN * bytes ? bytes : largest;
+        }
+        return largest;
     }
 
     /**

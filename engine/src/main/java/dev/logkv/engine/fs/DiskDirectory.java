@@ -175,13 +175,17 @@ final class DiskDirectory implements Directory {
 
     /**
      * {@inheritDoc} Supported only on Linux. Elsewhere {@code O_DSYNC} guarantees less than a full
-     * fsync, and an unsynced write call has no advantage over a mapping.
+     * fsync, and an unsynced write call has no advantage over a mapping. Unsynced calls also need
+     * {@linkplain Mounts#hasCheapCalls a suitable file system}.
      */
     @Override
     public @Nullable UninterruptibleOutput openOutput(String name, boolean isSynced)
             throws IOException {
         DirectoryLock held = lock;
-        if (!DiskFile.IS_LINUX || held == null || !held.isForAnyThread()) {
+        if (!DiskFile.IS_LINUX
+                || held == null
+                || !held.isForAnyThread()
+                || !(isSynced || mounts.hasCheapCalls(path))) {
             return null;
         }
         FullDevice.prepare();

@@ -29,23 +29,45 @@ class Mounts {
     private static final Set<String> WITH_SUBVOLUMES = Set.of("bcachefs", "btrfs");
 
     /**
-     * Returns whether a directory is known to be on a local file system.
+     * Types on which write calls into a mapped file are safe, never wait for a server, and dirty
+     * fewer pages than writes through the mapping. On ZFS, such a call can race with a page fault,
+     * after which the mapping shows zeros (OpenZFS issue 14548).
+     */
+    private static final Set<String> WITH_CHEAP_CALLS = Set.of("ext4", "xfs");
+
+    /** Returns whether a directory is known to be on a local file system. */
+    boolean isLocal(Path directory) {
+        return isLocalType(typeOf(directory));
+    }
+
+    /**
+     * Returns whether small buffered writes in a directory should use write calls instead of a
+     * mapping.
+     */
+    boolean hasCheapCalls(Path directory) {
+        return WITH_CHEAP_CALLS.contains(typeOf(directory));
+    }
+
+    /**
+     * Returns the type of a directory's file system, or an empty string if it is unknown.
      *
      * <p>On Linux the mount is looked up by the directory's device number. The JDK looks it up by
      * path, and so finds the hidden, lowest mount if several are stacked at one mount point.
      */
-    boolean isLocal(Path directory) {
+    String typeOf(Path directory) {
         try {
             Inode inode = DiskFile.IS_LINUX ? Inode.ifLeadsTo(directory) : null;
-            if (inode == null) {
-                return isLocalType(Files.getFileStore(directory).type());
+            String type =
+                    inode == null
+                            ? null
+                            : typeOf(inode.device(), Files.readAllLines(TABLE, ISO_8859_1));
+            if (type != null) {
+                return type;
             }
-            String type = typeOf(inode.device(), Files.readAllLines(TABLE, ISO_8859_1));
-            return type == null
-                    ? WITH_SUBVOLUMES.contains(Files.getFileStore(directory).type())
-                    : isLocalType(type);
+            String byPath = Files.getFileStore(directory).type();
+            return inode == null || WITH_SUBVOLUMES.contains(byPath) ? byPath : "";
         } catch (IOException | UnsupportedOperationException e) {
-            return false; // there is no mount table, as under some root directories
+            return ""; // there is no mount table, as under some root directories
         }
     }
 

@@ -302,7 +302,7 @@ public final class ReadPath {
             byte[] key,
             long sequence,
             Function<? super MemorySegment, ? extends R> reader) {
-        return read(bucket, key, sequence, clock.millis(), null, reader);
+        return read(bucket, key, sequence, Long.MIN_VALUE, true, null, reader);
     }
 
     /** Applies a function to a key's value, if it is live both now and at an instant. */
@@ -314,7 +314,7 @@ public final class ReadPath {
             Function<? super MemorySegment, ? extends R> reader) {
         long seconds = Math.clamp(liveAt.getEpochSecond(), -SECONDS_MAX, SECONDS_MAX);
         long millis = seconds * 1000 + liveAt.getNano() / 1_000_000;
-        return read(bucket, key, sequence, Math.max(clock.millis(), millis), null, reader);
+        return read(bucket, key, sequence, millis, true, null, reader);
     }
 
     /**
@@ -329,6 +329,21 @@ public final class ReadPath {
             long nowMillis,
             @Nullable ReadSet reads,
             Function<? super MemorySegment, ? extends R> reader) {
+        return read(bucket, key, sequence, nowMillis, false, reads, reader);
+    }
+
+    /**
+     * Reads a value that is live at {@code nowMillis}, and by the clock too if {@code checksClock}
+     * is set.
+     */
+    private <R extends @Nullable Object> @Nullable R read(
+            int bucket,
+            byte[] key,
+            long sequence,
+            long nowMillis,
+            boolean checksClock,
+            @Nullable ReadSet reads,
+            Function<? super MemorySegment, ? extends R> reader) {
         health.checkReadable();
         int measured = gets.next();
         Recorded event = measured == 0 ? Recorded.NONE : measures.read("read");
@@ -338,7 +353,7 @@ public final class ReadPath {
         try {
             Operation found = find(view, bucket, key, sequence);
             MemorySegment value = null;
-            if (found != null && found.isLiveAt(nowMillis)) {
+            if (found != null && found.isLiveAt(nowMillis) && (!checksClock || isLive(found))) {
                 value = values(view).value(found, true);
                 if (reads != null) {
                     reads.expiresAt(found.expiryMillis());

@@ -60,6 +60,12 @@ public final class CompactionTask implements Task {
      */
     private static final int CLOSE_STEPS_MAX = 16;
 
+    /**
+     * The least that a run counts as having written, so that its close ignores up to 1 MiB of
+     * garbage.
+     */
+    private static final long CLOSE_RUN_BYTES_MIN = 256 << 10;
+
     /** Flushes the log on the calling thread, if there is space for that. */
     public interface FlushAtClose {
         void run() throws IOException;
@@ -498,9 +504,10 @@ public final class CompactionTask implements Task {
     /**
      * Runs overdue compaction steps while the store closes, so that a store that is only ever open
      * briefly does not fall behind. It runs only steps that would be due even under full write
-     * load. All compaction output since the store was opened counts against the budget, so a
-     * long-running store usually does nothing here. Must be called on an engine thread, after the
-     * background tasks have stopped.
+     * load, but tolerates garbage only in proportion to what was written since the open. All
+     * compaction output since the store was opened counts against the budget, so a long-running
+     * store usually does nothing here. Must be called on an engine thread, after the background
+     * tasks have stopped.
      */
     public void catchUpAtClose(FlushAtClose flush) throws IOException {
         manual = null;
@@ -508,7 +515,8 @@ public final class CompactionTask implements Task {
         compactedScans = scans();
         compactedGets = excessGets();
         DiskBudget budget = context.diskBudget();
-        Pressure pressure = Pressure.atFullSpeed(budget.longestSegmentBytes());
+        long runBytes = Math.max(appendedBytes.getAsLong(), CLOSE_RUN_BYTES_MIN);
+        Pressure pressure = Pressure.atFullSpeed(Math.min(runBytes, budget.longestSegmentBytes()));
         long bytesMax = CLOSE_FULL_STEPS * budget.tools().shape().stepBytes();
         boolean isDue = context.state().visibleSequence() != openedSequence;
         for (int i = 0; isDue && i < CLOSE_STEPS_MAX && writtenBytes.get() < bytesMax; i++) {

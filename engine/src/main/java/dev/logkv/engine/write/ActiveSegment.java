@@ -545,10 +545,13 @@ public final class ActiveSegment {
 
     /**
      * Returns the offset in a segment at which its successor is requested: early enough for the
-     * successor to be ready in time, but late enough that a small store never prepares one.
+     * successor to be ready in time, but late enough that a small store never prepares one. Only
+     * the segment's free part counts, so that a short run does not prepare a segment that its close
+     * then deletes.
      */
     private static long prepareAt(Segment segment) {
-        return (long) (segment.capacity() * SegmentSupply.AHEAD_FROM);
+        long used = segment.usedBytes();
+        return used + (long) ((segment.capacity() - used) * SegmentSupply.AHEAD_FROM);
     }
 
     /**

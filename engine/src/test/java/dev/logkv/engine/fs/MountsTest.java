@@ -2,7 +2,12 @@ package dev.logkv.engine.fs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -29,5 +34,40 @@ class MountsTest {
     })
     void typeOf_followsTheDevice_notThePath(long device, String type) {
         assertThat(Mounts.typeOf(device, TABLE)).isEqualTo(type);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ext4, true",
+        "xfs, true",
+        "zfs, false",
+        "overlay, false",
+        "nfs4, false",
+        "fuse.sshfs, false",
+        "'', false"
+    })
+    @EnabledOnOs(OS.LINUX)
+    void openOutput_unsynced_needsAFileSystemWithCheapCalls(
+            String type, boolean isOffered, @TempDir Path path) throws IOException {
+        var mounts =
+                new Mounts() {
+                    @Override
+                    String typeOf(Path directory) {
+                        return type;
+                    }
+
+                    @Override
+                    boolean isLocal(Path directory) {
+                        return true;
+                    }
+                };
+        try (Directory directory = new DiskFileSystem(mounts).openDirectory(path)) {
+            directory.lock();
+            directory.create("log").close();
+            try (UninterruptibleOutput buffered = directory.openOutput("log", false);
+                    UninterruptibleOutput synced = directory.openOutput("log", true)) {
+                assertThat(buffered != null).isEqualTo(isOffered && synced != null);
+            }
+        }
     }
 }

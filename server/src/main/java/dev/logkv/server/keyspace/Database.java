@@ -223,12 +223,11 @@ public final class Database {
     public byte @Nullable [] randomKey() {
         RandomGenerator random = keyspace.random();
         SlotRange own = keyspace.slots();
-        long start = random.nextLong(cursorOf(own.first()), cursorOf(own.last() + 1));
-        try (Scan scan = scanFrom(start)) {
-            // Keys with a hash tag crowd into one slot, so choose again within the slot found.
-            long slot = scan.next() ? positionOf(scan.key()) >>> HASH_BITS : firstSlot();
-            start = slot << HASH_BITS | random.nextLong(1L << HASH_BITS);
-        }
+        // Begin at the first key, because a cleanup by SCAN leaves only the last positions.
+        long first = positionFrom(cursorOf(own.first()), cursorOf(own.first()));
+        int slot = slotOf(positionFrom(random.nextLong(first, cursorOf(own.last() + 1)), first));
+        // Keys with a hash tag crowd into one slot, so choose again within the slot found.
+        long start = random.nextLong(Math.max(first, cursorOf(slot)), cursorOf(slot + 1));
         var names = new TreeSet<byte[]>(Arrays::compareUnsigned);
         int wraps = 0;
         for (long cursor = start;
@@ -497,9 +496,13 @@ public final class Database {
         }
     }
 
-    private long firstSlot() {
-        try (Scan scan = scanFrom(0)) {
-            return scan.next() ? positionOf(scan.key()) >>> HASH_BITS : 0;
+    /**
+     * Returns the first key's position from a position on, or {@code otherwise} if there is no such
+     * key.
+     */
+    private long positionFrom(long start, long otherwise) {
+        try (Scan scan = scanFrom(start)) {
+            return scan.next() ? positionOf(scan.key()) : otherwise;
         }
     }
 

@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
  * Arrays are shared as in {@link BucketView}. Not thread-safe.
  */
 public final class Elements {
+
+    /** The size of a string's page, and of the longest inline string. On disk: never change. */
+    public static final int PAGE_BYTES = 8 << 10;
+
     /** The store's approximate disk overhead per entry, beyond the key and the value. */
     static final int ENTRY_OVERHEAD_BYTES = 16;
 
@@ -31,6 +35,11 @@ public final class Elements {
 
     public byte @Nullable [] get(byte[] key) {
         return bucket.get(absolute(key));
+    }
+
+    /** See {@link BucketView#copy}. */
+    public int copy(byte[] key, int from, int count, byte[] target, int offset) {
+        return bucket.copy(absolute(key), from, count, target, offset);
     }
 
     public boolean contains(byte[] key) {
@@ -130,6 +139,23 @@ public final class Elements {
 
     void clear() {
         deleteRange(Range.all());
+    }
+
+    /** Returns the key of a string's page. */
+    public static byte[] pageKey(int index) {
+        return ByteBuffer.allocate(Integer.BYTES).putInt(index).array();
+    }
+
+    /** Deletes the pages of a string with the given length, without reading them. */
+    void clearPages(long length) {
+        long pages = Math.ceilDiv(length, PAGE_BYTES);
+        if (pages > BucketView.POINT_DELETES_MAX) {
+            deleteLargeRange(Range.all());
+            return;
+        }
+        for (int index = 0; index < pages; index++) {
+            delete(pageKey(index));
+        }
     }
 
     void copyTo(Elements target) {

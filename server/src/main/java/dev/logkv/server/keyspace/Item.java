@@ -217,7 +217,9 @@ public final class Item {
 
     /** Replaces any value with an empty, inline one without a deadline. */
     public void reset(Type newType) {
-        if (id != NO_ID) {
+        if (id != NO_ID && type == Type.STRING) {
+            elements().clearPages(size);
+        } else if (id != NO_ID) {
             elementBuckets().forEach(bucket -> elementsIn(bucket).clear());
             if (type == Type.ZSET) {
                 keyspace().ranks().drop(Range.prefix(Bytes.ofLong(id)));

@@ -30,7 +30,7 @@ public record KeyRanks(
      * The most keys that a query skips by scanning instead of building a tree. A set that is used
      * as a queue is read only near its ends, and so never needs a tree.
      */
-    private static final int TREELESS_STEPS_MAX = 512;
+    private static final int TREELESS_STEPS_MAX = 64;
 
     /**
      * Returns the most members that a query should scan before it uses the rank tree instead. The

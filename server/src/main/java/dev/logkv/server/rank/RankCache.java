@@ -51,6 +51,11 @@ public final class RankCache {
         treeBytes += moreBytes;
     }
 
+    /** Returns whether the trees use most of their half of the budget. */
+    boolean isCrowded() {
+        return treeBytes > bytesMax * 3 / 8;
+    }
+
     boolean admitsList() {
         return bytes() < bytesMax - bytesMax / 16 || ++candidates % ADMISSION_INTERVAL == 0;
     }

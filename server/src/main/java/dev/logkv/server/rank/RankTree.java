@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * exhausted heap leaves the counts exact.
  */
 final class RankTree {
-    /** The number of keys in a new leaf, unless the tree had to shrink. */
+    /** The number of keys in a new leaf, unless memory is scarce. */
     static final int LEAF_KEYS_MIN = 64;
 
     /** The estimated heap size without the leaves, including its entries in two maps. */
@@ -29,6 +29,18 @@ final class RankTree {
      * list linearly.
      */
     private static final int LISTED_KEYS_MAX = 512;
+
+    /**
+     * The queries per leaf after which a coarsened tree gets finer leaves again. Dividing a leaf
+     * costs about two queries, so a tree that keeps being coarsened spends a bounded share of its
+     * time on that.
+     */
+    private static final int REFINING_QUERIES_PER_LEAF = 16;
+
+    // A new tree in a full cache starts with this many leaves, unless they would have more keys
+    // than this.
+    private static final int COARSE_LEAVES = 16;
+    private static final int COARSE_KEYS_MAX = 1024;
 
     private final RankCache cache;
     private final Consumer<RankTree> onDrop;
@@ -48,6 +60,9 @@ final class RankTree {
      * the tree does not count.
      */
     private boolean isReused;
+
+    /** The number of queries since {@link #leafKeys} last changed. */
+    private long queries;
 
     private volatile long leafKeys = LEAF_KEYS_MIN;
     private volatile boolean isDropped;
@@ -75,15 +90,30 @@ final class RankTree {
             if (root == null && !isDropped) {
                 size = setSize;
                 version = currentVersion;
+                // Fine leaves would push other trees out of a full cache, whose rebuilds would then
+                // do the same.
+                leafKeys =
+                        cache.isCrowded()
+                                ? Math.clamp(size / COARSE_LEAVES, LEAF_KEYS_MIN, COARSE_KEYS_MAX)
+                                : LEAF_KEYS_MIN;
                 insert(new Leaf(Span.START, setSize));
             } else {
                 isReused = true;
+                refineIfBusy();
             }
             assert isDropped || size == setSize : "a rank tree has missed a change";
             if (size != setSize) {
                 drop();
             }
             cache.trim();
+        }
+    }
+
+    /** Lowers the number of keys per leaf, so that the following queries divide their leaves. */
+    private void refineIfBusy() {
+        if (leafKeys > LEAF_KEYS_MIN && ++queries > REFINING_QUERIES_PER_LEAF * leaves) {
+            leafKeys = Math.max(LEAF_KEYS_MIN, leafKeys / 4);
+            queries = 0;
         }
     }
 
@@ -179,8 +209,9 @@ final class RankTree {
 
     /**
      * Frees memory by doubling the number of keys per leaf. Drops the tree instead if it would then
-     * have fewer leaves than keys per leaf. Does neither if a query has reused the tree since the
-     * previous call. The caller holds the cache's monitor.
+     * save a query little, or a query would scan for longer than a {@link Division}'s step. Does
+     * neither if a query has reused the tree since the previous call. The caller holds the cache's
+     * monitor.
      */
     void shrink() {
         if (isReused) {
@@ -188,11 +219,12 @@ final class RankTree {
             return;
         }
         long doubled = 2 * leafKeys;
-        if (size / doubled < doubled) {
+        if (2 * doubled > size || (doubled > Division.STEP_KEYS && size / doubled < doubled)) {
             drop();
             return;
         }
         leafKeys = doubled;
+        queries = 0;
         var all = new ArrayList<Leaf>();
         Leaf.collect(root, all);
         Leaf kept = all.getFirst();

@@ -7,6 +7,7 @@ import dev.logkv.Snapshot;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.Write;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -322,7 +323,30 @@ public final class BucketView {
     }
 
     /**
-     * Returns a value like {@link #get}, and caches it for the round. Use this for an entry of a
+     * Copies a part of a key's value straight into an array, and returns the number of bytes
+     * copied. That is less than {@code count} if the value ends earlier, and 0 if the key is
+     * absent.
+     */
+    public int copy(byte[] key, int from, int count, byte[] target, int offset) {
+        int[] copied = {0};
+        Function<MemorySegment, byte[]> copier =
+                value -> {
+                    copied[0] = Math.clamp(value.byteSize() - from, 0, count);
+                    if (copied[0] > 0) {
+                        MemorySegment.copy(
+                                value, ValueLayout.JAVA_BYTE, from, target, offset, copied[0]);
+                    }
+                    return Bytes.EMPTY;
+                };
+        byte[] value = read(new Cell(key), 0, false, copier);
+        if (value != null && value.length > 0) { // a pending write or a kept read
+            var _ = copier.apply(MemorySegment.ofArray(value));
+        }
+        return copied[0];
+    }
+
+    /**
+     * * Returns a value like {@link #get}, and caches it for the round. Use this for an entry of a
      * reserved bucket that many commands read, such as a tree node.
      */
     public byte @Nullable [] getShared(byte[] key) {

@@ -152,8 +152,7 @@ final class Families {
 
     private static Family ranks() {
         List<Shape> shapes = new ArrayList<>(List.of(sortedSet(SMALL), sortedSet(500)));
-        // At this size, the member in the middle is as many steps from either end as are allowed.
-        shapes.add(sortedSet(2 * TREELESS_STEPS));
+        // At this size, the member in the middle is one step too far from either end.
         shapes.add(sortedSet(2 * TREELESS_STEPS + 2));
         shapes.addAll(around(DIVISION_KEYS, Families::sortedSet));
         shapes.add(sortedSet(12_000));

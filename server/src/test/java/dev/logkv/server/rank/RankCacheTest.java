@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
+import dev.logkv.Range;
 import dev.logkv.build.Effort;
 import dev.logkv.server.storage.Bytes;
 import dev.logkv.server.storage.Overlay;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -79,9 +81,30 @@ class RankCacheTest {
         }
     }
 
+    /** Each set would need 16 KB at the finest level, and the trees may take half of the budget. */
+    @Test
+    void manySets_beyondTheBudget_readLittleMore_andOneThatStaysBusyRecovers() {
+        var index = new RankIndex(new RankCache(256 << 10), overlay);
+        int size = 12_000;
+        model.subList(size, SIZE).clear();
+        overlay.bucket("scores").deleteRange(Range.from(Bytes.ofLong((size + 1L) << 20)));
+        commit();
+        IntConsumer queryAny =
+                _ -> assertRank(index, overlay, 1 + random.nextInt(30), random.nextInt(size));
+        IntStream.range(0, 500).forEach(queryAny);
+
+        overlay.budget().limitReads(500 * 600);
+        IntStream.range(0, 500).forEach(queryAny);
+
+        overlay.budget().limitReads(Long.MAX_VALUE);
+        IntStream.range(0, 3_000).forEach(_ -> assertRank(index, overlay, random.nextInt(size)));
+        overlay.budget().limitReads(500 * 80);
+        IntStream.range(0, 500).forEach(_ -> assertRank(index, overlay, random.nextInt(size)));
+    }
+
     @Test
     void query_whoseTreeDoesNotFit_countsInTheStore() {
-        var cache = new RankCache(4096);
+        var cache = new RankCache(1024);
 
         assertRank(new RankIndex(cache, overlay), overlay, SIZE / 2);
 
@@ -131,11 +154,15 @@ class RankCacheTest {
     }
 
     private void assertRank(RankView view, Overlay source, int rank) {
+        assertRank(view, source, 1, rank);
+    }
+
+    private void assertRank(RankView view, Overlay source, long id, int rank) {
         var ranks =
                 new KeyRanks(
                         view,
                         source,
-                        1,
+                        id,
                         model.size(),
                         (on, range) -> on.bucket("scores").scan(range));
         assertThat(ranks.countBefore(Bytes.ofLong(model.get(rank)))).isEqualTo(rank);

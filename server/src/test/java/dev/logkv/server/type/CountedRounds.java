@@ -28,7 +28,10 @@ import dev.logkv.server.type.stream.StreamNodeLimits;
 import dev.logkv.server.type.zset.SortedSetCommands;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.IntFunction;
 
 /**
@@ -66,8 +69,13 @@ final class CountedRounds implements AutoCloseable {
     private double bytes;
 
     CountedRounds() {
+        this(1 << 24);
+    }
+
+    CountedRounds(long rankBytes) {
         keyspace.beginRound(
-                millis, RoundState.STANDALONE.with(new RankIndex(new RankCache(1 << 24), overlay)));
+                millis,
+                RoundState.STANDALONE.with(new RankIndex(new RankCache(rankBytes), overlay)));
         var _ = keyspace.switchTo(new CommandTrace(1));
         HashCommands.declare(table);
         ListCommands.declare(table);
@@ -76,6 +84,11 @@ final class CountedRounds implements AutoCloseable {
         StreamCommands.declare(table, new StreamNodeLimits());
         Layout.initialize(overlay);
         commit();
+        // Replace the random hash key at the marker's end, so that the counts repeat.
+        Bucket state = store.bucket(Layout.STATE);
+        byte[] marker = Objects.requireNonNull(state.get(Text.bytes("layout")));
+        Arrays.fill(marker, marker.length - 16, marker.length, (byte) 0);
+        state.put(Text.bytes("layout"), marker);
     }
 
     /** Runs the commands with the indexes from 0 on, whose words are separated by spaces. */
@@ -89,6 +102,17 @@ final class CountedRounds implements AutoCloseable {
             commit();
         }
         return new Work(reads / count, seeks / count, steps / count, writes / count, bytes / count);
+    }
+
+    /**
+     * Runs a command, and returns the strings of its array reply, which must have no line breaks.
+     */
+    List<String> list(String command) {
+        run(1, 1, _ -> command);
+        return new String(reply.toByteArray(), StandardCharsets.ISO_8859_1)
+                .lines()
+                .filter(line -> !line.matches("[*$].*"))
+                .toList();
     }
 
     @Override

@@ -22,6 +22,7 @@ import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Numbers;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.type.KeyChanges;
+import dev.logkv.server.type.member.FieldOrder;
 import java.util.function.Predicate;
 
 /** The commands on keys of any type. */
@@ -181,7 +182,8 @@ public final class KeyCommands {
                                     ? "int"
                                     : item.size() <= EMBEDDED_BYTES_MAX ? "embstr" : "raw";
                     case LIST -> "quicklist";
-                    case HASH, SET -> item.isInline() ? "listpack" : "hashtable";
+                    case HASH, SET ->
+                            item.isInline() || FieldOrder.exists(item) ? "listpack" : "hashtable";
                     case ZSET -> item.isInline() ? "listpack" : "skiplist";
                     case STREAM -> "stream";
                 };

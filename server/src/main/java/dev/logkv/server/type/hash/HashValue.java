@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash: a member table whose members are the fields. A small hash, which is stored inline in its
- * key's entry, keeps insertion order, and has no {@link FieldDeadlines}.
+ * A hash: a member table whose members are the fields. A small hash keeps insertion order. One that
+ * is stored inline in its key's entry has no {@link FieldDeadlines}.
  *
  * <p>Every method treats an expired field as absent. Reads never delete expired fields, so they
  * also work on a follower and during a pause. Such a field is removed by background expiry, or by a
@@ -22,11 +22,8 @@ public final class HashValue extends MemberTable {
     /** Redis's latest deadline for a field, in epoch milliseconds. */
     public static final long DEADLINE_MAX = (1L << 46) - 1;
 
-    /**
-     * The most attempts of {@link #randomName} per stored field. If all attempts pick expired
-     * fields, it assumes that no live field exists.
-     */
-    private static final int CHOICES_PER_FIELD_MAX = 64;
+    /** The most expired fields that {@link #randomName} picks before it gives up. */
+    private static final int EXPIRED_CHOICES_MAX = 32;
 
     private static final long UNCOUNTED = -1;
 
@@ -163,14 +160,14 @@ public final class HashValue extends MemberTable {
     }
 
     @Override
-    protected byte[] randomName() {
-        for (long left = CHOICES_PER_FIELD_MAX * item.size(); left > 0; left--) {
+    protected byte @Nullable [] randomName() {
+        for (int left = EXPIRED_CHOICES_MAX; left > 0; left--) {
             byte[] name = super.randomName();
-            if (!hasExpired(name)) {
+            if (name == null || !hasExpired(name)) {
                 return name;
             }
         }
-        throw new IllegalStateException("a hash has fewer live fields than its size of " + size());
+        return null;
     }
 
     private boolean isHidden(byte[] field) {

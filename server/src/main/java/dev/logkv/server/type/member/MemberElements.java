@@ -10,7 +10,6 @@ import dev.logkv.server.keyspace.Names;
 import dev.logkv.server.storage.Bytes;
 import dev.logkv.server.storage.Scan;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -48,10 +47,13 @@ public final class MemberElements {
     private static final int WINDOW_SLOTS = 10;
 
     /**
-     * The most attempts of {@link #randomName}. About one attempt in three succeeds, so reaching
-     * this limit means that the collection's stored size is wrong.
+     * The attempts after which {@link #randomName} samples only between the lowest and the highest
+     * hash. About one attempt in three succeeds if the hashes are spread evenly, but a cleanup by
+     * {@code HSCAN} leaves only neighbors.
      */
-    private static final int RANDOM_ATTEMPTS_MAX = 1000;
+    private static final int WIDE_ATTEMPTS = 8;
+
+    private static final int ATTEMPTS_MAX = 48;
 
     /** The last name used and its element key, so that a read and then a write hash it once. */
     static final class LastKey {
@@ -136,7 +138,7 @@ public final class MemberElements {
         if (cursor < 0 || cursor >= HASHES) {
             return 0;
         }
-        try (Scan scan = scanHashes(cursor, HASHES)) {
+        try (Scan scan = elements.scan(hashes(cursor, HASHES))) {
             Supplier<byte[]> value = scan::value;
             long previous = cursor;
             for (long read = 0; scan.next(); read++) {
@@ -159,33 +161,45 @@ public final class MemberElements {
      * which may be empty. Taking the successor of a random hash would favor members after gaps.
      *
      * @param size the number of members, at least 1
+     * @return null if the hashes are spread so unevenly that no attempt has found a member
      */
-    byte[] randomName(long size) {
+    byte @Nullable [] randomName(long size) {
         RandomGenerator random = keyspace.random();
         long windows = Math.ceilDiv(size, WINDOW_MEAN);
+        long lowest = 0;
         long width = Math.ceilDiv(HASHES, windows);
-        for (int attempt = 0; attempt < RANDOM_ATTEMPTS_MAX; attempt++) {
-            long from = random.nextLong(windows) * width;
-            var keys = new ArrayList<byte[]>();
-            try (Scan scan = scanHashes(from, from + width)) {
+        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+            if (attempt == WIDE_ATTEMPTS) {
+                lowest = firstHash(hashes(0, HASHES));
+                width = Math.ceilDiv(firstHash(hashes(0, HASHES).reversed()) + 1 - lowest, windows);
+            }
+            long from = lowest + random.nextLong(windows) * width;
+            byte[] chosen = null;
+            long count = 0;
+            try (Scan scan = elements.scan(hashes(from, from + width))) {
                 while (scan.next()) {
-                    keys.add(scan.key());
+                    chosen = random.nextLong(++count) == 0 ? scan.key() : chosen;
                 }
             }
-            int slot = random.nextInt(Math.max(keys.size(), (int) Math.min(size, WINDOW_SLOTS)));
-            if (slot < keys.size()) {
-                return nameOf(keys.get(slot));
+            if (chosen != null && random.nextLong(Math.min(size, WINDOW_SLOTS)) < count) {
+                return nameOf(chosen);
             }
         }
-        throw new IllegalStateException("a collection has fewer members than its size of " + size);
+        return null;
+    }
+
+    private long firstHash(Range range) {
+        try (Scan scan = elements.scan(range)) {
+            return scan.next() ? hashOf(scan.key()) : 0;
+        }
     }
 
     Scan scanAll() {
-        return scanHashes(0, HASHES);
+        return elements.scan(hashes(0, HASHES));
     }
 
-    private Scan scanHashes(long from, long to) {
-        return elements.scan(Range.of(key(from, Bytes.EMPTY), key(to, Bytes.EMPTY)));
+    private static Range hashes(long from, long to) {
+        return Range.of(key(from, Bytes.EMPTY), key(to, Bytes.EMPTY));
     }
 
     @SuppressWarnings("ReferenceEquality") // an equal name in another array is only hashed again

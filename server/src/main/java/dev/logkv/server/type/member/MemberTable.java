@@ -49,9 +49,6 @@ public abstract class MemberTable {
     private static final int INLINE_MEMBERS_MAX = 128;
     private static final int INLINE_BYTES_MAX = 2 << 10;
 
-    /** Redis keeps a hash's insertion order while no field or value exceeds this size. */
-    private static final int ORDERED_BYTES_MAX = 64;
-
     protected final Item item;
     private final Type type;
     private final MemberElements.LastKey lastKey = new MemberElements.LastKey();
@@ -113,7 +110,7 @@ public abstract class MemberTable {
 
     /**
      * Visits the entries from a cursor on. Members with equal hashes are visited together, and so
-     * are all members of an inline table.
+     * are all members of an inline table or of a hash with a {@link FieldOrder}.
      *
      * @param count how many entries to read
      * @return the cursor to continue with, or 0 at the end
@@ -130,10 +127,13 @@ public abstract class MemberTable {
 
     /**
      * Returns a random entry, which is valid until the next change. The table must not be empty.
+     *
+     * @return null if sampling has found no entry of a large table, so that the caller must scan it
      */
-    public final Entry random() {
+    public final @Nullable Entry random() {
         if (!item.isInline()) {
-            return members().entry(randomName());
+            byte[] name = randomName();
+            return name == null ? null : members().entry(name);
         }
         InlineMembers inline = inline();
         for (long left = item.keyspace().random().nextLong(item.size()); left >= 0; left--) {
@@ -151,7 +151,7 @@ public abstract class MemberTable {
     /** Removes a name from the type's index. Returns false if it is not a member. */
     protected abstract boolean unlink(byte[] name);
 
-    protected byte[] randomName() {
+    protected byte @Nullable [] randomName() {
         return members().randomName(item.size());
     }
 
@@ -172,6 +172,7 @@ public abstract class MemberTable {
             int offset = inlineOffset(member, value);
             item.setBody(InlineMembers.splice(item.body(), offset, offset, member, value));
         } else {
+            FieldOrder.update(item, member, true);
             link(members().register(member), value);
         }
         item.setSize(item.size() + 1);
@@ -181,6 +182,7 @@ public abstract class MemberTable {
      * Removes a member from a large table, after the caller has removed it from the type's index.
      */
     protected final void removeUnlinked(byte[] name) {
+        FieldOrder.update(item, name, false);
         members().delete(name);
         item.setSize(item.size() - 1);
         if (item.size() == 0) {
@@ -191,14 +193,22 @@ public abstract class MemberTable {
     /**
      * Prepares for adding or changing a member: converts an inline table to separate elements if it
      * would exceed the inline limits. Returns whether the table is still inline.
+     *
+     * <p>A hash of short fields keeps its order. It stays inline beyond the byte limit while fields
+     * are only added, because reading all of it is then fastest. Its first changed value converts
+     * it, with a {@link FieldOrder}.
      */
     protected final boolean staysInline(
             int moreMembers, long moreBytes, byte[] member, byte[] value) {
-        if (item.isInline()
-                && (item.size() + moreMembers > INLINE_MEMBERS_MAX
-                        || (item.body().length + moreBytes > INLINE_BYTES_MAX
-                                && !keepsOrderWith(member, value)))) {
+        if (item.isInline() && item.size() + moreMembers > INLINE_MEMBERS_MAX) {
             moveToElements();
+        } else if (item.isInline() && item.body().length + moreBytes > INLINE_BYTES_MAX) {
+            if (!keepsOrderWith(member, value)) {
+                moveToElements();
+            } else if (moreMembers == 0) {
+                FieldOrder.create(item, inline());
+                moveToElements();
+            }
         }
         return item.isInline();
     }
@@ -208,7 +218,7 @@ public abstract class MemberTable {
         for (InlineMembers inline = inline(); type == Type.HASH && inline.next(); ) {
             longest = Math.max(longest, Math.max(inline.memberLength(), inline.valueLength()));
         }
-        return type == Type.HASH && longest <= ORDERED_BYTES_MAX;
+        return type == Type.HASH && longest <= FieldOrder.BYTES_MAX;
     }
 
     /** Moves the members of an inline table to elements. */
@@ -231,7 +241,9 @@ public abstract class MemberTable {
 
     protected long visit(long cursor, long count, Predicate<Entry> visitor) {
         if (!item.isInline()) {
-            return members().scan(cursor, count, visitor);
+            return cursor == 0 && FieldOrder.visit(item, members(), visitor)
+                    ? 0
+                    : members().scan(cursor, count, visitor);
         }
         InlineMembers inline = inline();
         Supplier<byte[]> value = inline::value;

@@ -5,9 +5,10 @@ import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.storage.Bytes;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** {@code HRANDFIELD}, {@code SRANDMEMBER} and {@code ZRANDMEMBER}. */
@@ -42,7 +43,11 @@ public final class RandomMembers {
             new RandomMembers(call, lookup.apply(call), null).reply(count);
         } else {
             MemberTable table = lookup.apply(call);
-            call.reply().bulk(table.item().exists() ? table.random().member() : null);
+            if (table.item().exists()) {
+                new RandomMembers(call, table, null).writeWithRepeats(1);
+            } else {
+                call.reply().nil();
+            }
         }
     }
 
@@ -88,50 +93,73 @@ public final class RandomMembers {
         }
         if (count < 0) {
             writeWithRepeats(length);
-        } else if (length > table.size() / ENTRIES_PER_CHOICE) {
-            writeInOnePass(length);
         } else {
             writeDistinct(length);
         }
     }
 
     private void writeWithRepeats(long count) {
-        Supplier<MemberTable.Entry> choice = table::random;
+        RandomGenerator random = call.keyspace().random();
         if (count / ENTRIES_PER_CHOICE > table.size()) {
             var all = new ArrayList<MemberTable.Entry>();
             table.forEach(entry -> all.add(retain(entry)));
-            choice = () -> all.get(call.keyspace().random().nextInt(all.size()));
+            for (long i = 0; i < count; i++) {
+                write(all.get(random.nextInt(all.size())));
+            }
+            return;
         }
-        for (long i = 0; i < count; i++) {
-            write(choice.get());
+        long left = count;
+        for (MemberTable.Entry entry; left > 0 && (entry = table.random()) != null; left--) {
+            write(entry);
         }
-    }
-
-    /**
-     * Writes {@code count} distinct random members in one scan and in constant memory, by selection
-     * sampling (Knuth's Algorithm S).
-     */
-    private void writeInOnePass(long count) {
-        long[] wanted = {count};
-        long[] unseen = {table.size()};
-        table.forEachWhile(
-                entry -> {
-                    if (call.keyspace().random().nextLong(unseen[0]--) < wanted[0]) {
-                        write(entry);
-                        wanted[0]--;
-                    }
-                    return wanted[0] > 0;
-                });
+        writeInOnePass(left, table.size(), true, Set.of());
     }
 
     private void writeDistinct(long count) {
         var seen = new HashSet<Bytes>();
-        while (seen.size() < count) {
-            MemberTable.Entry entry = table.random();
+        // Unevenly spread hashes can make sampling return the same few members, so limit the
+        // choices.
+        long choices = count > table.size() / ENTRIES_PER_CHOICE ? 0 : 2 * count;
+        for (MemberTable.Entry entry;
+                seen.size() < count && choices-- > 0 && (entry = table.random()) != null; ) {
             if (seen.add(new Bytes(entry.member()))) {
                 MemberCommands.reserve(call, entry.member());
                 write(entry);
             }
+        }
+        writeInOnePass(count - seen.size(), table.size() - seen.size(), false, seen);
+    }
+
+    /**
+     * Writes random members in one scan and in constant memory, by selection sampling (Knuth's
+     * Algorithm S). With repeats, a chosen member stays a candidate, which selects uniformly among
+     * the multisets.
+     *
+     * @param candidates the number of members that are not skipped
+     */
+    private void writeInOnePass(
+            long count, long candidates, boolean mayRepeat, Set<Bytes> skipped) {
+        if (count == 0) {
+            return;
+        }
+        long[] wanted = {count};
+        long[] places = {mayRepeat ? candidates + count - 1 : candidates};
+        table.forEachWhile(
+                entry -> {
+                    boolean isCandidate =
+                            skipped.isEmpty() || !skipped.contains(new Bytes(entry.member()));
+                    while (isCandidate
+                            && wanted[0] > 0
+                            && call.keyspace().random().nextLong(places[0]--) < wanted[0]) {
+                        write(entry);
+                        wanted[0]--;
+                        isCandidate = mayRepeat;
+                    }
+                    return wanted[0] > 0;
+                });
+        if (wanted[0] > 0) {
+            throw new IllegalStateException(
+                    "a collection has fewer members than its size of " + table.size());
         }
     }
 

@@ -233,7 +233,11 @@ public final class SetCommands {
     private static void reply(Call call, Operation operation) {
         List<MemberTable> inputs = inputs(call, 1, call.count());
         call.reply()
-                .countedBulks(members -> operation.apply(call, inputs, members), call.reply()::set);
+                .countedBulks(
+                        reply ->
+                                SetValue.inRedisOrder(
+                                        members -> operation.apply(call, inputs, members), reply),
+                        call.reply()::set);
     }
 
     private static void store(Call call, Operation operation) {
@@ -252,7 +256,13 @@ public final class SetCommands {
 
     private static void replyAll(Call call, SetValue set) {
         call.reply().set(set.size());
-        set.forEachInRedisOrder(call.reply()::bulk);
+        Consumer<Consumer<byte[]>> members =
+                visitor -> set.forEach(entry -> visitor.accept(entry.member()));
+        if (set.item().isInline()) {
+            members.accept(call.reply()::bulk);
+        } else {
+            SetValue.inRedisOrder(members, call.reply()::bulk);
+        }
     }
 
     private static SetValue set(Call call) {

@@ -43,27 +43,38 @@ public final class SetValue extends MemberTable {
         insert(member, Bytes.EMPTY);
     }
 
-    /** Visits all members. A small set of integers is visited in ascending order, as in Redis. */
-    void forEachInRedisOrder(Consumer<byte[]> visitor) {
+    /**
+     * Passes on the members of a source. If they are a few integers, they are sorted, as in Redis.
+     */
+    static void inRedisOrder(Consumer<Consumer<byte[]>> source, Consumer<byte[]> visitor) {
         var integers = new ArrayList<byte[]>();
-        if (!item.isInline() && size() <= SORTED_INTEGERS_MAX) {
-            forEachWhile(
-                    entry -> Numbers.isInteger(entry.member()) && integers.add(entry.member()));
+        boolean[] isSorted = {true};
+        source.accept(
+                member -> {
+                    if (isSorted[0]
+                            && integers.size() < SORTED_INTEGERS_MAX
+                            && Numbers.isInteger(member)) {
+                        integers.add(member);
+                        return;
+                    }
+                    if (isSorted[0]) {
+                        isSorted[0] = false;
+                        integers.forEach(visitor);
+                    }
+                    visitor.accept(member);
+                });
+        if (isSorted[0]) {
+            integers.sort(
+                    Comparator.comparingLong(
+                            each -> Numbers.parseInteger(each, Numbers.NOT_AN_INTEGER)));
+            integers.forEach(visitor);
         }
-        if (integers.size() < size()) {
-            forEach(entry -> visitor.accept(entry.member()));
-            return;
-        }
-        integers.sort(
-                Comparator.comparingLong(
-                        each -> Numbers.parseInteger(each, Numbers.NOT_AN_INTEGER)));
-        integers.forEach(visitor);
     }
 
     /** Removes and returns a random member. The set must not be empty. */
     byte[] pop() {
         if (item.isInline()) {
-            byte[] member = random().member();
+            byte[] member = Objects.requireNonNull(random()).member();
             remove(member);
             return member;
         }

@@ -2,11 +2,11 @@ package dev.logkv.server.type.string;
 
 import com.dynatrace.hash4j.hashing.HashStream64;
 import com.dynatrace.hash4j.hashing.Hashing;
+import dev.logkv.server.keyspace.Elements;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.storage.Bytes;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Objects;
@@ -21,8 +21,7 @@ public final class StringValue {
     /** The maximum length of a string, as in Redis. */
     static final int BYTES_MAX = 512 << 20;
 
-    /** The size of a page, and of the longest inline string. On disk: never change. */
-    public static final int PAGE_BYTES = 8 << 10;
+    public static final int PAGE_BYTES = Elements.PAGE_BYTES;
 
     /** The length of a {@link #digest}. */
     static final int DIGEST_CHARS = 16;
@@ -37,11 +36,15 @@ public final class StringValue {
     /** Replaces a key's value of any type, and removes its deadline. The caller saves the key. */
     static void set(Item item, byte[] value) {
         item.reset(Type.STRING);
+        item.setSize(value.length);
         if (value.length <= PAGE_BYTES) {
             item.setBody(value);
-            item.setSize(value.length);
-        } else {
-            new StringValue(item).write(0, value);
+            return;
+        }
+        for (int from = 0; from < value.length; from += PAGE_BYTES) {
+            byte[] page =
+                    Arrays.copyOfRange(value, from, Math.min(value.length, from + PAGE_BYTES));
+            item.elements().put(Elements.pageKey(from / PAGE_BYTES), page);
         }
     }
 
@@ -70,17 +73,24 @@ public final class StringValue {
 
     /** Copies a part of the string into an array. */
     public void read(int from, int count, byte[] target, int offset) {
-        Arrays.fill(target, offset, offset + count, (byte) 0);
         for (int done = 0; done < count; ) {
             int start = (from + done) % PAGE_BYTES;
             int part = Math.min(count - done, PAGE_BYTES - start);
-            byte[] page = page((from + done) / PAGE_BYTES);
-            if (start < page.length) {
-                System.arraycopy(
-                        page, start, target, offset + done, Math.min(part, page.length - start));
-            }
+            int stored = copyPage((from + done) / PAGE_BYTES, start, part, target, offset + done);
+            Arrays.fill(target, offset + done + stored, offset + done + part, (byte) 0);
             done += part;
         }
+    }
+
+    /** Copies the stored bytes of a part of a page, and returns their number. */
+    private int copyPage(int index, int start, int count, byte[] target, int offset) {
+        if (!item.isInline()) {
+            return item.elements().copy(Elements.pageKey(index), start, count, target, offset);
+        }
+        byte[] page = page(index);
+        int stored = Math.clamp(page.length - start, 0, count);
+        System.arraycopy(page, Math.min(start, page.length), target, offset, stored);
+        return stored;
     }
 
     /** Overwrites a part of the string, which is created or extended. The caller saves the key. */
@@ -94,7 +104,7 @@ public final class StringValue {
         }
         int end = (int) from + bytes.length;
         if (item.isInline() && end > PAGE_BYTES) {
-            item.elements().put(pageKey(0), item.body());
+            item.elements().put(Elements.pageKey(0), item.body());
             item.setBody(Bytes.EMPTY);
         }
         for (int done = 0; done < bytes.length; ) {
@@ -152,18 +162,15 @@ public final class StringValue {
         if (item.isInline()) {
             return index == 0 ? item.body() : Bytes.EMPTY;
         }
-        return Objects.requireNonNullElse(item.elements().get(pageKey(index)), Bytes.EMPTY);
+        return Objects.requireNonNullElse(
+                item.elements().get(Elements.pageKey(index)), Bytes.EMPTY);
     }
 
     private void setPage(int index, byte[] page) {
         if (item.isInline()) {
             item.setBody(page);
         } else {
-            item.elements().put(pageKey(index), page);
+            item.elements().put(Elements.pageKey(index), page);
         }
-    }
-
-    private static byte[] pageKey(int index) {
-        return ByteBuffer.allocate(Integer.BYTES).putInt(index).array();
     }
 }

@@ -28,6 +28,31 @@ class HashCommandsTest {
     }
 
     @Test
+    void hash_whoseValuesAreStoredApart_keepsItsOrderThroughChanges() {
+        List<String> fields =
+                new ArrayList<>(IntStream.range(0, 100).mapToObj(i -> "f".repeat(30) + i).toList());
+        Transcript.fill(server, "HSET user", 100, i -> fields.get(i) + " 1");
+        server.expect("HINCRBY user " + fields.get(50) + " 1", ":2");
+        assertThat(server.elements()).as("the fields and their order").isEqualTo(101);
+
+        server.expect("HDEL user " + fields.get(3) + " " + fields.remove(9), ":2");
+        fields.add(fields.remove(3));
+        server.expect("HSET user " + fields.getLast() + " again", ":1");
+        server.expect("COPY user copy", ":1");
+
+        assertThat(server.client().list("HKEYS", "copy")).isEqualTo(fields);
+        assertThat(server.run("HSCAN user 0 COUNT 1"))
+                .startsWith("[0, [" + fields.getFirst())
+                .endsWith("again]]");
+        server.expect("OBJECT ENCODING user", "listpack");
+
+        Transcript.fill(server, "HSET copy", 30, i -> "more" + i + " 1");
+        server.expect("OBJECT ENCODING copy", "hashtable");
+        server.expect("HDEL user " + String.join(" ", fields), ":99");
+        assertThat(server.elements()).as("the fields of the copy").isEqualTo(129);
+    }
+
+    @Test
     void commands_onASmallHash_keepInsertionOrder() {
         Transcript.expect(
                 server,

@@ -14,6 +14,25 @@ class SetCommandsTest {
     @RegisterExtension final TestServer server = new TestServer();
 
     @Test
+    void algebra_withAResultOfFewIntegers_sortsIt() {
+        Transcript.fill(server, "SADD many", 300, i -> "" + (299 - i));
+        Transcript.expect(
+                server,
+"""
+SADD a 10 30 50 => :3
+SADD b 20 -40 => :2
+SADD c x => :1
+SUNION a b => [-40, 10, 20, 30, 50]
+SUNION a b c => [10, 30, 50, -40, 20, x]
+""");
+        List<String> sorted = IntStream.range(0, 300).mapToObj(Integer::toString).toList();
+        for (String command : List.of("SUNION", "SINTER")) {
+            assertThat(server.client().list(command, "many", "many")).isEqualTo(sorted);
+        }
+        assertThat(server.client().list("SDIFF", "many", "c")).isEqualTo(sorted);
+    }
+
+    @Test
     void smembers_ofUpTo512Integers_sortsThem() {
         List<String> ids = IntStream.range(-12, 500).mapToObj(i -> "" + i * 1001).toList();
         server.run("SADD s " + String.join(" ", ids.reversed()));

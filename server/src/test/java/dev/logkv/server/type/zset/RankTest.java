@@ -73,8 +73,8 @@ class RankTest {
     void queue_usedAtItsEnds_getsNoTree() {
         add(3000, 1_000_000);
 
-        server.run("ZRANGE z 100 200");
-        server.run("ZRANGE z -200 -100");
+        server.run("ZRANGE z 60 200");
+        server.run("ZRANGE z -60 -10");
         server.run("ZCOUNT z 500000 510000");
 
         assertThat(server.run("INFO memory")).contains("mem_rank_trees:0\r");

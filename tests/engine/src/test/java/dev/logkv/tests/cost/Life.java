@@ -92,6 +92,7 @@ final class Life implements AutoCloseable {
     /** Makes a put wait this long for each of its write calls and fsyncs. */
     Life withSlowCalls(long millis) {
         callMillis = millis;
+        disk.beNetworkMount();
         return this;
     }
 

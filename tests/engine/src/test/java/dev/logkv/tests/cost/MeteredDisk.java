@@ -47,6 +47,7 @@ final class MeteredDisk implements AutoCloseable {
     private final InstantSource clock;
     private long writeCalls;
     private long fsyncs;
+    private boolean isNetworkMount;
 
     MeteredDisk(InstantSource clock) {
         this.clock = clock;
@@ -61,6 +62,13 @@ final class MeteredDisk implements AutoCloseable {
                     Object result = Interception.call(fs, method, arguments);
                     return result instanceof Directory directory ? metered(directory) : result;
                 });
+    }
+
+    /**
+     * Makes the disk offer no unsynced write calls, as a real directory does on a network mount.
+     */
+    void beNetworkMount() {
+        isNetworkMount = true;
     }
 
     /** Returns the number of write calls and fsyncs so far. */
@@ -101,6 +109,11 @@ final class MeteredDisk implements AutoCloseable {
             throws Throwable {
         switch (method.getName()) {
             case "sync" -> fsyncs++;
+            case "openOutput" -> {
+                if (isNetworkMount && !(boolean) arguments[1]) {
+                    return null;
+                }
+            }
             case "delete", "deleteIfPresent" -> discard(directory.stamp((String) arguments[0]));
             case "rename" -> discard(directory.stamp((String) arguments[1]));
             default -> {}
