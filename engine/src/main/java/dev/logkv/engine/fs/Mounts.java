@@ -29,11 +29,11 @@ class Mounts {
     private static final Set<String> WITH_SUBVOLUMES = Set.of("bcachefs", "btrfs");
 
     /**
-     * Types on which write calls into a mapped file are safe, never wait for a server, and dirty
-     * fewer pages than writes through the mapping. On ZFS, such a call can race with a page fault,
-     * after which the mapping shows zeros (OpenZFS issue 14548).
+     * Local types whose write calls into a mapped file are slow or unsafe. FUSE waits for its
+     * server. On ZFS, which may be below an overlay, such a call can race with a page fault, after
+     * which the mapping shows zeros (OpenZFS issue 14548).
      */
-    private static final Set<String> WITH_CHEAP_CALLS = Set.of("ext4", "xfs");
+    private static final Set<String> WITHOUT_CHEAP_CALLS = Set.of("fuseblk", "overlay", "zfs");
 
     /** Returns whether a directory is known to be on a local file system. */
     boolean isLocal(Path directory) {
@@ -45,7 +45,8 @@ class Mounts {
      * mapping.
      */
     boolean hasCheapCalls(Path directory) {
-        return WITH_CHEAP_CALLS.contains(typeOf(directory));
+        String type = typeOf(directory);
+        return isLocalType(type) && !WITHOUT_CHEAP_CALLS.contains(type);
     }
 
     /**

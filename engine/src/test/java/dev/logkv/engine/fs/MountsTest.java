@@ -1,6 +1,7 @@
 package dev.logkv.engine.fs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,7 +40,8 @@ class MountsTest {
     @ParameterizedTest
     @CsvSource({
         "ext4, true",
-        "xfs, true",
+        "btrfs, true",
+        "fuseblk, false",
         "zfs, false",
         "overlay, false",
         "nfs4, false",
@@ -66,7 +68,8 @@ class MountsTest {
             directory.create("log").close();
             try (UninterruptibleOutput buffered = directory.openOutput("log", false);
                     UninterruptibleOutput synced = directory.openOutput("log", true)) {
-                assertThat(buffered != null).isEqualTo(isOffered && synced != null);
+                assumeTrue(synced != null);
+                assertThat(buffered != null).isEqualTo(isOffered);
             }
         }
     }

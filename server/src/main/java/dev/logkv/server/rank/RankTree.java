@@ -40,7 +40,7 @@ final class RankTree {
     // A new tree in a full cache starts with this many leaves, unless they would have more keys
     // than this.
     private static final int COARSE_LEAVES = 16;
-    private static final int COARSE_KEYS_MAX = 1024;
+    private static final int COARSE_KEYS_MAX = LISTED_KEYS_MAX;
 
     private final RankCache cache;
     private final Consumer<RankTree> onDrop;
@@ -63,6 +63,12 @@ final class RankTree {
 
     /** The number of queries since {@link #leafKeys} last changed. */
     private long queries;
+
+    /**
+     * Whether the tree was mostly built before it was last refined, which divides only the leaves
+     * that are queried.
+     */
+    private boolean wasBuilt;
 
     private volatile long leafKeys = LEAF_KEYS_MIN;
     private volatile boolean isDropped;
@@ -112,6 +118,7 @@ final class RankTree {
     /** Lowers the number of keys per leaf, so that the following queries divide their leaves. */
     private void refineIfBusy() {
         if (leafKeys > LEAF_KEYS_MIN && ++queries > REFINING_QUERIES_PER_LEAF * leaves) {
+            wasBuilt = isMostlyBuilt();
             leafKeys = Math.max(LEAF_KEYS_MIN, leafKeys / 4);
             queries = 0;
         }
@@ -127,7 +134,7 @@ final class RankTree {
      */
     boolean isMostlyBuilt() {
         synchronized (cache) {
-            return 2 * leaves * leafKeys > size;
+            return wasBuilt || 2 * leaves * leafKeys > size;
         }
     }
 

@@ -346,7 +346,7 @@ public final class BucketView {
     }
 
     /**
-     * * Returns a value like {@link #get}, and caches it for the round. Use this for an entry of a
+     * Returns a value like {@link #get}, and caches it for the round. Use this for an entry of a
      * reserved bucket that many commands read, such as a tree node.
      */
     public byte @Nullable [] getShared(byte[] key) {

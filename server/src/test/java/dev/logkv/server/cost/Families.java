@@ -106,7 +106,16 @@ final class Families {
     private static Family hashes() {
         // An inline member has a byte for the length of its name, and one for that of its value.
         int unorderedMax = INLINE_BYTES / (2 + NUMBER_BYTES + ORDERED_BYTES + 1);
-        List<Shape> shapes = new ArrayList<>(List.of(hash(120, 58)));
+        // The first changed value converts this hash, which the counter of the other shapes has
+        // done already.
+        Shape unchanged =
+                shape(
+                        "120 unchanged fields of 15 digits",
+                        120,
+                        0,
+                        15,
+                        "HSET key member 100000000000000");
+        List<Shape> shapes = new ArrayList<>(List.of(hash(120, 58), unchanged));
         shapes.addAll(around(INLINE_MEMBERS, size -> hash(size, ORDERED_BYTES)));
         shapes.addAll(around(unorderedMax, size -> hash(size, ORDERED_BYTES + 1)));
         return family("hashes", size -> hash(size, 8), shapes);

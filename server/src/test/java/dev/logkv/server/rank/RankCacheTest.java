@@ -103,6 +103,17 @@ class RankCacheTest {
     }
 
     @Test
+    void tree_thatIsRefinedByQueriesOfOneRank_stillCountsAsBuilt() {
+        var index = new RankIndex(new RankCache(32 << 10), overlay);
+        IntStream.range(0, 100).forEach(i -> assertRank(index, overlay, SIZE / 100 * i));
+        assertThat(index.hasTree(1)).isTrue();
+
+        IntStream.range(0, 3_000).forEach(_ -> assertRank(index, overlay, SIZE / 2));
+
+        assertThat(index.hasTree(1)).isTrue();
+    }
+
+    @Test
     void query_whoseTreeDoesNotFit_countsInTheStore() {
         var cache = new RankCache(1024);
 

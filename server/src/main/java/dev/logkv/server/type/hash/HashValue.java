@@ -4,6 +4,7 @@ import dev.logkv.server.keyspace.FieldDeadlines;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Names;
 import dev.logkv.server.keyspace.Type;
+import dev.logkv.server.type.member.FieldOrder;
 import dev.logkv.server.type.member.InlineMembers;
 import dev.logkv.server.type.member.MemberTable;
 import java.util.function.BooleanSupplier;
@@ -114,12 +115,14 @@ public final class HashValue extends MemberTable {
     boolean putKeepingDeadline(byte[] field, byte[] value) {
         if (isHidden(field)) {
             setDeadline(field, Item.NO_DEADLINE);
+            FieldOrder.beforePut(item, -1, value);
             link(Names.stored(field), value);
             expiredCount = UNCOUNTED;
             item.notifyFieldsExpired(1);
             return true;
         }
         long oldLength = super.valueLength(field);
+        FieldOrder.beforePut(item, oldLength, value);
         if (oldLength < 0) {
             insert(field, value);
         } else if (staysInline(0, value.length - oldLength, field, value)) {

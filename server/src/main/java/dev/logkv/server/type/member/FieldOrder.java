@@ -28,7 +28,17 @@ public final class FieldOrder {
 
     /** Returns whether a key that is not inline is a hash with an order. */
     public static boolean exists(Item item) {
-        return visit(item, new MemberElements(item), _ -> false);
+        return read(item) != null;
+    }
+
+    /** Deletes a hash's order, if it has one, when a long value replaces a short one or none. */
+    public static void beforePut(Item item, long oldValueBytes, byte[] value) {
+        if (value.length > BYTES_MAX
+                && oldValueBytes <= BYTES_MAX
+                && !item.isInline()
+                && exists(item)) {
+            item.elements().delete(KEY);
+        }
     }
 
     /** Stores the order of the fields in an inline body. */
@@ -81,6 +91,7 @@ public final class FieldOrder {
         for (var fields = new InlineMembers(order); fields.next(); ) {
             entries.put(new Bytes(fields.member()), null);
         }
+        // An earlier release may have added long values, which must not be collected.
         boolean[] isShort = {true};
         members.scan(
                 0,
