@@ -330,7 +330,7 @@ public final class BackupRepository {
                             now,
                             false,
                             OptionalLong.empty(),
-                            UnchangedFiles.NONE,
+                            (state, previous) -> List.of(),
                             listener);
             Sweep.unneeded(repository);
             warnings.addAll(repository.objects().warnings);

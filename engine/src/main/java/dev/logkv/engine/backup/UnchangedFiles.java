@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Tells a new backup which of the store's files it may share without reading them. */
 interface UnchangedFiles {
-    UnchangedFiles NONE = (state, previous) -> List.of();
 
     /**
      * Returns backed-up files that equal the store's files of the same name.

@@ -47,8 +47,8 @@ final class YearBugs {
                         "true"),
                 bug(
                         "forced backups push out scheduled ones",
-                        "backup/Series.java",
-                        "!backup.isExtra()",
+                        "backup/RetentionRule.java",
+                        "!backup.isExtra",
                         "true"),
                 bug(
                         "backups stop after a repair",
