@@ -2,10 +2,17 @@ package dev.logkv.engine.fs;
 
 import java.nio.file.Path;
 
-/** For tests in which a FUSE mount stands for a local disk. */
+/**
+ * For tests that depend on the type of a mount, or in which a FUSE mount stands for a local disk.
+ */
 public final class LocalDisks {
 
     private LocalDisks() {}
+
+    /** Returns whether a store in a directory appends buffered records with write calls. */
+    public static boolean hasCheapCalls(Path directory) {
+        return Mounts.SYSTEM.hasCheapCalls(directory);
+    }
 
     /** Returns the real file system, on which a store keeps no lease whatever the mount's type. */
     public static FileSystem fileSystem() {

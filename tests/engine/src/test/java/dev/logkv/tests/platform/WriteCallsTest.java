@@ -4,11 +4,13 @@ import static dev.logkv.build.Needs.Capability.PROC;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.build.Needs;
+import dev.logkv.engine.fs.LocalDisks;
 import dev.logkv.tests.support.QuietLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,6 +59,7 @@ class WriteCallsTest {
 
     @Test
     void put_segmentWasReplacedBeforeItsFirstSync_isRefused() throws IOException {
+        assumeTrue(LocalDisks.hasCheapCalls(directory), "the file system gets no write calls");
         try (QuietLog ignored = new QuietLog();
                 LogKV db = LogKV.open(directory, OPTIONS)) {
             db.put(FIRST, FIRST);
