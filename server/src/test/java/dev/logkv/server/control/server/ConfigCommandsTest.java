@@ -108,8 +108,12 @@ class ConfigCommandsTest {
         RespClient blocked = server.block("BLPOP list 0");
         RespClient active = server.connect();
         server.run("CONFIG SET timeout 2");
-        server.advance(1500);
-        active.run("PING");
+        // An I/O thread may report the last reply as sent, which counts as activity, after the
+        // first step.
+        for (int step = 0; step < 2; step++) {
+            server.advance(1500);
+            active.run("PING");
+        }
         server.advance(1500);
         assertThat(server.client().read()).isEqualTo("closed");
         assertThat(active.run("PUBLISH c x")).isEqualTo(":1");
