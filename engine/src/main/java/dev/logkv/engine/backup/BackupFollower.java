@@ -310,7 +310,11 @@ final class BackupFollower implements AutoCloseable {
         return role == null ? clock.millis() : role.completeMillis(clock);
     }
 
-    /** Returns what must be added to a time of the log to get the time of this machine. */
+    /**
+     * Returns how far this machine's clock is ahead of the cluster's clock, which dates a replica's
+     * log. The status adds it to a backup's time, so that clock skew does not count as lag. It is 0
+     * if the log uses this machine's clock.
+     */
     private long offsetMillis() {
         ShardRole role = places.role();
         return role == null || !role.hasLeaderTimes()

@@ -68,7 +68,11 @@ public record Environment(
         return options.expiryClock().equals(InstantSource.system()) ? clock : options.expiryClock();
     }
 
-    /** Returns the clock for the timestamps of a log; see {@link Options.Builder#logClock}. */
+    /**
+     * Returns the clock that dates the log's records: the {@linkplain Options.Builder#logClock log
+     * clock} of the options, or {@link #clock} by default. A reading of 0 is replaced by the
+     * timestamp of the log's last record.
+     */
     InstantSource logClock(Options options, Log log) {
         InstantSource chosen = options.logClock();
         if (chosen.equals(InstantSource.system())) {

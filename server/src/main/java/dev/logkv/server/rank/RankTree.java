@@ -115,7 +115,10 @@ final class RankTree {
         }
     }
 
-    /** Lowers the number of keys per leaf, so that the following queries divide their leaves. */
+    /**
+     * Lowers {@link #leafKeys} if a coarse tree is queried often. The existing leaves then count as
+     * too large, so each later query splits the leaf that it meets.
+     */
     private void refineIfBusy() {
         if (leafKeys > LEAF_KEYS_MIN && ++queries > REFINING_QUERIES_PER_LEAF * leaves) {
             wasBuilt = isMostlyBuilt();

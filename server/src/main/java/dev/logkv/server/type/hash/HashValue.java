@@ -23,7 +23,10 @@ public final class HashValue extends MemberTable {
     /** Redis's latest deadline for a field, in epoch milliseconds. */
     public static final long DEADLINE_MAX = (1L << 46) - 1;
 
-    /** The most expired fields that {@link #randomName} picks before it gives up. */
+    /**
+     * The most attempts of {@link #randomName} to pick a field that has not expired. After that, it
+     * returns null, and the command scans the hash instead.
+     */
     private static final int EXPIRED_CHOICES_MAX = 32;
 
     private static final long UNCOUNTED = -1;

@@ -26,12 +26,20 @@ public final class FieldOrder {
 
     private FieldOrder() {}
 
-    /** Returns whether a key that is not inline is a hash with an order. */
+    /**
+     * Returns whether a key is a hash with a stored field order. The key must be stored as
+     * elements, not inline.
+     */
     public static boolean exists(Item item) {
         return read(item) != null;
     }
 
-    /** Deletes a hash's order, if it has one, when a long value replaces a short one or none. */
+    /**
+     * Deletes a hash's stored field order before a field gets a value of over {@link #BYTES_MAX}
+     * bytes, for which Redis gives up the order too.
+     *
+     * @param oldValueBytes the length of the field's present value, or -1 for a new field
+     */
     public static void beforePut(Item item, long oldValueBytes, byte[] value) {
         if (value.length > BYTES_MAX
                 && oldValueBytes <= BYTES_MAX
