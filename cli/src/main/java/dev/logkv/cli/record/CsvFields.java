@@ -36,7 +36,7 @@ final class CsvFields implements Closeable {
 
     /** Writes the UTF-8 byte order mark. Call it before the first field. */
     void writeByteOrderMark() throws IOException {
-        copy(new byte[] {(byte) 0xef, (byte) 0xbb, (byte) 0xbf}, 0, 3);
+        copy(new byte[] {(byte) 0xef, (byte) 0xbb, (byte) 0xbf});
     }
 
     /** Sets whether the next fields get quotes even if they need none. */
@@ -45,18 +45,14 @@ final class CsvFields implements Closeable {
     }
 
     void write(byte[] field) throws IOException {
-        write(field, 0, field.length);
-    }
-
-    void write(byte[] bytes, int start, int end) throws IOException {
-        boolean needsQuotes = quotesAll || needsQuotes(bytes, start, end);
+        boolean needsQuotes = quotesAll || needsQuotes(field);
         if (isLineBegun) {
             put(separator);
         }
         if (needsQuotes) {
-            quote(bytes, start, end);
+            quote(field);
         } else {
-            copy(bytes, start, end);
+            copy(field);
         }
         isLineBegun = true;
     }
@@ -64,45 +60,44 @@ final class CsvFields implements Closeable {
     /** Writes a quoted empty field, which readers distinguish from a missing one. */
     void writeQuotes() throws IOException {
         write(NOTHING);
-        quote(NOTHING, 0, 0);
+        quote(NOTHING);
     }
 
     /**
      * Returns whether a field needs quotes: if it contains a special character, or starts a line
      * and could be mistaken for a comment or a byte order mark.
      */
-    private boolean needsQuotes(byte[] bytes, int start, int end) {
-        if (!isLineBegun && start < end && (bytes[start] == '#' || bytes[start] == (byte) 0xef)) {
+    private boolean needsQuotes(byte[] field) {
+        if (!isLineBegun && field.length > 0 && (field[0] == '#' || field[0] == (byte) 0xef)) {
             return true;
         }
-        for (int i = start; i < end; i++) {
-            if (special[bytes[i] & 0xff]) {
+        for (byte b : field) {
+            if (special[b & 0xff]) {
                 return true;
             }
         }
         return false;
     }
 
-    private void copy(byte[] bytes, int start, int end) throws IOException {
-        int count = end - start;
-        if (count > buffer.length - length) {
+    private void copy(byte[] bytes) throws IOException {
+        if (bytes.length > buffer.length - length) {
             flush();
-            if (count > buffer.length) {
-                out.write(bytes, start, count);
+            if (bytes.length > buffer.length) {
+                out.write(bytes);
                 return;
             }
         }
-        System.arraycopy(bytes, start, buffer, length, count);
-        length += count;
+        System.arraycopy(bytes, 0, buffer, length, bytes.length);
+        length += bytes.length;
     }
 
-    private void quote(byte[] bytes, int start, int end) throws IOException {
+    private void quote(byte[] field) throws IOException {
         put('"');
-        for (int i = start; i < end; i++) {
-            if (bytes[i] == '"') {
+        for (byte b : field) {
+            if (b == '"') {
                 put('"');
             }
-            put(bytes[i]);
+            put(b);
         }
         put('"');
     }

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -34,12 +33,6 @@ public final class CsvRecordWriter implements RecordWriter {
     private final boolean isForSpreadsheet;
     private long formulaLikeCells;
     private long prefixedCells;
-
-    private final ColumnCutter line = new ColumnCutter();
-    private List<String> names = List.of();
-
-    /** For each table column, its index in a row with the current names, or -1. */
-    private int[] positions = {};
 
     /** Writes the header in the default dialect. The writer takes ownership of the stream. */
     public CsvRecordWriter(OutputStream out, CsvShape shape) throws IOException {
@@ -77,7 +70,7 @@ public final class CsvRecordWriter implements RecordWriter {
     @Override
     public void write(byte[] key, byte[] value) throws IOException {
         switch (shape) {
-            case CsvShape.Table table -> writeLine(table, value);
+            case CsvShape.Table table -> writeMembers(table, FlatJson.members(value));
             case CsvShape.Text _ -> {
                 cell(key);
                 cell(value);
@@ -90,29 +83,6 @@ public final class CsvRecordWriter implements RecordWriter {
         csv.endLine();
     }
 
-    private void writeLine(CsvShape.Table table, byte[] value) throws IOException {
-        if (!line.cut(value)) {
-            writeMembers(table, FlatJson.members(value));
-            return;
-        }
-        if (names != line.names()) {
-            names = line.names();
-            Map<String, Integer> indexes = new HashMap<>();
-            names.forEach(name -> indexes.put(name, indexes.size()));
-            positions =
-                    table.names().stream()
-                            .mapToInt(name -> indexes.getOrDefault(name, -1))
-                            .toArray();
-        }
-        for (int position : positions) {
-            if (position < 0) {
-                csv.write(absent);
-            } else {
-                column(table, line.texts(), line.start(position), line.end(position));
-            }
-        }
-    }
-
     private void writeMembers(CsvShape.Table table, Map<String, byte @Nullable []> members)
             throws IOException {
         for (String name : table.names()) {
@@ -120,38 +90,34 @@ public final class CsvRecordWriter implements RecordWriter {
             if (text == null) {
                 csv.write(absent);
             } else {
-                column(table, text, 0, text.length);
+                column(table, text);
             }
         }
     }
 
-    private void column(CsvShape.Table table, byte[] text, int start, int end) throws IOException {
+    private void column(CsvShape.Table table, byte[] text) throws IOException {
         // Quote an empty string if it would otherwise look like a missing value, or like a blank
         // line, which readers skip.
-        if (start == end && (absent.length == 0 || table.names().size() == 1)) {
+        if (text.length == 0 && (absent.length == 0 || table.names().size() == 1)) {
             csv.writeQuotes();
         } else {
-            cell(text, start, end);
+            cell(text);
         }
     }
 
-    private void cell(byte[] text) throws IOException {
-        cell(text, 0, text.length);
-    }
-
-    private void cell(byte[] bytes, int start, int end) throws IOException {
+    private void cell(byte[] bytes) throws IOException {
         if (isForSpreadsheet) {
-            String text = new String(bytes, start, end - start, UTF_8);
+            String text = new String(bytes, UTF_8);
             if (SpreadsheetText.needsProtection(text)) {
                 String field = SpreadsheetText.protect(text);
                 prefixedCells += field.startsWith("=") ? 0 : 1;
                 csv.write(field.getBytes(UTF_8));
                 return;
             }
-        } else if (SpreadsheetText.isFormulaLike(bytes, start, end)) {
+        } else if (SpreadsheetText.isFormulaLike(bytes)) {
             formulaLikeCells++;
         }
-        csv.write(bytes, start, end);
+        csv.write(bytes);
     }
 
     /** Returns how many cells that begin like a formula were written unprotected. */

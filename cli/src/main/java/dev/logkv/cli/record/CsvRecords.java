@@ -44,7 +44,7 @@ public final class CsvRecords implements RecordReader {
     private final String headerPlace;
     private final List<String> columns;
     private final int[] keyColumns;
-    private final TableJson json;
+
     private final List<String> warnings = new ArrayList<>();
     private BucketText text = BucketText.RAW;
     private boolean hasUnnamedValues;
@@ -90,7 +90,6 @@ public final class CsvRecords implements RecordReader {
             String advice = options.hasHeader() ? header.advice(rule.columns()) : "";
             throw new IllegalArgumentException(e.getMessage() + advice, e);
         }
-        json = new TableJson(columns);
     }
 
     private int[] findKey() {
@@ -194,7 +193,7 @@ public final class CsvRecords implements RecordReader {
 
     private byte[] value(CsvRow row) throws BadRecordException {
         if (row.size() == columns.size()) {
-            return row.isPlain() ? json.encode(row) : Columns.encode(columns, fields(row));
+            return Columns.encode(columns, fields(row));
         }
         List<String> fields = fields(row);
         List<String> names = header.names().subList(0, fields.size());
@@ -218,10 +217,7 @@ public final class CsvRecords implements RecordReader {
     }
 
     private byte[] key(CsvRow row) throws BadRecordException {
-        byte[] plain = row.isPlain() ? rule.plainKey(row, keyColumns) : null;
-        if (plain != null) {
-            return plain;
-        }
+
         var parts = new ArrayList<String>(keyColumns.length);
         for (int column : keyColumns) {
             String part = row.field(column);

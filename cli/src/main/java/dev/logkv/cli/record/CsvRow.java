@@ -23,7 +23,6 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
     private int count;
     private long line;
     private boolean isAscii;
-    private boolean isPlain;
     private boolean hasQuotes;
     private boolean hasNeedlessQuotes;
 
@@ -43,7 +42,7 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
         line = startingLineNumber;
         count = 0;
         isAscii = true;
-        isPlain = true;
+
         hasQuotes = false;
         hasNeedlessQuotes = false;
     }
@@ -83,15 +82,14 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
             ends = Arrays.copyOf(ends, 2 * count);
         }
         int all = 0;
-        boolean plain = isPlain;
+
         byte[] target = bytes;
         for (int i = from, at = start; i < to; i++, at++) {
             char c = buffer[i];
             target[at] = (byte) c;
             all |= c;
-            plain &= c >= ' ' && c != '"' && c != '\\';
         }
-        isPlain = plain;
+
         isAscii &= all < 0x80;
         ends[count++] = end;
     }
@@ -170,11 +168,6 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
         return true;
     }
 
-    /** Whether the row is ASCII that needs no escaping in JSON. */
-    boolean isPlain() {
-        return isAscii && isPlain;
-    }
-
     /** Returns a field, or null when it is not UTF-8. */
     @Nullable String field(int index) {
         int start = start(index);
@@ -194,46 +187,6 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
             fields.add(field);
         }
         return fields;
-    }
-
-    /** Copies a field, and returns the offset after it in the target. */
-    int copy(int index, byte[] target, int offset) {
-        int start = start(index);
-        System.arraycopy(bytes, start, target, offset, ends[index] - start);
-        return offset + ends[index] - start;
-    }
-
-    /**
-     * Returns fields joined by a separator, or null if one needs the slow path: it is empty, starts
-     * or ends with a space, or contains the separator and is not the first.
-     */
-    byte @Nullable [] join(int[] fields, byte separator) {
-        int length = fields.length - 1;
-        for (int i = 0; i < fields.length; i++) {
-            int start = start(fields[i]);
-            int end = ends[fields[i]];
-            if (start == end || bytes[start] == ' ' || bytes[end - 1] == ' ') {
-                return null;
-            }
-            for (int at = start; i > 0 && at < end; at++) {
-                if (bytes[at] == separator) {
-                    return null;
-                }
-            }
-            length += end - start;
-        }
-        byte[] joined = new byte[length];
-        int at = copy(fields[0], joined, 0);
-        for (int i = 1; i < fields.length; i++) {
-            joined[at] = separator;
-            at = copy(fields[i], joined, at + 1);
-        }
-        return joined;
-    }
-
-    /** Returns the total length of all fields in bytes. */
-    int length() {
-        return count == 0 ? 0 : ends[count - 1];
     }
 
     private int start(int index) {

@@ -16,7 +16,6 @@ import tools.jackson.core.JsonToken;
 public final class JsonValueWriter implements RecordWriter {
 
     private final OutputStream out;
-    private final ColumnCutter columns = new ColumnCutter();
 
     /** Creates a writer, which takes ownership of the stream. */
     public JsonValueWriter(OutputStream out) {
@@ -30,7 +29,7 @@ public final class JsonValueWriter implements RecordWriter {
      */
     @Override
     public void write(byte[] key, byte[] value) throws IOException {
-        if (!columns.cut(value) && !isObjectOnALine(KeyText.utf8(value))) {
+        if (!isObjectOnALine(KeyText.utf8(value))) {
             throw new IOException(
                     "the value of '%s' is not a JSON object on one line; export it without --values"
                             .formatted(KeyText.show(key, false)));

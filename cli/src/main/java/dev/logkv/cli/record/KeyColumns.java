@@ -2,6 +2,7 @@ package dev.logkv.cli.record;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
 
 /**
  * Infers which columns of a row, joined by {@value #SEPARATOR}, form its key. Only values that an
@@ -17,29 +18,28 @@ public final class KeyColumns {
     /** Bounds the search, which is exponential for a row of equal values. */
     private static final int SEARCH_STEPS_MAX = 100_000;
 
-    /** An unpaired surrogate, which no UTF-8 key contains. */
-    private static final String NO_KEY = "\ud800";
-
     private KeyColumns() {}
 
     /**
-     * Returns the key built from these values, or {@link #NO_KEY} if an import would reject them.
+     * Returns whether these columns of a row form a key. In a key of several columns, no value may
+     * contain the separator.
      */
-    static String join(int[] indexes, List<String> values) {
-        var key = new StringBuilder();
-        for (int i = 0; i < indexes.length; i++) {
-            if (!isPart(values.get(indexes[i]), i > 0)) {
-                return NO_KEY;
+    static boolean form(String key, List<String> columns, Columns row) {
+        var joined = new StringJoiner(SEPARATOR);
+        for (String column : columns) {
+            int index = row.names().indexOf(column);
+            if (index < 0 || !isPart(row.values().get(index), columns.size() > 1)) {
+                return false;
             }
-            key.append(i == 0 ? "" : SEPARATOR).append(values.get(indexes[i]));
+            joined.add(row.values().get(index));
         }
-        return key.toString();
+        return key.equals(joined.toString());
     }
 
-    private static boolean isPart(String value, boolean isLater) {
+    private static boolean isPart(String value, boolean refusesSeparator) {
         return !value.isEmpty()
                 && value.equals(value.strip())
-                && !(isLater && value.contains(SEPARATOR));
+                && !(refusesSeparator && value.contains(SEPARATOR));
     }
 
     /** Returns up to {@value #GUESSES_MAX} column sequences that produce this key. */

@@ -67,15 +67,6 @@ public record KeyRule(List<String> columns, String separator, Map<String, Form> 
         return new KeyRule(columns, SEPARATOR, Map.of());
     }
 
-    /**
-     * Builds the key of a {@linkplain CsvRow#isPlain plain ASCII row} directly from its bytes.
-     * Returns null if this fast path does not apply, and the caller must use {@link #key}.
-     */
-    byte @Nullable [] plainKey(CsvRow row, int[] fields) {
-        boolean isPlain = forms.isEmpty() && separator.length() == 1 && separator.charAt(0) < 0x80;
-        return isPlain ? row.join(fields, (byte) separator.charAt(0)) : null;
-    }
-
     /** Returns the key of a record with these values, one for each column. */
     String key(Supplier<String> place, List<String> values) throws BadRecordException {
         if (values.size() == 1) {

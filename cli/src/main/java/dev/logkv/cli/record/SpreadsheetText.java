@@ -50,12 +50,10 @@ final class SpreadsheetText {
     private SpreadsheetText() {}
 
     /** Returns whether UTF-8 text begins like a formula. Negative numbers do not count. */
-    static boolean isFormulaLike(byte[] text, int start, int end) {
-        return start < end
-                && FORMULA_STARTS.indexOf(text[start]) >= 0
-                && !NEGATIVE_NUMBER_OR_DASH
-                        .matcher(new String(text, start, end - start, UTF_8))
-                        .matches();
+    static boolean isFormulaLike(byte[] text) {
+        return text.length > 0
+                && FORMULA_STARTS.indexOf(text[0]) >= 0
+                && !NEGATIVE_NUMBER_OR_DASH.matcher(new String(text, UTF_8)).matches();
     }
 
     /** Returns whether a spreadsheet may change text. Ordinary decimal numbers stay numbers. */

@@ -8,7 +8,6 @@ import java.util.List;
  */
 public final class ValueColumns {
 
-    private final ColumnCutter line = new ColumnCutter();
     private final ColumnOrder order = new ColumnOrder();
     private List<String> names = List.of();
 
@@ -18,8 +17,7 @@ public final class ValueColumns {
      * @throws IllegalArgumentException with the cause, if it is not a flat JSON object
      */
     public void add(byte[] value) {
-        List<String> next =
-                line.cut(value) ? line.names() : List.copyOf(FlatJson.members(value).keySet());
+        List<String> next = List.copyOf(FlatJson.members(value).keySet());
         if (!next.equals(names) && !order.add(next)) {
             throw new IllegalArgumentException("the values have too many different member names");
         }
