@@ -64,11 +64,12 @@ public final class JsonArgument {
         bucket.existing(db);
         StoredCodecs codecs = bucket.text(db).codecs();
         if (codecs == null) {
+            String option = json ? "--json" : "--table";
             throw CommandFailure.unusable(
                     bucket.isGiven()
-                            ? "no program has opened bucket '%s' with codecs; omit --json"
-                                    .formatted(bucket.name())
-                            : "--json needs a typed bucket; select one with --bucket");
+                            ? "no program has opened bucket '%s' with codecs; omit %s"
+                                    .formatted(bucket.name(), option)
+                            : option + " needs a typed bucket; select one with --bucket");
         }
         return new TypedJson(codecs);
     }

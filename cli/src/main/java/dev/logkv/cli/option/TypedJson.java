@@ -1,29 +1,18 @@
 package dev.logkv.cli.option;
 
 import dev.logkv.cli.command.CommandFailure;
-import dev.logkv.cli.record.Json;
+import dev.logkv.cli.record.TreeText;
+import dev.logkv.cli.record.TypedColumns;
 import dev.logkv.engine.tool.StoredCodecs;
-import java.io.ByteArrayOutputStream;
-import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
 
 /** Writes the JSON form of the keys and values of a typed bucket. Thread-safe. */
 public final class TypedJson {
-
-    /**
-     * The most decimal places that are written in plain notation. A decimal with more gets an
-     * exponent, so that its text stays short.
-     */
-    private static final int PLAIN_SCALE_MAX = 64;
 
     private final StoredCodecs codecs;
 
@@ -63,55 +52,23 @@ public final class TypedJson {
                 });
     }
 
+    /** Returns an entry as the cells of a table row; see {@link TypedColumns#cells}. */
+    public List<@Nullable Object> cells(
+            TypedColumns columns, byte[] key, byte[] value, @Nullable Instant expiry) {
+        return decoding(key, () -> columns.cells(key, value, expiry));
+    }
+
     private static String text(byte[] key, Supplier<Object> decoded) {
-        var bytes = new ByteArrayOutputStream();
-        try (JsonGenerator json = Json.generator(bytes)) {
-            write(json, decoded.get());
+        return decoding(key, () -> TreeText.json(decoded.get()));
+    }
+
+    private static <T> T decoding(byte[] key, Supplier<T> decoded) {
+        try {
+            return decoded.get();
         } catch (IllegalArgumentException e) {
             throw CommandFailure.unusable(
                     "the entry with the key %s (in hexadecimal) was not written with the bucket's codecs: %s"
                             .formatted(HexFormat.of().formatHex(key), e.getMessage()));
         }
-        return bytes.toString(StandardCharsets.UTF_8);
-    }
-
-    private static void write(JsonGenerator json, @Nullable Object value) {
-        switch (value) {
-            case null -> json.writeNull();
-            case Boolean truth -> json.writeBoolean(truth);
-            case Double number when !Double.isFinite(number) -> json.writeString(text(number));
-            case Float number when !Float.isFinite(number) -> json.writeString(text(number));
-            case Number number -> json.writeNumber(text(number));
-            case List<?> list -> {
-                json.writeStartArray();
-                list.forEach(element -> write(json, element));
-                json.writeEndArray();
-            }
-            case Map<?, ?> map when map.keySet().stream().allMatch(TypedJson::isScalar) -> {
-                json.writeStartObject();
-                map.forEach((name, member) -> write(json.writeName(text(name)), member));
-                json.writeEndObject();
-            }
-            case Map<?, ?> map -> {
-                json.writeStartArray();
-                map.forEach((name, member) -> write(json, Arrays.asList(name, member)));
-                json.writeEndArray();
-            }
-            default -> json.writeString(text(value));
-        }
-    }
-
-    private static boolean isScalar(@Nullable Object value) {
-        return value != null && !(value instanceof Map) && !(value instanceof List);
-    }
-
-    private static String text(Object scalar) {
-        return switch (scalar) {
-            case byte[] bytes -> HexFormat.of().formatHex(bytes);
-            case BigDecimal decimal
-                    when decimal.scale() >= 0 && decimal.scale() <= PLAIN_SCALE_MAX ->
-                    decimal.toPlainString();
-            default -> scalar.toString();
-        };
     }
 }

@@ -1,6 +1,7 @@
 package dev.logkv.cli.record;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import dev.logkv.Bucket;
 import dev.logkv.LogKV;
@@ -13,6 +14,7 @@ import dev.logkv.engine.tool.StoredCodecs;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -115,6 +117,9 @@ public final class BucketText {
 
     private boolean hasCreatedIncomplete;
 
+    /** The key of the last value that omitted components. */
+    private byte @Nullable [] lastCompleted;
+
     /** Looks up the value that a put of a key would overwrite, or null if the key is absent. */
     private Function<byte[], byte @Nullable []> overwritten = this::stored;
 
@@ -123,7 +128,7 @@ public final class BucketText {
      *
      * @param db the store, or null to treat all input as raw
      * @param rawForm the option that error messages suggest for passing raw bytes, such as {@code
-     *     --hex}
+     *     --hex}, or empty if they suggest none
      */
     public BucketText(@Nullable LogKV db, String bucket, String rawForm) {
         this.db = db;
@@ -195,11 +200,52 @@ public final class BucketText {
         return convert(field, false, (type, tree) -> type.merge(tree, () -> toComplete(key)));
     }
 
+    /** Encodes a tree as the value to put under a key, like {@link #merged(byte[], Field)}. */
+    byte[] merged(byte[] key, Object tree) {
+        StoredCodecs.Type values = requireNonNull(codecs()).values();
+        try {
+            return values.merge(tree, () -> toComplete(key));
+        } catch (IllegalStateException e) {
+            throw unusable(e);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "%s. The values of bucket '%s' have the type %s%s"
+                            .formatted(
+                                    Excerpt.of("" + e.getMessage(), PROBLEM_CHARS_MAX),
+                                    bucket,
+                                    values,
+                                    wasPartial(key) && values.kind().equals("record")
+                                            ? "; if \\N means null, use --null '\\N'"
+                                            : ""),
+                    e);
+        }
+    }
+
+    /**
+     * Returns the decoded record that a put would overwrite, or null if there is no readable one.
+     */
+    @Nullable Map<?, ?> storedRecord(byte[] key) {
+        try {
+            byte[] stored = overwritten.apply(key);
+            StoredCodecs.Type values = requireNonNull(codecs()).values();
+            Object value = stored == null ? null : values.decode(stored);
+            return value == null || values.isRecord() ? (Map<?, ?>) value : Map.of("_value", value);
+        } catch (IllegalArgumentException | LogKVException.Corruption e) {
+            return null; // a complete row repairs the entry
+        }
+    }
+
+    /** Returns whether the last value for this array of a key omitted components. */
+    public boolean wasPartial(byte[] key) {
+        return key == lastCompleted;
+    }
+
     /**
      * Returns the key's current value, which supplies the components that the input omits. If the
      * key is absent, returns null and notes that the new record stays incomplete.
      */
     private byte @Nullable [] toComplete(byte[] key) {
+        lastCompleted = key;
         byte[] stored = overwritten.apply(key);
         hasCreatedIncomplete |= stored == null;
         return stored;
@@ -226,6 +272,15 @@ public final class BucketText {
         }
     }
 
+    /** Returns whether the bucket has codecs that can be used. */
+    public boolean isTyped() {
+        try {
+            return codecs() != null;
+        } catch (Unusable | LogKVException.Corruption e) {
+            return false;
+        }
+    }
+
     /** Returns whether a key has a record whose components {@link #merged} would keep. */
     boolean merges(byte[] key) {
         return hasRecords() && overwritten.apply(key) != null;
@@ -233,13 +288,9 @@ public final class BucketText {
 
     /** Returns whether the values are typed records, and their codecs can be used. */
     public boolean hasRecords() {
-        try {
-            StoredCodecs known = codecs();
-            return known != null
-                    && List.of("record", "named", "sealed").contains(known.values().kind());
-        } catch (Unusable | LogKVException.Corruption e) {
-            return false; // raw bytes can still be written
-        }
+        return isTyped()
+                && List.of("record", "named", "sealed")
+                        .contains(requireNonNull(codecs).values().kind());
     }
 
     private byte @Nullable [] stored(byte[] key) {
@@ -423,14 +474,16 @@ public final class BucketText {
                                     field.bytes, Math.min(field.bytes.length, PROBLEM_CHARS_MAX)),
                             false);
             throw new IllegalArgumentException(
-                    "'%s' does not fit the %s of bucket '%s': %s. Their type is %s; for raw bytes, use %s"
+                    "'%s' does not fit the %s of bucket '%s': %s. Their type is %s%s"
                             .formatted(
                                     Excerpt.of(text),
                                     isKey ? "keys" : "values",
                                     bucket,
                                     Excerpt.of(String.valueOf(e.getMessage()), PROBLEM_CHARS_MAX),
                                     type,
-                                    rawForm),
+                                    field.source == Source.TEXT || type.reads(field.bytes)
+                                            ? rawAdvice()
+                                            : ""),
                     e);
         }
     }
@@ -521,6 +574,10 @@ public final class BucketText {
     }
 
     private Unusable unusable(RuntimeException cause) {
-        return new Unusable(cause.getMessage() + "; for raw bytes, use " + rawForm, cause);
+        return new Unusable(cause.getMessage() + rawAdvice(), cause);
+    }
+
+    private String rawAdvice() {
+        return rawForm.isEmpty() ? "" : "; for raw bytes, use " + rawForm;
     }
 }

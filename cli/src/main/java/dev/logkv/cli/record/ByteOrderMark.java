@@ -12,6 +12,11 @@ final class ByteOrderMark {
 
     private ByteOrderMark() {}
 
+    /** Returns whether the first bytes of a file begin with the mark. */
+    static boolean begins(byte[] start) {
+        return Arrays.equals(Arrays.copyOf(start, MARK.length), MARK);
+    }
+
     /** Returns a stream that begins after the mark, if there is one. */
     static InputStream skip(InputStream in) throws IOException {
         byte[] start = in.readNBytes(MARK.length);

@@ -72,6 +72,7 @@ final class CsvBeginning {
     private final boolean isComplete;
     private final ReadOptions options;
     private final List<List<String>> headers;
+    private final boolean takesTyped;
     private final @Nullable Character told;
     private final int linesToSkip;
     private List<String> warnings = List.of();
@@ -81,8 +82,11 @@ final class CsvBeginning {
      *
      * @param start the first bytes of the file
      * @param headers alternative lists of column names, one of which the header must contain
+     * @param takesTyped whether the header of a typed bucket's table is accepted too
      */
-    CsvBeginning(Beginning start, ReadOptions options, List<List<String>> headers) {
+    CsvBeginning(
+            Beginning start, ReadOptions options, List<List<String>> headers, boolean takesTyped) {
+        this.takesTyped = takesTyped;
         this.options = options;
         this.headers = headers;
         text = new String(start.bytes(), StandardCharsets.ISO_8859_1);
@@ -201,11 +205,15 @@ final class CsvBeginning {
                         .map(name -> new String(bytes(name), StandardCharsets.UTF_8))
                         .map(name -> OUTER_QUOTES.matcher(name.strip()).replaceAll(""))
                         .toList();
-        return headers.stream()
-                .anyMatch(
-                        wanted ->
-                                wanted.stream()
-                                        .allMatch(name -> ColumnNames.indexOf(name, names) >= 0));
+        return (takesTyped && TypedColumns.hasKey(names))
+                || headers.stream()
+                        .anyMatch(
+                                wanted ->
+                                        wanted.stream()
+                                                .allMatch(
+                                                        name ->
+                                                                ColumnNames.indexOf(name, names)
+                                                                        >= 0));
     }
 
     private static byte[] bytes(String latin1) {

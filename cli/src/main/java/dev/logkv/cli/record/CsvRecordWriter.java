@@ -3,8 +3,10 @@ package dev.logkv.cli.record;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.logkv.cli.console.KeyText;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,7 @@ public final class CsvRecordWriter implements RecordWriter {
     private final CsvFields csv;
     private final CsvShape shape;
     private final byte[] absent;
+    private final boolean hasAbsentText;
     private final boolean isForSpreadsheet;
     private long formulaLikeCells;
     private long prefixedCells;
@@ -43,6 +46,7 @@ public final class CsvRecordWriter implements RecordWriter {
     public CsvRecordWriter(OutputStream out, CsvShape shape, Dialect dialect) throws IOException {
         this.shape = shape;
         isForSpreadsheet = dialect.isForSpreadsheet();
+        hasAbsentText = dialect.absent() != null;
         String usual = isForSpreadsheet ? "" : Columns.ABSENT;
         absent = (dialect.absent() == null ? usual : dialect.absent()).getBytes(UTF_8);
         csv =
@@ -83,6 +87,35 @@ public final class CsvRecordWriter implements RecordWriter {
         csv.endLine();
     }
 
+    /**
+     * Writes a row of a typed bucket, from {@link TypedColumns#cells}. Null is an empty cell. Text
+     * that an import would take for null or for an absent component is quoted.
+     */
+    public void write(List<@Nullable Object> cells) throws IOException {
+        for (Object cell : cells) {
+            if (cell == null || cell == TypedColumns.ABSENT) {
+                String usual = cell == null ? "" : Columns.ABSENT;
+                csv.write(hasAbsentText ? absent : usual.getBytes(UTF_8));
+                continue;
+            }
+            String text = TreeText.cell(cell);
+            byte[] bytes = KeyText.bytes(text);
+            csv.quoteAll(
+                    text.isBlank()
+                            || text.equals(Columns.ABSENT)
+                            || text.equals("NULL")
+                            || Arrays.equals(bytes, absent));
+            // Only a char can be an unpaired surrogate.
+            cell(
+                    bytes == null
+                            ? "\\u%04x".formatted((int) text.charAt(0)).getBytes(UTF_8)
+                            : bytes,
+                    !(cell instanceof Number));
+            csv.quoteAll(false);
+        }
+        csv.endLine();
+    }
+
     private void writeMembers(CsvShape.Table table, Map<String, byte @Nullable []> members)
             throws IOException {
         for (String name : table.names()) {
@@ -106,9 +139,13 @@ public final class CsvRecordWriter implements RecordWriter {
     }
 
     private void cell(byte[] bytes) throws IOException {
+        cell(bytes, false);
+    }
+
+    private void cell(byte[] bytes, boolean isText) throws IOException {
         if (isForSpreadsheet) {
             String text = new String(bytes, UTF_8);
-            if (SpreadsheetText.needsProtection(text)) {
+            if (SpreadsheetText.needsProtection(text, isText)) {
                 String field = SpreadsheetText.protect(text);
                 prefixedCells += field.startsWith("=") ? 0 : 1;
                 csv.write(field.getBytes(UTF_8));

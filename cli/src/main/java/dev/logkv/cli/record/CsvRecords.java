@@ -2,13 +2,18 @@ package dev.logkv.cli.record;
 
 import dev.logkv.cli.record.BucketText.Field;
 import dev.logkv.cli.record.BucketText.Source;
+import dev.logkv.engine.tool.StoredCodecs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads records from CSV with any separator. Blank rows, and title lines above the header, are
@@ -16,7 +21,9 @@ import java.util.stream.Stream;
  *
  * <p>If the user names key columns, the key is their joined values, and the value is the whole row
  * as a JSON object of strings. Otherwise the columns must be {@code key,value}, or their
- * hexadecimal variants such as {@code key_hex}; see {@link BytesName}.
+ * hexadecimal variants such as {@code key_hex}; see {@link BytesName}. A typed bucket takes the
+ * columns as the components of its records ({@link TypedRows}), and its own table ({@link
+ * TypedColumns}) needs no key columns to be named.
  */
 public final class CsvRecords implements RecordReader {
 
@@ -32,6 +39,9 @@ public final class CsvRecords implements RecordReader {
                                             .map(value -> List.of(key, value)))
                     .toList();
 
+    /** Matches a backslash escape in the tab-separated output of databases. */
+    private static final Pattern ESCAPE = Pattern.compile("\\\\[\\\\nrt]");
+
     private final CsvLayout layout;
     private final QuoteCheck quotes;
     private final CsvRows rows;
@@ -46,7 +56,19 @@ public final class CsvRecords implements RecordReader {
     private final int[] keyColumns;
 
     private final List<String> warnings = new ArrayList<>();
+
+    /** Whether the file begins with a byte order mark, as an export for spreadsheets does. */
+    private final boolean isMarked;
+
     private BucketText text = BucketText.RAW;
+    private CellParser cells = CellParser.DEFAULT;
+
+    /** Encodes rows for a typed bucket; null if they are stored as JSON, or are pairs. */
+    private @Nullable TypedRows typed;
+
+    private boolean hasQuotedHeader;
+    private boolean hasEscapes;
+    private @Nullable Instant expiry;
     private boolean hasUnnamedValues;
     private byte[] key = {};
     private byte[] value = {};
@@ -70,8 +92,10 @@ public final class CsvRecords implements RecordReader {
         hasShortRows = options.hasShortRows();
         boolean hasKey = !rule.columns().isEmpty();
         List<List<String>> headers = hasKey ? List.of(rule.columns()) : PAIR_HEADERS;
-        Beginning start = Beginning.of(ByteOrderMark.skip(in));
-        var beginning = new CsvBeginning(start, options, headers);
+        Beginning marked = Beginning.of(in);
+        isMarked = ByteOrderMark.begins(marked.bytes());
+        Beginning start = Beginning.of(ByteOrderMark.skip(marked.all()));
+        var beginning = new CsvBeginning(start, options, headers, !hasKey);
         CsvLayout found = beginning.layout();
         warnings.addAll(beginning.warnings());
         if (found == null) {
@@ -94,6 +118,7 @@ public final class CsvRecords implements RecordReader {
 
     private int[] findKey() {
         if (rule.columns().isEmpty()
+                && !TypedColumns.hasKey(columns)
                 && PAIR_HEADERS.stream().noneMatch(pair -> ColumnNames.areSame(columns, pair))) {
             throw new IllegalArgumentException(
                     "use --key to name the key columns; the columns are: " + Excerpt.list(columns));
@@ -113,6 +138,7 @@ public final class CsvRecords implements RecordReader {
         }
         rows.next();
         quotes.header(row);
+        hasQuotedHeader = row.isQuoted(0);
         List<String> fields = fields(row);
         warnings.addAll(CsvHeader.doubts(fields, rule.columns(), place()));
         return CsvHeader.of(fields, rows.line()).requiring(rule.columns());
@@ -139,30 +165,88 @@ public final class CsvRecords implements RecordReader {
         quotes.check(row, rows.line(), header);
         int width = row.size();
         checkWidth(row);
+        List<String> fields = fields(row);
         try {
             if (keyColumns.length > 0) {
-                key = rule.convert(key(row), text);
-                // When merging a short row into a stored record, leave out the empty cells that pad
-                // the row, because they would clear the record's components.
-                byte[] object =
-                        width < columns.size() && text.merges(key)
-                                ? Columns.encode(columns.subList(0, width), fields(row))
-                                : value(row);
-                value = text.merged(key, new Field(Source.CELL, object));
+                key = rule.convert(key(fields), text, cells);
+            }
+            if (typed != null) {
+                readTyped(typed, row, fields, width);
+            } else if (keyColumns.length > 0) {
+                value = text.merged(key, new Field(Source.CELL, value(fields)));
             } else {
-                List<String> fields = fields(row);
                 key = text.key(field(fields, 0), true);
                 value = text.merged(key, field(fields, 1));
             }
         } catch (IllegalArgumentException e) {
-            throw BadRecordException.at(place(), String.valueOf(e.getMessage()));
+            throw BadRecordException.of(place(), e);
         }
         return true;
     }
 
     @Override
-    public void convertWith(BucketText text, boolean isJson) {
+    public void convertWith(BucketText text, CellParser cells, boolean isJson)
+            throws BadRecordException {
         this.text = text;
+        this.cells = cells;
+        boolean isOwnTable = keyColumns.length == 0 && TypedColumns.hasKey(columns);
+        StoredCodecs codecs = isOwnTable || keyColumns.length > 0 ? text.codecs() : null;
+        if (codecs == null && isOwnTable) {
+            throw BadRecordException.finalAt(
+                    headerPlace,
+                    "this is the table of a typed bucket; first open the bucket with its program, and select it with --bucket. Any other table needs --key");
+        }
+        if (codecs == null || !TypedRows.splits(codecs, columns)) {
+            return;
+        }
+        var rows = new TypedRows(text, codecs, cells);
+        var others =
+                new ArrayList<>(
+                        isOwnTable
+                                ? rows.columns().keyNames()
+                                : IntStream.of(keyColumns).mapToObj(columns::get).toList());
+        if (!columns.containsAll(others)) {
+            throw BadRecordException.finalAt(
+                    headerPlace,
+                    "the key of this bucket needs the columns " + Excerpt.list(others));
+        }
+        others.add(rows.columns().expiryName());
+        try {
+            rows.bind(columns, others);
+        } catch (IllegalArgumentException e) {
+            throw BadRecordException.finalAt(headerPlace, String.valueOf(e.getMessage()));
+        }
+        typed = rows;
+    }
+
+    /**
+     * Encodes a row for a typed bucket.
+     *
+     * @param width the number of fields before padding. The padding is left out if it would clear
+     *     the components of a stored record
+     */
+    private void readTyped(TypedRows target, CsvRow row, List<String> fields, int width) {
+        // An export quotes only the header of a table with tabs.
+        boolean quotesAll =
+                hasQuotedHeader
+                        && (layout.separator() != '\t' || row.isQuoted(0) && keyColumns.length > 0);
+        int count =
+                width < columns.size() && keyColumns.length > 0 && text.merges(key)
+                        ? width
+                        : columns.size();
+        var cellsByName = new HashMap<String, TypedRows.Cell>();
+        for (int i = 0; i < count; i++) {
+            String field = fields.get(i);
+            boolean isQuoted = row.isQuoted(i) && (field.isEmpty() || !quotesAll);
+            cellsByName.put(columns.get(i), new TypedRows.Cell(field, isQuoted));
+            hasEscapes |=
+                    keyColumns.length > 0
+                            && layout.separator() == '\t'
+                            && ESCAPE.matcher(field).find();
+        }
+        key = keyColumns.length > 0 ? key : target.key(cellsByName);
+        expiry = target.expiry(cellsByName);
+        value = target.value(key, cellsByName, quotesAll);
     }
 
     /**
@@ -172,7 +256,8 @@ public final class CsvRecords implements RecordReader {
      * separator.
      */
     private void checkWidth(CsvRow row) throws BadRecordException {
-        boolean mayHaveUnnamed = keyColumns.length > 0 && row.size() <= header.names().size();
+        boolean mayHaveUnnamed =
+                keyColumns.length > 0 && typed == null && row.size() <= header.names().size();
         row.shorten(columns.size());
         if (hasShortRows) {
             row.pad(columns.size());
@@ -191,11 +276,10 @@ public final class CsvRecords implements RecordReader {
                 : BadRecordException.at(place(), problem);
     }
 
-    private byte[] value(CsvRow row) throws BadRecordException {
-        if (row.size() == columns.size()) {
-            return Columns.encode(columns, fields(row));
+    private byte[] value(List<String> fields) {
+        if (fields.size() == columns.size()) {
+            return Columns.encode(columns, fields);
         }
-        List<String> fields = fields(row);
         List<String> names = header.names().subList(0, fields.size());
         fields.subList(columns.size(), fields.size())
                 .replaceAll(field -> field.isEmpty() ? Columns.ABSENT : field);
@@ -213,17 +297,14 @@ public final class CsvRecords implements RecordReader {
      * columns; in a {@code key,value} file it counts as an entry.
      */
     private boolean isNothing(CsvRow row) {
-        return (keyColumns.length > 0 || (row.size() == 1 && columns.size() > 1)) && row.isBlank();
+        boolean hasKeyColumns = keyColumns.length > 0 || (typed != null && !row.isQuoted(0));
+        return (hasKeyColumns || (row.size() == 1 && columns.size() > 1)) && row.isBlank();
     }
 
-    private byte[] key(CsvRow row) throws BadRecordException {
-
+    private byte[] key(List<String> fields) throws BadRecordException {
         var parts = new ArrayList<String>(keyColumns.length);
         for (int column : keyColumns) {
-            String part = row.field(column);
-            if (part == null) {
-                throw BadRecordException.notText(place());
-            }
+            String part = fields.get(column);
             parts.add(part.equals(Columns.ABSENT) ? "" : part.strip());
         }
         return rule.key(rows::place, parts).getBytes(StandardCharsets.UTF_8);
@@ -233,6 +314,9 @@ public final class CsvRecords implements RecordReader {
         List<String> fields = row.fields();
         if (fields == null) {
             throw BadRecordException.notText(place());
+        }
+        if (isMarked) {
+            fields.replaceAll(SpreadsheetText::unprotect);
         }
         return fields;
     }
@@ -274,7 +358,21 @@ public final class CsvRecords implements RecordReader {
 
     @Override
     public List<String> warnings() {
-        return Stream.concat(warnings.stream(), quotes.warnings().stream()).toList();
+        var all = new ArrayList<>(warnings);
+        all.addAll(quotes.warnings());
+        if (typed != null && typed.hasNullAsText()) {
+            all.add("the word NULL was stored as text; --null NULL stores null instead");
+        }
+        if (hasEscapes) {
+            all.add(
+                    "backslashes were stored as they are; if they are the escapes of PostgreSQL or MySQL, export the table as CSV");
+        }
+        return all;
+    }
+
+    @Override
+    public @Nullable Instant expiry() {
+        return expiry;
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.logkv.cli.console.KeyText;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
     private int count;
     private long line;
     private boolean isAscii;
-    private boolean hasQuotes;
+    private final BitSet quoted = new BitSet();
     private boolean hasNeedlessQuotes;
 
     /**
@@ -43,12 +44,12 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
         count = 0;
         isAscii = true;
 
-        hasQuotes = false;
+        quoted.clear();
         hasNeedlessQuotes = false;
     }
 
     @Override
-    protected void handleField(int index, char[] buffer, int offset, int length, boolean quoted) {
+    protected void handleField(int index, char[] buffer, int offset, int length, boolean isQuoted) {
         int from = offset;
         int to = offset + length;
         while (isPadded && from < to && buffer[from] == ' ') {
@@ -58,8 +59,8 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
             to--;
         }
         add(buffer, from, to);
-        hasQuotes |= quoted;
-        hasNeedlessQuotes = hasNeedlessQuotes || (quoted && !needsQuotes(buffer, from, to));
+        quoted.set(index, isQuoted);
+        hasNeedlessQuotes = hasNeedlessQuotes || (isQuoted && !needsQuotes(buffer, from, to));
     }
 
     private boolean needsQuotes(char[] buffer, int from, int to) {
@@ -112,7 +113,12 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
 
     /** Whether some field was enclosed in quotes. */
     boolean hasQuotes() {
-        return hasQuotes;
+        return !quoted.isEmpty();
+    }
+
+    /** Whether a field was enclosed in quotes. */
+    boolean isQuoted(int index) {
+        return quoted.get(index);
     }
 
     /** Whether some field was enclosed in quotes although nothing in it requires them. */

@@ -3,8 +3,10 @@ package dev.logkv.cli.record;
 import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.record.BucketText.Field;
 import dev.logkv.cli.record.BucketText.Source;
+import dev.logkv.engine.tool.StoredCodecs;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -60,6 +62,10 @@ public final class JsonlRecords implements RecordReader {
     private final JsonLines lines;
     private final KeyRule rule;
     private BucketText text = BucketText.RAW;
+    private CellParser cells = CellParser.DEFAULT;
+
+    /** Encodes whole objects for a typed bucket; null if they are stored as they are. */
+    private @Nullable TypedRows typed;
 
     /** How JSON strings are converted: always as typed text, or possibly as raw bytes. */
     private Source strings = Source.STRING;
@@ -101,19 +107,42 @@ public final class JsonlRecords implements RecordReader {
             if (rule.columns().isEmpty()) {
                 readPair(members);
             } else {
-                key = rule.convert(lines.bytes(joinedKey(members)), text);
-                value = text.merged(key, new Field(strings, lines.line()));
+                key = rule.convert(lines.bytes(joinedKey(members)), text, cells);
+                value =
+                        typed == null
+                                ? text.merged(key, new Field(strings, lines.line()))
+                                : typedValue(typed);
             }
         } catch (IllegalArgumentException e) {
-            throw lines.bad(String.valueOf(e.getMessage()));
+            throw BadRecordException.of(place(), e);
         }
         return true;
     }
 
     @Override
-    public void convertWith(BucketText text, boolean isJson) {
+    public void convertWith(BucketText text, CellParser cells, boolean isJson) {
         this.text = text;
+        this.cells = cells;
         strings = isJson ? Source.TYPED : Source.STRING;
+        StoredCodecs codecs = rule.columns().isEmpty() ? null : text.codecs();
+        typed =
+                codecs != null && TypedRows.splits(codecs, List.of())
+                        ? new TypedRows(text, codecs, cells)
+                        : null;
+    }
+
+    private byte[] typedValue(TypedRows rows) {
+        var row = new LinkedHashMap<String, @Nullable Object>();
+        ((Map<?, ?>) Json.tree(new String(lines.line(), StandardCharsets.UTF_8)))
+                .forEach(
+                        (name, member) ->
+                                row.put(
+                                        (String) name,
+                                        member instanceof String string
+                                                ? new TypedRows.Cell(string, true)
+                                                : member));
+        rows.bind(List.copyOf(row.keySet()), rule.columns());
+        return rows.value(key, row, false);
     }
 
     private void readPair(Map<String, String> members) throws BadRecordException {

@@ -96,19 +96,28 @@ public record KeyRule(List<String> columns, String separator, Map<String, Form> 
      * composite key codec and there are several key columns, each column becomes one component.
      * Otherwise the text is converted as a whole.
      */
-    byte[] convert(byte[] key, BucketText text) {
+    byte[] convert(byte[] key, BucketText text, CellParser cells) {
         StoredCodecs codecs = text.codecs();
+        String rest = new String(key, StandardCharsets.UTF_8);
         if (codecs == null || !codecs.keys().isCompositeKey() || columns.size() == 1) {
-            return text.key(new Field(Source.CELL, key), true);
+
+            return text.key(
+                    codecs == null || TypedRows.holdsText(codecs.keys())
+                            ? new Field(Source.CELL, key)
+                            : Field.of(Source.CELL, cells.normalize(codecs.keys(), rest)),
+                    true);
         }
         var parts = new ArrayList<String>();
-        String rest = new String(key, StandardCharsets.UTF_8);
         while (parts.size() < columns.size() - 1) {
             int at = rest.lastIndexOf(separator);
             parts.addFirst(rest.substring(at + separator.length()));
             rest = rest.substring(0, at);
         }
         parts.addFirst(rest);
+        List<StoredCodecs.Type> types = codecs.keys().components();
+        for (int i = 0; i < parts.size() && parts.size() == types.size(); i++) {
+            parts.set(i, cells.normalize(types.get(i), parts.get(i)));
+        }
         return codecs.keys().encode(parts, true);
     }
 
@@ -122,10 +131,8 @@ public record KeyRule(List<String> columns, String separator, Map<String, Form> 
         }
         try {
             return form.apply(value);
-        } catch (AmbiguousValue e) {
-            throw BadRecordException.finalAt(at(place, index), String.valueOf(e.getMessage()));
         } catch (IllegalArgumentException e) {
-            throw BadRecordException.at(at(place, index), String.valueOf(e.getMessage()));
+            throw BadRecordException.of(at(place, index), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.logkv.cli.record;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -63,13 +64,16 @@ public record RecordFile(RecordReader records, KeyRule key, List<String> detecte
             throws IOException, BadRecordException {
         RecordFormat told = options.format();
         var remarks = new ArrayList<>(text.remarks());
-        Beginning start = Beginning.of(ByteOrderMark.skip(text));
-        RecordFormat format = told == null ? find(path, start.bytes(), options) : told;
+        Beginning start = Beginning.of(text);
+        byte[] sample = ByteOrderMark.skip(new ByteArrayInputStream(start.bytes())).readAllBytes();
+        RecordFormat format = told == null ? find(path, sample, options) : told;
+        // A table's reader needs to see the mark.
+        boolean isTable = format == RecordFormat.CSV || format == RecordFormat.TSV;
+        InputStream in = isTable ? start.all() : ByteOrderMark.skip(start.all());
         if (format != told && format != RecordFormat.ofFile(path)) {
             remarks.add(format.toString());
         }
-        return new RecordFile(
-                RecordReaders.create(format, start.all(), key, options), key, remarks);
+        return new RecordFile(RecordReaders.create(format, in, key, options), key, remarks);
     }
 
     /** Describes anything unusual about how the records so far were read. */

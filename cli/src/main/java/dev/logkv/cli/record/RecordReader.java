@@ -34,9 +34,12 @@ public interface RecordReader extends Closeable {
      * Sets the converter from the file's text to stored bytes. Readers of database dumps ignore it,
      * because dumps contain raw bytes.
      *
+     * @param cells parses the columns of a typed bucket's rows
      * @param isJson whether the file is known to be the output of {@code export --json}
+     * @throws BadRecordException if the file's columns do not fit the bucket
      */
-    default void convertWith(BucketText text, boolean isJson) {}
+    default void convertWith(BucketText text, CellParser cells, boolean isJson)
+            throws BadRecordException {}
 
     /** Describes anything unusual that was detected in the file. */
     default List<String> remarks() {

@@ -2,6 +2,7 @@ package dev.logkv.cli.record;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -47,6 +48,10 @@ final class SpreadsheetText {
                     """,
                     Pattern.COMMENTS | Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
 
+    /** Matches a line break or a string constant in a formula, with the operator before it. */
+    private static final Pattern FORMULA_PART =
+            Pattern.compile("\\G(?:&CHAR\\((1[03])\\)|[=&]\"((?:[^\"]|\"\"){0,255}+)\")");
+
     private SpreadsheetText() {}
 
     /** Returns whether UTF-8 text begins like a formula. Negative numbers do not count. */
@@ -56,13 +61,39 @@ final class SpreadsheetText {
                 && !NEGATIVE_NUMBER_OR_DASH.matcher(new String(text, UTF_8)).matches();
     }
 
-    /** Returns whether a spreadsheet may change text. Ordinary decimal numbers stay numbers. */
-    static boolean needsProtection(String text) {
+    /**
+     * Returns whether a spreadsheet may change a cell.
+     *
+     * @param isText whether the cell is known to be text. Otherwise ordinary decimal numbers stay
+     *     numbers
+     */
+    static boolean needsProtection(String text, boolean isText) {
         if (PLAIN_NUMBER.matcher(text).matches()) {
-            return text.chars().filter(Character::isDigit).dropWhile(c -> c == '0').count()
-                    > DIGITS_MAX;
+            return isText
+                    || text.chars().filter(Character::isDigit).dropWhile(c -> c == '0').count()
+                            > DIGITS_MAX;
         }
-        return CONVERTED.matcher(text).lookingAt();
+        return CONVERTED.matcher(text).lookingAt() || (isText && text.indexOf('\r') >= 0);
+    }
+
+    /** Returns the text from which {@link #protect} made a field, or else the field itself. */
+    static String unprotect(String field) {
+        String text = field;
+        if (field.startsWith("'")) {
+            text = field.substring(1);
+        } else if (field.startsWith("=\"")) {
+            text =
+                    FORMULA_PART
+                            .matcher(field)
+                            .replaceAll(
+                                    part ->
+                                            part.group(1) != null
+                                                    ? Character.toString(
+                                                            Integer.parseInt(part.group(1)))
+                                                    : Matcher.quoteReplacement(
+                                                            part.group(2).replace("\"\"", "\"")));
+        }
+        return !text.equals(field) && protect(text).equals(field) ? text : field;
     }
 
     /**

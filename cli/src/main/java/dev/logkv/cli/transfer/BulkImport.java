@@ -5,8 +5,11 @@ import dev.logkv.Load;
 import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.ProgressBar;
 import dev.logkv.cli.console.Streams;
+import dev.logkv.cli.record.BadRecordException;
+import dev.logkv.cli.record.RecordReader;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Stores all records of one import in a single atomic bulk load. Not thread-safe. */
@@ -14,10 +17,19 @@ final class BulkImport implements Importer.Target {
 
     private final Bucket bucket;
     private final Streams streams;
+    private final @Nullable Predicate<byte[]> isPartial;
+    private final SeenKeys seen = new SeenKeys();
     private @Nullable Load load;
     private long records;
 
-    BulkImport(Bucket bucket, Streams streams) {
+    /**
+     * Creates the target.
+     *
+     * @param isPartial tells whether the current record's value omits components; null if values
+     *     are never merged
+     */
+    BulkImport(Bucket bucket, Streams streams, @Nullable Predicate<byte[]> isPartial) {
+        this.isPartial = isPartial;
         this.bucket = bucket;
         this.streams = streams;
     }
@@ -41,6 +53,18 @@ final class BulkImport implements Importer.Target {
             streams.say(
                     "%s records replaced earlier ones of this import with the same key"
                             .formatted(Humanize.count(records - entries)));
+        }
+    }
+
+    /**
+     * Refuses a partial record whose key has occurred, because a load cannot read its own writes.
+     */
+    @Override
+    public void check(RecordReader record) throws BadRecordException {
+        if (isPartial != null && seen.add(record.key()) && isPartial.test(record.key())) {
+            throw BadRecordException.finalAt(
+                    record.place(),
+                    "this record omits components, and its key may repeat an earlier one, which --bulk cannot merge; omit --bulk");
         }
     }
 

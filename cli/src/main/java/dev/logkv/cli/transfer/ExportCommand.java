@@ -1,5 +1,7 @@
 package dev.logkv.cli.transfer;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.logkv.Change;
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
@@ -28,12 +30,14 @@ import dev.logkv.cli.record.JsonValueWriter;
 import dev.logkv.cli.record.JsonlRecordWriter;
 import dev.logkv.cli.record.RecordFormat;
 import dev.logkv.cli.record.RecordWriter;
+import dev.logkv.cli.record.TypedColumns;
 import dev.logkv.cli.record.ValueColumns;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
@@ -68,8 +72,9 @@ import picocli.CommandLine.Spec;
                     + " JSON object. As csv they form a table without the keys, and their"
                     + " members must be strings, numbers, booleans or null. tsv is csv with"
                     + " tabs.",
-            "With --json, the records of a typed bucket are written as JSON lines, with"
-                    + " their expiry times. An import needs a bucket with the same codecs."
+            "The records of a typed bucket are written with --table as a table, and with"
+                    + " --json as JSON lines, both with their expiry times. An import needs a bucket"
+                    + " with the same codecs."
         },
         footer = {
             "",
@@ -78,6 +83,7 @@ import picocli.CommandLine.Spec;
             "  logkv export data --bucket trades --prefix xrp-eth/ --output xrp-eth.jsonl",
             "  logkv export data --bucket events --values | jq .user",
             "  logkv export data --bucket trades --values --format csv --spreadsheet",
+            "  logkv export data --bucket orders --table --output orders.csv",
             "  logkv export data --bucket orders --json --output orders.jsonl",
             "  logkv export data --all --output all.jsonl && logkv apply new all.jsonl"
         })
@@ -129,6 +135,13 @@ public final class ExportCommand implements Callable<Integer> {
     private boolean valuesOnly;
 
     @Option(
+            names = "--table",
+            description =
+                    "The records of a typed bucket as csv or tsv, with a column for each part of"
+                            + " the key and each component. Null is an empty cell, and empty text is \"\".")
+    private boolean table;
+
+    @Option(
             names = "--absent",
             paramLabel = "TEXT",
             description =
@@ -140,7 +153,7 @@ public final class ExportCommand implements Callable<Integer> {
     @Option(
             names = "--spreadsheet",
             description =
-                    "csv: for Excel and LibreOffice, not for an import. Text that they would turn"
+                    "csv: for Excel and LibreOffice. Text that they would turn"
                             + " into a formula, a date or another number, such as =1+1, +49301234"
                             + " or 007, is written as =\"007\", which they show as text.")
     private boolean spreadsheet;
@@ -169,15 +182,21 @@ public final class ExportCommand implements Callable<Integer> {
             if (all) {
                 AppliedChanges.checkComplete(session.db(), snapshot);
                 write(out -> writeStore(session.db(), snapshot, out));
-            } else if (json.isSet(hex)) {
+            } else if (table || json.isSet(hex)) {
                 AppliedChanges.warnIfIncomplete(session.db(), snapshot, context.streams());
                 TypedJson records = json.of(session.db(), bucket);
                 Supplier<Cursor> source = selected.in(session.db(), snapshot);
-                write(out -> writeRecords(source, records, out));
+                write(
+                        fileFormat() == RecordFormat.JSONL
+                                ? out -> writeRecords(source, records, out)
+                                : out -> writeTable(source, records, out));
             } else {
                 AppliedChanges.warnIfIncomplete(session.db(), snapshot, context.streams());
                 Supplier<Cursor> source = selected.in(session.db(), snapshot);
                 write(out -> writeBucket(source, out));
+                if (fileFormat() != RecordFormat.JSONL && !hex.isSet() && text.hasRecords()) {
+                    notices().storedBytes();
+                }
                 if (!spec.commandLine().getParseResult().hasMatchedOption("--bucket")) {
                     notices().otherBuckets(session.db());
                 }
@@ -196,9 +215,9 @@ public final class ExportCommand implements Callable<Integer> {
                                 + option.longestName());
             }
         }
-        if (json.isSet(hex) && format != null && format != RecordFormat.JSONL) {
+        if (table && (hex.isSet() || fileFormat() == RecordFormat.JSONL)) {
             throw CommandFailure.usage(
-                    "--json writes JSON lines, and cannot be used with --format " + format);
+                    "--table writes csv or tsv, without --hex; for JSON lines, use --json");
         }
         if (spreadsheet && fileFormat() == RecordFormat.JSONL) {
             throw CommandFailure.usage("--spreadsheet needs --format csv or tsv");
@@ -276,6 +295,38 @@ public final class ExportCommand implements Callable<Integer> {
         }
     }
 
+    private void writeTable(Supplier<Cursor> source, TypedJson records, OutputStream out)
+            throws IOException {
+        var columns = new TypedColumns(requireNonNull(text.codecs()));
+        expiring = 0;
+        visit(
+                "inspect",
+                source,
+                cursor -> {
+                    expiring += cursor.expiry() == null ? 0 : 1;
+                    return expiring == 0;
+                });
+        int from = valuesOnly ? columns.keyCount() : 0;
+        int to = columns.names().size() - (expiring == 0 ? 1 : 0);
+        try (var csv =
+                csvWriter(out, new CsvShape.Table(columns.names().subList(from, to), List.of()))) {
+            visit(
+                    "export",
+                    source,
+                    cursor -> {
+                        csv.write(
+                                records.cells(
+                                                columns,
+                                                cursor.key(),
+                                                cursor.value(),
+                                                cursor.expiry())
+                                        .subList(from, to));
+                        return true;
+                    });
+            notices().cells(csv);
+        }
+    }
+
     private RecordWriter writer(Supplier<Cursor> source, OutputStream out) throws IOException {
         if (fileFormat() == RecordFormat.JSONL) {
             return valuesOnly
@@ -285,18 +336,24 @@ public final class ExportCommand implements Callable<Integer> {
                             (key, value) ->
                                     hex.isSet() || !text.isImportable(key, value, Source.STRING));
         }
-        CsvShape shape = valuesOnly ? columns(source) : shape(source);
+        return csvWriter(out, valuesOnly ? columns(source) : shape(source));
+    }
+
+    private CsvRecordWriter csvWriter(OutputStream out, CsvShape shape) throws IOException {
         char separator = fileFormat() == RecordFormat.TSV ? '\t' : ',';
         return new CsvRecordWriter(
                 out, shape, new CsvRecordWriter.Dialect(separator, absent, spreadsheet));
     }
 
     private RecordFormat fileFormat() {
-        if (all || json.isSet(hex)) {
-            return RecordFormat.JSONL;
-        }
         if (format != null) {
             return format;
+        }
+        if (table || (spreadsheet && json.isSet())) {
+            return RecordFormat.ofFile(output);
+        }
+        if (all || json.isSet(hex)) {
+            return RecordFormat.JSONL;
         }
         return valuesOnly && (output == null ? !spreadsheet : output.toString().endsWith(".json"))
                 ? RecordFormat.JSONL
@@ -314,7 +371,7 @@ public final class ExportCommand implements Callable<Integer> {
                         return true;
                     } catch (IllegalArgumentException e) {
                         throw CommandFailure.unusable(
-                                "the value of '%s' is not a table row: %s; use --format jsonl, or for a typed bucket --json"
+                                "the value of '%s' is not a table row: %s; use --format jsonl, or for a typed bucket --table"
                                         .formatted(hex.show(cursor.key()), e.getMessage()));
                     }
                 });

@@ -62,6 +62,11 @@ final class ExportNotices {
         }
     }
 
+    void storedBytes() {
+        streams.say(
+                "the records were written as their stored bytes; --table writes a column for each component");
+    }
+
     void expiryTimes(long entries) {
         if (entries > 0) {
             streams.say(

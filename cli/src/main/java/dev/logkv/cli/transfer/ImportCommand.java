@@ -18,6 +18,7 @@ import dev.logkv.cli.option.StoreArguments;
 import dev.logkv.cli.option.SyncArgument;
 import dev.logkv.cli.record.BadRecordException;
 import dev.logkv.cli.record.BucketText;
+import dev.logkv.cli.record.CellParser;
 import dev.logkv.cli.record.Overwrites;
 import dev.logkv.engine.tool.StoredCodecs;
 import java.io.IOException;
@@ -60,8 +61,8 @@ import picocli.CommandLine.ParentCommand;
             "Separator, encoding, gzip and format are detected, and the summary"
                     + " reports anything unusual. If a file is ambiguous, the import names the"
                     + " option that decides.",
-            "In a typed bucket, text and JSON are encoded by the recorded codecs, and a record"
-                    + " keeps the components that the input omits.",
+            "In a typed bucket, columns are the components of its records, and a record"
+                    + " keeps those that the input omits. An empty cell is null, and \"\" is empty text.",
             "A file that 'logkv export' wrote needs --key only if export said so."
         },
         footer = {
@@ -143,6 +144,7 @@ public final class ImportCommand implements Callable<Integer> {
     @Mixin private QuietArgument quiet;
 
     private BucketText text = BucketText.RAW;
+    private CellParser cells = CellParser.DEFAULT;
 
     @Override
     public Integer call() throws IOException {
@@ -154,6 +156,7 @@ public final class ImportCommand implements Callable<Integer> {
         if (raw && json.isSet()) {
             throw CommandFailure.usage("--json cannot be used with --raw");
         }
+        key.cells(bucket.isGiven());
         var inputs = new ArrayList<InputFile>();
         for (InputFile file : files) {
             inputs.addAll(file.expand());
@@ -190,13 +193,26 @@ public final class ImportCommand implements Callable<Integer> {
         }
         var overwrites = new Overwrites(db, keepTtl.isSet());
         boolean merges = !noMerge && duplicateRule() == OnDuplicate.REPLACE;
+        if (raw && key.hasColumns() && new BucketText(db, bucket.name(), "").hasRecords()) {
+            throw CommandFailure.usage(
+                    "--raw would store rows that the program of this typed bucket cannot read; omit it");
+        }
         if (!raw) {
-            text = new BucketText(db, bucket.name(), "--raw, or key_hex and value_hex");
+            text =
+                    new BucketText(
+                            db,
+                            bucket.name(),
+                            key.hasColumns() ? "" : "--raw, or key_hex and value_hex");
             text.mergingWith(merges ? overwrites.in(bucket.name())::value : _ -> null);
         }
+        cells = key.cells(text.isTyped());
         checkNumbering();
         var buckets = new ImportBuckets(db, bucket, bulk, first.content().records());
-        var load = new BulkImport(buckets.current(), context.streams());
+        var load =
+                new BulkImport(
+                        buckets.current(),
+                        context.streams(),
+                        merges && text.hasRecords() ? text::wasPartial : null);
         if (bulk) {
             overwrites.ignoreEarlierLines();
         }
@@ -259,7 +275,7 @@ public final class ImportCommand implements Callable<Integer> {
         StoredCodecs codecs = appends ? text.codecs() : null;
         if (codecs != null && !List.of("string", "bytes").contains(codecs.keys().toString())) {
             throw CommandFailure.usage(
-                    "--on-duplicate cannot append a number to keys of the type %s; for raw bytes, use --raw"
+                    "--on-duplicate cannot append a number to keys of the type %s"
                             .formatted(codecs.keys()));
         }
     }
@@ -290,7 +306,7 @@ public final class ImportCommand implements Callable<Integer> {
             long done,
             ImportReport report)
             throws IOException {
-        file.content().records().convertWith(text, json.isSet());
+
         importer.onFirst(
                 (key, value) -> {
                     if (!text.reads(key, value)) {
@@ -301,6 +317,7 @@ public final class ImportCommand implements Callable<Integer> {
                     }
                 });
         try {
+            file.content().records().convertWith(text, cells, json.isSet());
             importer.run(
                     file.content().records(),
                     () -> {

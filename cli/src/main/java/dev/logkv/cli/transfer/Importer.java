@@ -32,6 +32,9 @@ final class Importer {
     interface Target {
         void store(List<byte[]> keys, List<byte[]> values, List<@Nullable Instant> expiries);
 
+        /** Inspects a record before it joins a batch. */
+        default void check(RecordReader record) throws BadRecordException {}
+
         /** Returns a target that writes each group of records as one batch. */
         static Target batches(LogKV db, Supplier<Bucket> bucket, Durability durability) {
             return (keys, values, expiries) ->
@@ -152,6 +155,7 @@ final class Importer {
             }
         }
         byte[] key = checked(records, records.key());
+        target.check(records);
         if (onFirst != null) {
             onFirst.accept(key, value);
             onFirst = null;

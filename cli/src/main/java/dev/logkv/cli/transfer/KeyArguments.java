@@ -1,7 +1,9 @@
 package dev.logkv.cli.transfer;
 
 import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.record.CellParser;
 import dev.logkv.cli.record.KeyRule;
+import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -9,7 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that define how an import builds keys from columns. */
+/** The options that define how an import builds keys and typed records from columns. */
 final class KeyArguments {
 
     @Option(
@@ -44,7 +46,7 @@ final class KeyArguments {
             paramLabel = "FORMAT",
             converter = TimeFormat.Converter.class,
             description =
-                    "Format of the --time-key columns: seconds, milliseconds, microseconds or"
+                    "Format of the --time-key columns, and of the times in a typed bucket: seconds, milliseconds, microseconds or"
                             + " nanoseconds since 1970, or a pattern such as yyyyMMddHH or 'dd.MM.yyyy"
                             + " HH:mm:ss'. Default: ISO 8601, or a count since 1970 of 10, 13, 16 or 19"
                             + " digits.")
@@ -59,6 +61,54 @@ final class KeyArguments {
                             + " the first key column may contain it.")
     private String separator;
 
+    @Option(
+            names = "--zone",
+            paramLabel = "ZONE",
+            description =
+                    "Typed bucket: the time zone of times that have none, such as UTC or"
+                            + " Europe/Berlin. Default: such a time is refused.")
+    private @Nullable ZoneId zone;
+
+    @Option(
+            names = "--null",
+            paramLabel = "TEXT",
+            description =
+                    "Typed bucket: an unquoted cell with this text is null, such as NULL or NA.")
+    private @Nullable String nullText;
+
+    @Option(
+            names = "--ignore-columns",
+            paramLabel = "COLUMN",
+            split = ",",
+            description = "Typed bucket: columns or members that are not part of the records.")
+    private List<String> ignored = List.of();
+
+    boolean hasColumns() {
+        return !rule().columns().isEmpty();
+    }
+
+    /**
+     * Returns the parser for the columns of a typed bucket.
+     *
+     * @param isTyped whether the bucket is typed
+     * @throws CommandFailure if an option would have no effect
+     */
+    CellParser cells(boolean isTyped) {
+        if (!isTyped && timeFormat != null && times.isEmpty()) {
+            throw CommandFailure.usage("--time-format needs --time-key, or a typed bucket");
+        }
+        if (!isTyped && (zone != null || nullText != null || !ignored.isEmpty())) {
+            throw CommandFailure.usage(
+                    "--zone, --null and --ignore-columns need a bucket that a program has opened with its codecs");
+        }
+        if (zone != null && !times.isEmpty()) {
+            throw CommandFailure.usage(
+                    "--time-key reads UTC; with --zone, name the column in --key instead");
+        }
+        return new CellParser(
+                zone, timeFormat == null ? null : timeFormat::fields, nullText, ignored);
+    }
+
     /**
      * Returns a new key rule for one file.
      *
@@ -69,9 +119,7 @@ final class KeyArguments {
             throw CommandFailure.usage(
                     "--key-separator must not be empty; different rows could get the same key");
         }
-        if (timeFormat != null && times.isEmpty()) {
-            throw CommandFailure.usage("--time-format needs --time-key");
-        }
+
         Map<String, KeyRule.Form> forms = new HashMap<>();
         numbers.forEach(column -> forms.put(column, KeyForms::number));
         for (String column : times) {

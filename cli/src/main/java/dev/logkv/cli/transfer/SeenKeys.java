@@ -6,7 +6,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * A set of 32-bit key hashes that lets an import skip most store lookups when it checks for
+ * A set of 64-bit key hashes that lets an import skip most store lookups when it checks for
  * duplicate keys. It has false positives, but no false negatives. Not thread-safe.
  *
  * <p>Many files are sorted by key. While the keys ascend, each one is known to be new, and its hash
@@ -24,21 +24,21 @@ final class SeenKeys {
      * The hashes: a plain list while the keys ascend, and afterwards an open-addressing table that
      * is at most half full.
      */
-    private int[] slots = new int[1 << 10];
+    private long[] slots = new long[1 << 10];
 
     private int used;
     private boolean isInOrder = true;
-    private byte[] last = {};
+    private byte[] greatest = {};
 
     SeenKeys() {
-        this(Integer.highestOneBit((int) Math.min(1 << 29, Runtime.getRuntime().maxMemory() / 32)));
+        this(Integer.highestOneBit((int) Math.min(1 << 29, Runtime.getRuntime().maxMemory() / 64)));
     }
 
     /**
      * Creates a set of limited size.
      *
-     * @param slotsMax a power of two; once half of the slots are used, every key is reported as
-     *     seen
+     * @param slotsMax a power of two; once half of the slots are used, every key that is not the
+     *     greatest so far is reported as seen
      */
     SeenKeys(int slotsMax) {
         this.slotsMax = slotsMax;
@@ -46,15 +46,16 @@ final class SeenKeys {
 
     /** Adds a key, and returns false only if it is certainly new. */
     boolean add(byte[] key) {
+        boolean isGreatest = used == 0 || Arrays.compareUnsigned(key, greatest) > 0;
+        greatest = isGreatest ? key : greatest;
         if (used >= slots.length / 2) {
             if (slots.length >= slotsMax) {
-                return true;
+                return !isGreatest;
             }
             grow();
         }
-        if (isInOrder && (used == 0 || Arrays.compareUnsigned(key, last) > 0)) {
+        if (isInOrder && isGreatest) {
             slots[used++] = hash(key);
-            last = key;
             return false;
         }
         if (isInOrder) {
@@ -64,8 +65,8 @@ final class SeenKeys {
         return !insert(hash(key));
     }
 
-    private boolean insert(int hash) {
-        int slot = hash & (slots.length - 1);
+    private boolean insert(long hash) {
+        int slot = (int) hash & (slots.length - 1);
         while (slots[slot] != 0) {
             if (slots[slot] == hash) {
                 return false;
@@ -87,10 +88,10 @@ final class SeenKeys {
 
     /** Rehashes into a table of the given size. */
     private void fill(int size) {
-        int[] old = slots;
-        slots = new int[size];
+        long[] old = slots;
+        slots = new long[size];
         used = 0;
-        for (int hash : old) {
+        for (long hash : old) {
             if (hash != 0) {
                 insert(hash);
             }
@@ -98,7 +99,7 @@ final class SeenKeys {
     }
 
     /** Returns the key's hash, which is never 0, because 0 marks a free slot. */
-    private static int hash(byte[] key) {
+    private static long hash(byte[] key) {
         long hash = key.length;
         int i = 0;
         for (; i <= key.length - Long.BYTES; i += Long.BYTES) {
@@ -108,8 +109,8 @@ final class SeenKeys {
         for (; i < key.length; i++) {
             rest = (rest << Byte.SIZE) | (key[i] & 0xff);
         }
-        int folded = (int) mix(hash ^ rest);
-        return folded == 0 ? 1 : folded;
+        long mixed = mix(hash ^ rest);
+        return mixed == 0 ? 1 : mixed;
     }
 
     private static long mix(long bits) {

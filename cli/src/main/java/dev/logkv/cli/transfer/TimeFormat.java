@@ -31,6 +31,11 @@ sealed interface TimeFormat {
      */
     Instant parse(String text);
 
+    /** Reads a time like {@link #parse}, without supplying a zone that it lacks. */
+    default TemporalAccessor fields(String text) {
+        return parse(text).atZone(ZoneOffset.UTC);
+    }
+
     /** A decimal count since 1970. Each unit is a thousandth of the one before. */
     enum Epoch implements TimeFormat {
         SECONDS,
@@ -90,22 +95,28 @@ sealed interface TimeFormat {
     record Patterned(String pattern, DateTimeFormatter formatter) implements TimeFormat {
 
         @Override
-        public Instant parse(String text) {
+        public TemporalAccessor fields(String text) {
             try {
-                TemporalAccessor parsed = formatter.parse(text);
-                if (parsed.isSupported(ChronoField.INSTANT_SECONDS)) {
-                    return Instant.from(parsed);
-                }
-                LocalTime time = parsed.query(TemporalQueries.localTime());
-                ZoneId zone = parsed.query(TemporalQueries.zone());
-                return ZonedDateTime.of(
-                                LocalDate.from(parsed),
-                                time == null ? LocalTime.MIDNIGHT : time,
-                                zone == null ? ZoneOffset.UTC : zone)
-                        .toInstant();
+                return formatter.parse(text);
             } catch (DateTimeException e) {
                 throw refusal(text, "is not a time of the form " + pattern);
             }
+        }
+
+        @Override
+        public Instant parse(String text) {
+            TemporalAccessor parsed = fields(text);
+            if (parsed.isSupported(ChronoField.INSTANT_SECONDS)) {
+                return Instant.from(parsed);
+            }
+            LocalTime time = parsed.query(TemporalQueries.localTime());
+            ZoneId zone = parsed.query(TemporalQueries.zone());
+            // The converter has checked that the pattern has a complete date.
+            return ZonedDateTime.of(
+                            LocalDate.from(parsed),
+                            time == null ? LocalTime.MIDNIGHT : time,
+                            zone == null ? ZoneOffset.UTC : zone)
+                    .toInstant();
         }
     }
 

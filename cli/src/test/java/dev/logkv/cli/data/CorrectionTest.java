@@ -151,17 +151,32 @@ class CorrectionTest {
         assertThat(load(named(User.class))).isEqualTo(ADDA);
     }
 
-    @Test
-    void bulkImport_keyRepeated_mergesTheLastLine_andSaysSo() {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'id':'k','name':'Ada'}~{'id':'k','cents':6}~",
+                "id,name,cents~k,Ada,7~a,Al,1~k,\\N,6~",
+                "id,name,cents~new,Ada,7~new,\\N,6~"
+            })
+    void bulkImport_partialLineForARepeatedKey_isRefused(String lines) {
         store(named(User.class), ADDA);
+        String before = out("scan --json");
 
-        assertThat(
-                        ok(
-                                        "import - --key id --bulk",
-                                        "{'id':'k','name':'Ada'}\n{'id':'k','cents':6}\n")
-                                .err())
-                .contains("replaced earlier ones");
-        assertThat(load(named(User.class))).isEqualTo(new User("k", "Adda", 6L));
+        Cli.Result result = run("import - --key id --bulk", lines.replace('~', '\n'));
+
+        assertThat(result.exitCode()).isEqualTo(ExitCodes.BAD_INPUT);
+        assertThat(result.err()).contains("omit --bulk", "nothing was imported");
+        assertThat(out("scan --json")).isEqualTo(before);
+    }
+
+    @Test
+    void bulkImport_completeLineForARepeatedKey_replacesTheEarlierOne() {
+        store(named(User.class), ADDA);
+        String lines = "id,name,cents\nk,Ada,\\N\na,\\N,1\nk,Al,\n";
+
+        assertThat(ok("import - --key id --bulk", lines).err()).contains("replaced earlier ones");
+
+        assertThat(load(named(User.class))).isEqualTo(new User("k", "Al", null));
     }
 
     @Test

@@ -142,8 +142,7 @@ class TypedJsonTest {
         assertThat(Cli.run("scan", store, "-b", "bytes", "--json").err()).contains("with codecs");
         assertThat(Cli.run("scan", store, "-b", "orders", "--json", "--hex").err())
                 .contains("--hex");
-        assertThat(Cli.run("export", store, "-b", "orders", "--json", "--format", "csv").err())
-                .contains("--format csv");
+
         Cli.run("put", store, "78", "79", "-b", "counts", "--hex");
         assertThat(Cli.run("scan", store, "-b", "counts", "--json").err()).contains("key 78");
     }

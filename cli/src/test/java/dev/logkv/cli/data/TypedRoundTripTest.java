@@ -70,6 +70,16 @@ class TypedRoundTripTest {
             URI y,
             DayOfWeek z) {}
 
+    /** Its first component has the name of a table's key column. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Nullables(
+            String _key,
+            byte[] key,
+            URI value,
+            Character letter,
+            BigDecimal number,
+            Optional<String> expiry) {}
+
     private sealed interface Shape {}
 
     private record Dot() implements Shape {}
@@ -107,6 +117,25 @@ class TypedRoundTripTest {
                 this::scalars,
                 Codec.ofRecord(LOOKUP, All.class),
                 this::all);
+        check(
+                "flat",
+                KeyCodec.ofString(),
+                this::text,
+                Codec.ofNamedRecord(LOOKUP, Scalars.class),
+                this::scalars);
+        check(
+                "nullable",
+                KeyCodec.ofBytes(),
+                this::bytes,
+                Codec.ofRecord(LOOKUP, Nullables.class),
+                () ->
+                        new Nullables(
+                                pick(null, text()),
+                                pick(null, bytes()),
+                                pick(null, URI.create("")),
+                                pick(null, ' ', '\t'),
+                                pick(null, decimal()),
+                                Optional.ofNullable(pick(null, text()))));
         check(
                 "sealed",
                 KeyCodec.ofString().reversed(),
@@ -148,12 +177,24 @@ class TypedRoundTripTest {
             }
         }
         String before = Cli.run("scan", store, "-b", name, "--hex").out();
-        for (String form : List.of("--json", "--format=jsonl")) {
-            byte[] file = Cli.run("export", store, "-b", name, form).outBytes();
+        for (String form :
+                List.of(
+                        "--json",
+                        "--format=jsonl",
+                        "--table",
+                        "--table --format=tsv",
+                        "--table --spreadsheet")) {
+            byte[] file =
+                    Cli.run(
+                                    Stream.concat(
+                                                    Stream.of("export", store, "-b", name),
+                                                    Stream.of(form.split(" ")))
+                                            .toArray())
+                            .outBytes();
             Cli.run("delete", store, "-b", name, "--all");
 
-            Cli.Result result = Cli.runWithInput(file, "import", store, "-", "-b", name, form);
-
+            String option = form.startsWith("--table") ? "--quiet" : form;
+            Cli.Result result = Cli.runWithInput(file, "import", store, "-", "-b", name, option);
             assertThat(result.err()).as("%s %s, seed %s", name, form, seed).isEmpty();
             assertThat(Cli.run("scan", store, "-b", name, "--hex").out())
                     .as("%s %s, seed %s", name, form, seed)
@@ -253,6 +294,15 @@ class TypedRoundTripTest {
                                         "é",
                                         "😀",
                                         "null",
+                                        "NULL",
+                                        "\\N",
+                                        "=\"1\"",
+                                        "'",
+                                        ",",
+                                        ";",
+                                        "\t",
+                                        "\r",
+                                        "1.50",
                                         "x".repeat(89))));
     }
 

@@ -8,6 +8,7 @@ import dev.logkv.engine.typed.KeyOrder;
 import dev.logkv.engine.typed.Schema;
 import dev.logkv.engine.typed.SchemaCodec;
 import dev.logkv.engine.typed.SchemaEncoder;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -151,11 +152,60 @@ public final class StoredCodecs {
          * the empty string for any other type.
          */
         public String scalarKind() {
+            String kind = inner().kind();
+            return inner().parts().isEmpty() && !isRecord() && !kind.startsWith("up") ? kind : "";
+        }
+
+        private Schema inner() {
             Schema inner = schema;
             while (inner.kind().equals("reversed") || inner.kind().equals("nullable")) {
                 inner = inner.parts().getFirst();
             }
-            return inner.parts().isEmpty() ? inner.kind() : "";
+            return inner;
+        }
+
+        /** Returns the name of this component, or the empty string. */
+        public String name() {
+            return schema.label();
+        }
+
+        /** Returns whether this is a record, positional or named. */
+        public boolean isRecord() {
+            return kind().equals("record") || kind().equals("named");
+        }
+
+        /** Returns the components of a record or of a composite key, in order. */
+        public List<Type> components() {
+            return inner().parts().stream()
+                    .filter(Schema::isComponent)
+                    .map(part -> new Type(part, checksQuotes))
+                    .toList();
+        }
+
+        /** Returns the current name of a record's component, given that name or a former one. */
+        public String currentName(String name) {
+            Schema part = schema.part(name);
+            return part == null ? name : part.label();
+        }
+
+        /** Returns whether the type has no null. */
+        public boolean isRequired() {
+            return schema.isRequired();
+        }
+
+        /** Returns the constants of an enum, or else an empty list. */
+        public List<String> constants() {
+            return inner().constants();
+        }
+
+        /** Checks the text of a scalar, and returns it as a node of a tree for {@link #encode}. */
+        public Object parse(String text) {
+            return new SchemaEncoder(true, false).parse(inner(), text);
+        }
+
+        /** Returns input of the right form, for messages. */
+        public String example() {
+            return SchemaEncoder.example(inner());
         }
 
         public boolean isCompositeKey() {

@@ -218,12 +218,12 @@ public record Schema(String label, String kind, Map<String, String> notes, List<
     }
 
     /** Returns the constant names if this schema describes an enum, or else an empty list. */
-    List<String> constants() {
+    public List<String> constants() {
         return notes.containsKey(ENUM) ? List.of(notes.get(ENUM).split("/", -1)) : List.of();
     }
 
     /** Returns whether the type is primitive, and so cannot be null. */
-    boolean isRequired() {
+    public boolean isRequired() {
         return notes.containsKey(REQUIRED);
     }
 
@@ -281,7 +281,7 @@ public record Schema(String label, String kind, Map<String, String> notes, List<
      * Returns whether this part is an actual record component, rather than a marker for a renamed
      * or removed component.
      */
-    boolean isComponent() {
+    public boolean isComponent() {
         return !kind.equals(NOW) && !kind.equals(REMOVED);
     }
 
@@ -298,7 +298,7 @@ public record Schema(String label, String kind, Map<String, String> notes, List<
      * Returns the part with the given label, following a rename to the current part, or null if
      * there is none.
      */
-    @Nullable Schema part(String name) {
+    public @Nullable Schema part(String name) {
         for (Schema part : parts) {
             if (!name.isEmpty() && part.label.equals(name)) {
                 return part.kind.equals(NOW) ? part(part.parts.getFirst().kind) : part;

@@ -89,6 +89,26 @@ public final class SchemaEncoder {
         return bound.bytes();
     }
 
+    /**
+     * Checks the text of a scalar, and returns it as a node of a tree that {@link #encode} accepts.
+     */
+    public Object parse(Schema scalar, String text) {
+        Object value = scalar(scalar, text, false);
+        return isUnquoted(value) ? value : text;
+    }
+
+    /** Returns input of the form that a schema needs, for error messages. */
+    public static String example(Schema schema) {
+        Schemas.Scalar scalar = Schemas.scalar(schema.kind());
+        if (scalar != null) {
+            return schema.constants().isEmpty() ? scalar.example() : schema.constants().getFirst();
+        }
+        return switch (schema.kind()) {
+            case Schema.LIST, Schema.SET, Schema.KEY -> "the JSON array [...]";
+            default -> schema.kind().startsWith(Schema.CUSTOM) ? "00ff" : "the JSON object {...}";
+        };
+    }
+
     private byte[] write(
             Schema schema, Object tree, boolean isQuoteChecked, Supplier<@Nullable Object> stored) {
         if (schema.kind().startsWith(Schema.UP)) {
@@ -352,7 +372,9 @@ public final class SchemaEncoder {
                     "out of range");
         } catch (IllegalArgumentException | DateTimeException e) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is not a value for " + schema.plain(), e);
+                    "'%s' is not a value for %s; write it like %s"
+                            .formatted(text, schema.plain(), example(schema)),
+                    e);
         }
         if (isQuoteChecked && isFinite(value) && isUnquoted(tree) != isUnquoted(value)) {
             throw new IllegalArgumentException(

@@ -31,6 +31,27 @@ public final class Schemas {
      * from text.
      */
     record Scalar(String kind, Codec<?> codec, Function<String, ?> parser) {
+        /** Returns a text that the parser accepts, for error messages. */
+        String example() {
+            return switch (kind) {
+                case "bytes" -> "00ff";
+                case "boolean" -> "true";
+                case "float", "double", "decimal", "decimalKey" -> "1234.5";
+                case "uuid" -> "123e4567-e89b-12d3-a456-426614174000";
+                case "instant", "offsetDateTime", "zonedDateTime" -> "2026-03-01T14:30:00+01:00";
+                case "dateTime" -> "2026-03-01T14:30:00";
+                case "date" -> "2026-03-01";
+                case "time" -> "14:30:00";
+                case "yearMonth" -> "2026-03";
+                case "duration" -> "PT1H30M";
+                case "zone" -> "Europe/Berlin";
+                case "currency" -> "EUR";
+                case "locale" -> "en-US";
+                case "uri" -> "https://example.com/a%20b";
+                default -> "7";
+            };
+        }
+
         /** Formats a scalar value as text that its parser accepts. */
         static String text(Object value) {
             return value instanceof Locale locale ? locale.toLanguageTag() : value.toString();

@@ -1,0 +1,109 @@
+package dev.logkv.cli.record;
+
+import dev.logkv.engine.tool.StoredCodecs;
+import dev.logkv.engine.tool.StoredCodecs.Type;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The columns of a typed bucket's table: {@code _key} or {@code _key_PART} for each part of the
+ * key, the record's components or else {@code _value}, and {@code _expiry}. The three reserved
+ * names get further underscores if a component has such a name. Immutable.
+ */
+public final class TypedColumns {
+    /** The cell of a component that a stored record lacks. */
+    static final Object ABSENT = new Object();
+
+    private static final Pattern KEY = Pattern.compile("(?i)_+key(_[^,;\t|]+)?");
+
+    private final StoredCodecs codecs;
+    private final List<Type> keyParts;
+    private final List<String> keyNames = new ArrayList<>();
+    private final List<String> valueNames;
+    private final String expiryName;
+
+    public TypedColumns(StoredCodecs codecs) {
+        this.codecs = codecs;
+        boolean isRecord = codecs.values().isRecord();
+        List<String> names = codecs.values().components().stream().map(Type::name).toList();
+        String prefix = "_";
+        while (isRecord && isTaken(prefix, names)) {
+            prefix += "_";
+        }
+        boolean isComposite = codecs.keys().isCompositeKey();
+        keyParts = isComposite ? codecs.keys().components() : List.of(codecs.keys());
+        for (Type part : keyParts) {
+            String name = part.name().isEmpty() ? "" + (keyNames.size() + 1) : part.name();
+            keyNames.add(prefix + (isComposite ? "key_" + name : "key"));
+        }
+        valueNames = isRecord ? names : List.of("_value");
+        expiryName = prefix + "expiry";
+    }
+
+    private static boolean isTaken(String prefix, List<String> names) {
+        return names.stream().anyMatch(name -> name.matches("(?i)" + prefix + "(key.*|expiry)"));
+    }
+
+    /** Returns whether a header has a key column of a typed bucket's table. */
+    static boolean hasKey(List<String> header) {
+        return header.stream().anyMatch(KEY.asMatchPredicate());
+    }
+
+    List<Type> keyParts() {
+        return keyParts;
+    }
+
+    List<String> keyNames() {
+        return keyNames;
+    }
+
+    List<String> valueNames() {
+        return valueNames;
+    }
+
+    String expiryName() {
+        return expiryName;
+    }
+
+    /** Returns the names of all columns. The last is that of the expiry time. */
+    public List<String> names() {
+        var names = new ArrayList<>(keyNames);
+        names.addAll(valueNames);
+        names.add(expiryName);
+        return names;
+    }
+
+    /** Returns the number of key columns, which come first. */
+    public int keyCount() {
+        return keyNames.size();
+    }
+
+    /**
+     * Decodes an entry to one cell for each of {@link #names}: a tree, null or {@link #ABSENT}. A
+     * null part of the key is absent.
+     *
+     * @throws IllegalArgumentException if the codecs cannot decode the entry
+     */
+    public List<@Nullable Object> cells(byte[] key, byte[] value, @Nullable Instant expiry) {
+        var cells = new ArrayList<@Nullable Object>();
+        switch (codecs.keys().decode(key)) {
+            case Map<?, ?> named -> cells.addAll(named.values());
+            case List<?> parts -> cells.addAll(parts);
+            case Object scalar -> cells.add(scalar);
+        }
+        cells.replaceAll(part -> part == null ? ABSENT : part);
+        Object decoded = codecs.values().decode(value);
+        if (codecs.values().isRecord() && decoded instanceof Map<?, ?> record) {
+            valueNames.forEach(
+                    name -> cells.add(record.containsKey(name) ? record.get(name) : ABSENT));
+        } else {
+            cells.add(decoded);
+        }
+        cells.add(expiry);
+        return cells;
+    }
+}
