@@ -28,6 +28,9 @@ final class SpreadsheetText {
     private static final Pattern PLAIN_NUMBER =
             Pattern.compile("-?(0|[1-9][0-9]{0,10})(\\.[0-9]+)?");
 
+    /** Matches the negative zero, and more decimal places than LibreOffice saves. */
+    private static final Pattern ROUNDED = Pattern.compile("-[0.]+|.*\\.\\d{21,}");
+
     private static final Pattern NEGATIVE_NUMBER_OR_DASH =
             Pattern.compile("-[0-9.,]*+([eE][-+]?[0-9]++)?%?");
 
@@ -48,9 +51,11 @@ final class SpreadsheetText {
                     """,
                     Pattern.COMMENTS | Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
 
-    /** Matches a line break or a string constant in a formula, with the operator before it. */
+    /**
+     * Matches a control character or a string constant in a formula, with the operator before it.
+     */
     private static final Pattern FORMULA_PART =
-            Pattern.compile("\\G(?:&CHAR\\((1[03])\\)|[=&]\"((?:[^\"]|\"\"){0,255}+)\")");
+            Pattern.compile("\\G(?:&CHAR\\((\\d\\d?)\\)|[=&]\"((?:[^\"]|\"\"){0,255}+)\")");
 
     private SpreadsheetText() {}
 
@@ -70,30 +75,31 @@ final class SpreadsheetText {
     static boolean needsProtection(String text, boolean isText) {
         if (PLAIN_NUMBER.matcher(text).matches()) {
             return isText
+                    || ROUNDED.matcher(text).matches()
                     || text.chars().filter(Character::isDigit).dropWhile(c -> c == '0').count()
                             > DIGITS_MAX;
         }
-        return CONVERTED.matcher(text).lookingAt() || (isText && text.indexOf('\r') >= 0);
+        return CONVERTED.matcher(text).lookingAt()
+                || text.chars().anyMatch(c -> c < ' ' && c != '\n');
     }
 
     /** Returns the text from which {@link #protect} made a field, or else the field itself. */
     static String unprotect(String field) {
-        String text = field;
         if (field.startsWith("'")) {
-            text = field.substring(1);
-        } else if (field.startsWith("=\"")) {
-            text =
-                    FORMULA_PART
-                            .matcher(field)
-                            .replaceAll(
-                                    part ->
-                                            part.group(1) != null
-                                                    ? Character.toString(
-                                                            Integer.parseInt(part.group(1)))
-                                                    : Matcher.quoteReplacement(
-                                                            part.group(2).replace("\"\"", "\"")));
+            return protect(field.substring(1)).equals(field) ? field.substring(1) : field;
         }
-        return !text.equals(field) && protect(text).equals(field) ? text : field;
+        if (!field.startsWith("=") || !FORMULA_PART.matcher(field).replaceAll("").isEmpty()) {
+            return field;
+        }
+        return FORMULA_PART
+                .matcher(field)
+                .replaceAll(
+                        part ->
+                                Matcher.quoteReplacement(
+                                        part.group(1) == null
+                                                ? part.group(2).replace("\"\"", "\"")
+                                                : Character.toString(
+                                                        Integer.parseInt(part.group(1)))));
     }
 
     /**
@@ -106,7 +112,8 @@ final class SpreadsheetText {
         for (int i = 0; i < text.length() && formula.length() < FORMULA_CHARS_MAX; ) {
             int c = text.codePointAt(i);
             i += Character.charCount(c);
-            if (c == '\n' || c == '\r') { // LibreOffice evaluates no field with a line break
+            // LibreOffice evaluates no field with a line break, and drops other control characters.
+            if (c < ' ') {
                 constantStart = formula.append("\"&CHAR(").append(c).append(")&\"").length();
                 continue;
             }

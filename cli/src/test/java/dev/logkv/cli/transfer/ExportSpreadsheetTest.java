@@ -21,11 +21,13 @@ import org.junit.jupiter.api.io.TempDir;
 class ExportSpreadsheetTest {
 
     private static final List<String> FORMULAS =
-            List.of("=1+1", "+49301234", "-1+2", "-A1", "@SUM(A1)", "\t=1");
+            List.of("=1+1", "+49301234", "-1+2", "-A1", "@SUM(A1)");
     private static final List<String> CONVERTED =
             List.of(
                     "007",
                     "-007",
+                    "-0.0",
+                    "0.000000000000226515881",
                     "123456789012",
                     "0.1234567890123456",
                     "1e5",
@@ -63,6 +65,7 @@ class ExportSpreadsheetTest {
     void quotesLineBreaksAndLongText_stayInsideConstants() {
         assertThat(field("=\"&A1&\"")).isEqualTo(quoted("=\"=\"\"&A1&\"\"\""));
         assertThat(field("\r=1\n2")).isEqualTo(quoted("=\"\"&CHAR(13)&\"=1\"&CHAR(10)&\"2\""));
+        assertThat(field("a\tb")).isEqualTo(quoted("=\"a\"&CHAR(9)&\"b\""));
         String first = "-" + "x".repeat(253);
         assertThat(field(first + "😀")).isEqualTo(quoted("=\"" + first + "\"&\"😀\""));
     }
@@ -98,6 +101,7 @@ class ExportSpreadsheetTest {
         put("k", UNCHANGED);
         assertThat(Cli.run("export", store()).err()).isEmpty();
         put("", FORMULAS);
+        put("", List.of("\t=1"));
 
         Cli.Result result = Cli.run("export", store());
 
