@@ -50,17 +50,26 @@ public interface Query<Q, K, V> {
     /** Selects the records with exactly this key. */
     Query<Q, K, V> equalTo(Q key);
 
-    /** Selects the records with this key or a greater one. */
+    /**
+     * Selects the records with this key or a greater one. A composite key also matches if its first
+     * component is greater; add {@link #prefix} to prevent that, as for {@link #fromPrefix}.
+     */
     Query<Q, K, V> from(Q key);
 
-    /** Selects the records with a key less than this one. */
+    /**
+     * Selects the records with a key less than this one. A composite key also matches if its first
+     * component is less; add {@link #prefix} to prevent that, as for {@link #toPrefix}.
+     */
     Query<Q, K, V> to(Q key);
 
-    /** Selects the records with this key or a lesser one. */
+    /**
+     * Selects the records with this key or a lesser one. Like {@link #to}, it has no lower bound.
+     */
     Query<Q, K, V> through(Q key);
 
     /**
-     * Selects the records whose composite key starts with these components.
+     * Selects the records whose composite key starts with these components. This bounds both ends
+     * of the range, and a further bound can narrow it.
      *
      * @throws IllegalArgumentException if the key codec is not a {@link TupleCodec}, or as for
      *     {@link TupleCodec#prefix}
@@ -84,12 +93,19 @@ public interface Query<Q, K, V> {
      * keys of symbol, time and id, {@code fromPrefix("xrp", start).toPrefix("xrp", end)} selects a
      * period of one symbol.
      *
+     * <p>This is only a lower bound: alone, it also selects every symbol after "xrp". For one
+     * symbol from a time on, write {@code prefix("xrp").fromPrefix("xrp", start)}.
+     *
      * @throws IllegalArgumentException as for {@link #prefix}
      */
     Query<Q, K, V> fromPrefix(@Nullable Object... components);
 
     /**
      * Selects the records whose composite key starts with components less than these.
+     *
+     * <p>This is only an upper bound. For keys of symbol, time and id, {@code toPrefix("xrp",
+     * cutoff)} alone also selects <b>every record of every symbol before "xrp"</b>. For the old
+     * records of one symbol, write {@code prefix("xrp").toPrefix("xrp", cutoff)}.
      *
      * @throws IllegalArgumentException as for {@link #prefix}
      */
@@ -158,9 +174,16 @@ public interface Query<Q, K, V> {
 
     /**
      * Atomically deletes the records. This takes constant time for all records of a bucket, and for
-     * any range without a limit in a bucket without indexes. Otherwise it is one transaction that
-     * holds each deletion in memory, and conflicts with writes to its range; see {@link
-     * #deleteInSteps}.
+     * any range without a limit or a filter in a bucket without indexes. Otherwise it is one
+     * transaction that holds each deletion in memory, and conflicts with writes to its range; see
+     * {@link #deleteInSteps}.
+     *
+     * <p>A range with one bound extends to the bucket's first or last key. To delete the old
+     * records of one symbol and keep those of other symbols, add {@link #prefix}:
+     *
+     * <pre>{@code
+     * trades.query().prefix(symbol).toPrefix(symbol, cutoff).delete();
+     * }</pre>
      */
     void delete();
 

@@ -112,6 +112,37 @@ class TypedQueryTest {
     }
 
     @Test
+    void delete_withAPrefixAndItsUpperBound_keepsOtherSymbols() {
+        record Key(String symbol, Instant time, long id) {}
+        Instant cutoff = NOON.toInstant();
+        Instant old = cutoff.minusMillis(1);
+        var codec = KeyCodec.ofRecord(LOOKUP, Key.class);
+        var doomed = new Key("tea", old, 2);
+        List<Key> kept =
+                List.of(
+                        new Key("oat", old, 1),
+                        new Key("oat", cutoff, 2),
+                        new Key("te", old, 1),
+                        new Key("tea", cutoff, Long.MIN_VALUE),
+                        new Key("teak", old, 1));
+        List<Key> all = Stream.concat(kept.stream(), Stream.of(doomed)).toList();
+        // Without an index, the deletion is a range tombstone.
+        var plain = db.bucket("plain", codec, codec);
+        all.forEach(key -> plain.put(key, key));
+        var indexed = queries(codec, all).getFirst();
+        var byIndex = queries(codec, all).getLast();
+
+        for (var query : List.of(plain.query(), indexed, byIndex)) {
+            assertThat(query.toPrefix("tea", cutoff).keys().map(Key::symbol))
+                    .containsExactly("oat", "oat", "te", "tea");
+
+            query.prefix("tea").toPrefix("tea", cutoff).delete();
+
+            assertThat(query.keys()).isEqualTo(kept);
+        }
+    }
+
+    @Test
     void period_ofAReversedPart_isRefusedIfItsEndsAreSwapped() {
         record Newest(String room, Instant at) {}
         Instant start = NOON.toInstant();
