@@ -157,12 +157,16 @@ public final class SavedData {
         try {
             keys.add(key);
         } catch (CommandException | RdbException e) {
+            String cause =
+                    e instanceof RdbException rdb && rdb.isUnsupported()
+                            ? "; " + RdbException.NEWER_FEATURE
+                            : ". If that is unexpected, check the file for corruption with redis-check-rdb";
             throw CommandFailure.badInput(
                     "cannot load "
                             + Subject.key(key.database(), key.name())
                             + ": "
                             + e.getMessage()
-                            + ". If that is unexpected, check the file for corruption with redis-check-rdb");
+                            + cause);
         }
     }
 }

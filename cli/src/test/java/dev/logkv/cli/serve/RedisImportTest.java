@@ -122,11 +122,16 @@ class RedisImportTest {
         Path file = volume.resolve("dump.rdb");
         String intact = Files.readString(SNAPSHOT, StandardCharsets.ISO_8859_1);
         Files.writeString(file, intact.replace("teal", "seal"), StandardCharsets.ISO_8859_1);
-        assertThatThrownBy(this::start).hasMessageContaining("its checksum is wrong");
+        assertThatThrownBy(this::start).hasMessageContainingAll("its checksum is wrong", "corrupt");
         Files.copy(SNAPSHOT.resolveSibling("redis-8.8.rdb"), file, REPLACE_EXISTING);
-        assertThatThrownBy(this::start).hasMessageContainingAll("cannot load key", "not supported");
+        assertThatThrownBy(this::start)
+                .hasMessageContainingAll("cannot load key", "not supported", "newer Redis")
+                .hasMessageNotContaining("corrupt");
         Files.copy(SNAPSHOT.resolveSibling("redis-7.0.rdb"), file, REPLACE_EXISTING);
-        assertThatThrownBy(this::start).as("without scripts").hasMessageContaining("functions");
+        assertThatThrownBy(this::start)
+                .as("without scripts")
+                .hasMessageContaining("functions")
+                .hasMessageNotContaining("corrupt");
 
         assertThat(volume).isDirectoryNotContaining("glob:**/store*");
     }

@@ -54,7 +54,7 @@ public final class KeyLoader {
      *
      * @throws CommandException with the reason, if a server cannot store the key without losing
      *     information
-     * @throws RdbException if the value is malformed
+     * @throws RdbException if the value is malformed or unsupported
      */
     public void add(RdbFile.Key key) {
         if (key.database() >= Keyspace.DATABASES) {
@@ -96,11 +96,11 @@ public final class KeyLoader {
             case RdbElements elements when elements.isVoid() -> {}
             case RdbElements elements -> ValuePayloads.restore(item, elements);
             case RdbStream stream when stream.hasProducers() ->
-                    throw new CommandException(
+                    throw RdbException.unsupported(
                             "the ids by which XADD IDMP detects duplicates are not supported");
             case RdbStream stream -> StreamPayloads.restore(item, stream, streamLimits);
             case RdbValue.Foreign(String type) ->
-                    throw new CommandException("the type " + type + " is not supported");
+                    throw RdbException.unsupported("the type " + type + " is not supported");
         }
     }
 

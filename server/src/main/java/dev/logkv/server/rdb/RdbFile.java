@@ -73,9 +73,14 @@ public final class RdbFile {
         try {
             return read();
         } catch (RdbException e) {
+            // A corrupt byte can look like an unknown record type, so the checksum decides.
+            String cause =
+                    e.isUnsupported() && !endsWithWrongChecksum()
+                            ? RdbException.NEWER_FEATURE
+                            : "the file is corrupt or truncated";
             throw new RdbException(
-                    "%s (at byte %s; RDB version %s)"
-                            .formatted(e.getMessage(), position(), version));
+                    "%s (at byte %s; RDB version %s); %s"
+                            .formatted(e.getMessage(), position(), version, cause));
         }
     }
 
@@ -96,8 +101,19 @@ public final class RdbFile {
     public boolean readChecksum() {
         MemorySegment covered = content.asSlice(0, position());
         long checksum = version < FIRST_VERSION_WITH_CHECKSUM ? 0 : input.signed(Long.BYTES);
-        require(checksum == 0 || checksum == Crc64.of(covered, guard), "its checksum is wrong");
+        require(
+                checksum == 0 || checksum == Crc64.of(covered, guard),
+                "its checksum is wrong, so it is corrupt");
         return checksum != 0;
+    }
+
+    /** Checks the file's last bytes, for when its records cannot be read to their end. */
+    private boolean endsWithWrongChecksum() {
+        long end = content.byteSize() - Long.BYTES;
+        long checksum = new RdbInput(content.asSlice(end), guard).signed(Long.BYTES);
+        return version >= FIRST_VERSION_WITH_CHECKSUM
+                && checksum != 0
+                && checksum != Crc64.of(content.asSlice(0, end), guard);
     }
 
     private @Nullable Part read() {
@@ -131,7 +147,7 @@ public final class RdbFile {
                     new ModuleState(
                             ValueReader.moduleType(input), ValueReader.skipModuleFields(input));
             case Codes.METADATA_OR_IMPORT ->
-                    throw new RdbException(
+                    throw RdbException.unsupported(
                             version >= Codes.VALKEY_9_0
                                     ? "it was saved while slots were being imported"
                                     : "a module's metadata of keys is not supported");

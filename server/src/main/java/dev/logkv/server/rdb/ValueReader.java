@@ -22,7 +22,7 @@ final class ValueReader {
     }
 
     static RdbException unknown(int code) {
-        return new RdbException("the record type " + code + " is not supported");
+        return RdbException.unsupported("the record type " + code + " is not supported");
     }
 
     /** Validates and reads the next value. Its type code must have passed {@link #checkType}. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.server.resp.Text;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +50,29 @@ class RdbFileTest {
                 .hasMessageContaining(message);
     }
 
+    @ParameterizedTest
+    @CsvSource({"REDIS0099, 99", "REDIS0012, 240", "REDIS0013, 243", "VALKEY081, 23"})
+    void read_unknownRecord_isCorruptionOnlyWithAWrongChecksum(String header, int code) {
+        byte[] records = Text.bytes(header + (char) code + "\1k\1v\377");
+        long checksum = Crc64.update(0, records);
+
+        for (long intactOrNone : new long[] {checksum, 0}) {
+            assertThatThrownBy(file(records, intactOrNone)::next)
+                    .hasMessageContaining("newer Redis")
+                    .hasMessageNotContaining("corrupt");
+        }
+        assertThatThrownBy(file(records, checksum + 1)::next)
+                .hasMessageContaining("corrupt")
+                .hasMessageNotContaining("newer");
+    }
+
+    @Test
+    void read_malformedRecordWithoutAChecksum_isCorruption() {
+        assertThatThrownBy(file(Text.bytes("REDIS0012\0\77k\377"), 0)::next)
+                .hasMessageContaining("corrupt")
+                .hasMessageNotContaining("newer");
+    }
+
     @Test
     void read_truncatedFile_isRefused() {
         MemorySegment whole = MemorySegment.ofArray(RdbFuzz.golden("redis-8.8"));
@@ -57,5 +82,12 @@ class RdbFileTest {
             MemorySegment part = whole.asSlice(0, size);
             assertThatThrownBy(() -> RdbFuzz.read(part, _ -> {})).isInstanceOf(RdbException.class);
         }
+    }
+
+    private static RdbFile file(byte[] records, long checksum) {
+        var content =
+                ByteBuffer.allocate(records.length + Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        return new RdbFile(
+                MemorySegment.ofArray(content.put(records).putLong(checksum).array()), _ -> {});
     }
 }

@@ -108,11 +108,15 @@ public final class DumpCommands {
                 case RdbElements elements -> ValuePayloads.restore(item, elements);
                 case RdbStream stream -> StreamPayloads.restore(item, stream, limits);
                 case RdbValue.Foreign(String type) ->
-                        throw new CommandException(
-                                "ERR Bad data format: the type " + type + " is not supported");
+                        throw RdbException.unsupported("the type " + type + " is not supported");
             }
-        } catch (RdbException _) {
-            throw new CommandException("ERR Bad data format");
+        } catch (RdbException e) {
+            // Clients recognize Redis's text, so an explanation can only follow it.
+            String reason =
+                    e.isUnsupported()
+                            ? ": " + e.getMessage() + "; " + RdbException.NEWER_FEATURE
+                            : "";
+            throw new CommandException("ERR Bad data format" + reason);
         }
     }
 

@@ -6,6 +6,7 @@ import dev.logkv.server.rdb.PayloadWriter;
 import dev.logkv.server.rdb.RdbElements;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.testing.TestServer;
+import java.util.HexFormat;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -98,6 +99,23 @@ class DumpCommandsTest {
 
         assertThat(restore(0, payload, "REPLACE")).isEqualTo("-ERR Bad data format");
         server.expect("GET k", "old");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // Type 99 in RDB version 99, and an empty value of a module. Both end with their checksums.
+        "63006300fac16251902a63c7, the record type 99",
+        "0700000c00ccfe184247ed2218, the type AAAAAAAAA"
+    })
+    void restore_ofAnUnsupportedType_namesItUnlessThePayloadIsCorrupt(String hex, String type) {
+        byte[] payload = HexFormat.of().parseHex(hex);
+
+        assertThat(restore(0, Text.of(payload)))
+                .startsWith("-ERR Bad data format: " + type + " is not supported")
+                .contains("newer Redis");
+        payload[1]++;
+        assertThat(restore(0, Text.of(payload)))
+                .isEqualTo("-ERR DUMP payload version or checksum are wrong");
     }
 
     private void assertSurvives(String read) {
