@@ -14,14 +14,18 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The page of a record: the setup, a section for each part, the engines' settings, and the
- * durations.
+ * The page of a record: the setup, a section for each part, and the engines' versions.
  *
  * @param setup what all parts have in common
+ * @param parts the parts of the record, in order
  * @param outcomes the parts that have run
  * @param missing names the requirements of a part that are not met; empty if there is none
  */
-record RecordReport(Setup setup, Map<Part, Outcome> outcomes, Function<Part, String> missing) {
+record RecordReport(
+        Setup setup,
+        List<Part> parts,
+        Map<Part, Outcome> outcomes,
+        Function<Part, String> missing) {
 
     private static final String METHOD =
             "Each embedded store runs each family of workloads in a new JVM, and the stores alternate."
@@ -43,7 +47,7 @@ record RecordReport(Setup setup, Map<Part, Outcome> outcomes, Function<Part, Str
                             + " uncommitted changes.**");
         }
         List<String> absent =
-                Parts.ALL.stream()
+                parts.stream()
                         .filter(part -> !status(part).isEmpty())
                         .map(part -> part.name() + " (" + status(part) + ")")
                         .toList();
@@ -53,10 +57,8 @@ record RecordReport(Setup setup, Map<Part, Outcome> outcomes, Function<Part, Str
         page.properties("setup", properties());
         page.paragraph(METHOD);
         page.paragraph(Summary.LEGEND);
-        Parts.ALL.forEach(part -> section(page, part));
-        EngineTables.addTo(page, Engines.all().stream().filter(this::hasResults).toList());
-        page.section("Durations");
-        page.table(durations());
+        parts.forEach(part -> section(page, part));
+        EngineTables.addVersionsTo(page, Engines.all().stream().filter(this::hasResults).toList());
         return page.toString().strip() + "\n";
     }
 
@@ -64,7 +66,7 @@ record RecordReport(Setup setup, Map<Part, Outcome> outcomes, Function<Part, Str
     List<List<String>> durations() {
         var rows = new ArrayList<List<String>>();
         rows.add(List.of("part", "started", "estimate", "duration", ""));
-        for (Part part : Parts.ALL) {
+        for (Part part : parts) {
             Outcome outcome = outcomes.get(part);
             rows.add(
                     List.of(
@@ -78,7 +80,7 @@ record RecordReport(Setup setup, Map<Part, Outcome> outcomes, Function<Part, Str
                 List.of(
                         "total",
                         "",
-                        minutes(Parts.ALL.stream().mapToInt(Part::seconds).sum()),
+                        minutes(parts.stream().mapToInt(Part::seconds).sum()),
                         minutes(outcomes.values().stream().mapToLong(Outcome::seconds).sum()),
                         ""));
         return rows;
@@ -92,7 +94,7 @@ record RecordReport(Setup setup, Map<Part, Outcome> outcomes, Function<Part, Str
         var properties = new LinkedHashMap<String, String>();
         properties.put("build", "`" + setup.commit() + "`");
         properties.putAll(setup.machine());
-        Parts.ALL.stream()
+        parts.stream()
                 .filter(outcomes::containsKey)
                 .map(outcomes::get)
                 .forEach(outcome -> properties.putAll(outcome.programs()));
@@ -112,7 +114,7 @@ record RecordReport(Setup setup, Map<Part, Outcome> outcomes, Function<Part, Str
                             + outcome.arguments().stream()
                                     .map(word -> word.contains(" ") ? "'" + word + "'" : word)
                                     .collect(Collectors.joining(" ")));
-            page.paragraph(outcome.summary().strip());
+            page.paragraph(Excerpt.of(part, outcome));
         }
     }
 

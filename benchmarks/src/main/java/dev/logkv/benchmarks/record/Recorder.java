@@ -142,6 +142,6 @@ record Recorder(
         for (Part part : Parts.ALL) {
             directory.outcome(part).ifPresent(outcome -> outcomes.put(part, outcome));
         }
-        return new RecordReport(setup, outcomes, this::missing);
+        return new RecordReport(setup, Parts.ALL, outcomes, this::missing);
     }
 }

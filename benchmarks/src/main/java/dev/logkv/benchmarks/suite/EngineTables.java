@@ -12,12 +12,11 @@ public final class EngineTables {
 
     private EngineTables() {}
 
-    /** Adds the section. A setting that several engines share is listed once. */
-    public static void addTo(Markdown page, List<EngineKind> engines) {
+    /** Adds the section with only the versions and sizes of the engines' jars. */
+    public static void addVersionsTo(Markdown page, List<EngineKind> engines) {
         var jars = new Jars(System.getProperty("java.class.path"));
         var rows = new ArrayList<List<String>>();
-        rows.add(List.of("engine", "name", "jar", "KiB", "KiB with dependencies", "JVM flags"));
-        var users = new LinkedHashMap<Setting, List<String>>();
+        rows.add(List.of("engine", "name", "jar", "KiB", "KiB with dependencies"));
         for (EngineKind kind : engines) {
             rows.add(
                     List.of(
@@ -25,11 +24,21 @@ public final class EngineTables {
                             kind.name(),
                             jars.own(kind),
                             String.format(Locale.ROOT, "%,d", jars.ownBytes(kind) >> 10),
-                            String.format(Locale.ROOT, "%,d", jars.allBytes(kind) >> 10),
-                            kind.jvmFlags().isEmpty()
-                                    ? "none"
-                                    : "`" + String.join(" ", kind.jvmFlags()) + "`"));
-            for (Setting setting : kind.settings()) {
+                            String.format(Locale.ROOT, "%,d", jars.allBytes(kind) >> 10)));
+        }
+        page.section("Engines");
+        page.table(rows);
+    }
+
+    /** Adds the complete section. A setting that several engines share is listed once. */
+    public static void addTo(Markdown page, List<EngineKind> engines) {
+        var users = new LinkedHashMap<Setting, List<String>>();
+        for (EngineKind kind : engines) {
+            var own = new ArrayList<>(kind.settings());
+            if (!kind.jvmFlags().isEmpty()) {
+                own.add(new Setting("`" + String.join(" ", kind.jvmFlags()) + "`", "JVM flags"));
+            }
+            for (Setting setting : own) {
                 users.computeIfAbsent(setting, _ -> new ArrayList<>()).add(kind.name());
             }
         }
@@ -42,8 +51,7 @@ public final class EngineTables {
                                         String.join(", ", names),
                                         setting.name(),
                                         setting.reason())));
-        page.section("Engines");
-        page.table(rows);
+        addVersionsTo(page, engines);
         page.table(settings);
     }
 }

@@ -64,9 +64,9 @@ class RecorderTest {
                         "    benchmarks/run.sh headline --engines",
                         "tables of headline",
                         "tables of cluster-failover",
-                        "| LogKV LZ4 | logkv-lz4 |",
-                        "## Durations")
-                .doesNotContain("Incomplete");
+                        "| LogKV LZ4 | logkv-lz4 |")
+                .doesNotContain("Incomplete", "excerpt");
+        assertThat(console.toString()).contains("| part | started | estimate | duration |");
         assertThat(path.resolve("results/shapes.json")).content().contains("\"logkv-lz4\":{}");
         assertThat(path.resolve("chart.svg")).hasContent("<svg/>");
         assertThat(path.resolve(HeadlineChart.FILE)).exists();

@@ -1,0 +1,54 @@
+package dev.logkv.benchmarks.record;
+
+import java.util.Map;
+
+/** Selects what the record's page shows of a part's tables. The stored outcome has all of them. */
+final class Excerpt {
+
+    private static final String REST_OF_TABLE = "(\\|.*\n)+\n?";
+    private static final String LATENCIES = "^\\| latency, us: .*\n" + REST_OF_TABLE;
+
+    /** Sizes that another row has as a ratio or as a total. */
+    private static final String SIZES =
+            "^.*: (disk MB|files MB|resident MB / million keys) \\|.*\n";
+
+    /** For each part, a pattern of the text that the page omits. */
+    private static final Map<String, String> OMITTED =
+            Map.of(
+                    "classic",
+                    SIZES,
+                    "java",
+                    LATENCIES,
+                    "compressible",
+                    LATENCIES + "|" + SIZES,
+                    "values",
+                    LATENCIES + "|" + SIZES,
+                    // The range of a single round.
+                    "indexes",
+                    " \\(([\\d,]+) to \\1\\)",
+                    // The shapes that no other engine runs, and those without a loss, in bold,
+                    // that vary another shape.
+                    "shapes",
+                    "^.*( - \\|){8}\n|^\\| (timers|stack|drop-prefix-scan|drain-backlog-reverse|queue-snapshot-tail) [^*\n]*\n",
+                    // The geometric means cover the other commands.
+                    "server-rates",
+                    "^\\| \\d+ \\| (?!GET |SET )[A-Z_]+ \\|.*\n",
+                    "cluster-rates",
+                    "^CPU time of the client:\n\n" + REST_OF_TABLE);
+
+    private Excerpt() {}
+
+    /** Returns the tables for the page. Those of a failed part are complete. */
+    static String of(Part part, Outcome outcome) {
+        String all = outcome.summary();
+        String omitted = OMITTED.get(part.name());
+        String shown =
+                omitted == null || !outcome.succeeded()
+                        ? all
+                        : all.replaceAll("(?m)" + omitted, "");
+        return shown.equals(all)
+                ? all.strip()
+                : "%s\n\nThese tables are an excerpt of [the results](results/%s.json)."
+                        .formatted(shown.strip(), part.name());
+    }
+}
