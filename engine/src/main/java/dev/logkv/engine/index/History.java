@@ -27,7 +27,7 @@ public record History(List<CodecRow> schemas, int migration, @Nullable Run run) 
      * The progress of one rewrite of a bucket's records by one or more migrations.
      *
      * @param number the bucket's migration number once the run is complete, negated if the run
-     *     chains several functions. The negative number keeps LogKV release 0cce96be, which would
+     *     chains several functions. The negative number keeps LogKV release 0.4.0, which would
      *     apply only the first function, from resuming the run
      * @param function the number of the first migration whose function the run applies
      * @param target the schemas that the run writes
@@ -56,7 +56,7 @@ public record History(List<CodecRow> schemas, int migration, @Nullable Run run) 
 
     /**
      * The placeholder that replaces the value schema in the bucket's codec row once a migration has
-     * begun. It matches no codec, so LogKV release 045537da, which knows no migrations, refuses to
+     * begun. It matches no codec, so LogKV release 0.3.1, which knows no migrations, refuses to
      * open the bucket.
      */
     private static final String MIGRATED = "migrated";
@@ -72,7 +72,7 @@ public record History(List<CodecRow> schemas, int migration, @Nullable Run run) 
         CodecRow row = Rows.CODECS.decode(codecs);
         byte[] stored = rows.getLast();
         History history = stored == null ? null : CODEC.decode(stored);
-        // Ignore a history that disagrees with the codec row. LogKV release 045537da does not
+        // Ignore a history that disagrees with the codec row. LogKV release 0.3.1 does not
         // update the history when it changes or drops the bucket.
         return history != null && history.summary().equals(row) ? history : of(row.bare(), 0);
     }

@@ -99,7 +99,7 @@ final class Migrator<K, V> {
         } finally {
             bucket.reload();
         }
-        // If LogKV release 0cce96be began this rewrite, it may have skipped a migration. Warn about
+        // If LogKV release 0.4.0 began this rewrite, it may have skipped a migration. Warn about
         // that instead of refusing to finish the rewrite, because no release can read a half-
         // converted bucket.
         Entry first = bucket.writable().first();
@@ -147,7 +147,7 @@ final class Migrator<K, V> {
                 bucket.host().migrating(bucket.records(), () -> steps.step(work));
             } else {
                 // Unlike the trial, the rewrite lets the function read the bucket, so that a run
-                // begun by LogKV release 0cce96be can finish.
+                // begun by LogKV release 0.4.0 can finish.
                 steps.step(work);
             }
         }

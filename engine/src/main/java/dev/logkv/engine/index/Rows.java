@@ -120,8 +120,8 @@ public final class Rows {
     private Rows() {}
 
     /**
-     * Returns the key of a bucket's history row. Its index name is empty, so LogKV release
-     * 045537da, which knows no histories, ignores the row.
+     * Returns the key of a bucket's history row. Its index name is empty, so LogKV release 0.3.1,
+     * which knows no histories, ignores the row.
      */
     static byte[] historyKey(String bucket) {
         return key(bucket + "\0history", "");

@@ -37,8 +37,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Keys of every kind are found in each layout of docs/format/jcache.md. {@link #main} wrote layout
- * 1 with the classes of release 00719bb2, and layout 2 with the first build that had it: never
- * change what it writes.
+ * 1 with the classes of release 0.1.1, and layout 2 with the first build that had it: never change
+ * what it writes.
  */
 class LayoutTest {
 

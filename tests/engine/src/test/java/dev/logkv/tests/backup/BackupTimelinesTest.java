@@ -170,7 +170,7 @@ class BackupTimelinesTest {
             write(home, 2);
             home.create();
         }
-        if (hasFilePerBackup) { // as releases up to 65c3ded7 wrote them
+        if (hasFilePerBackup) { // as releases up to 0.3.0 wrote them
             SortedMap<String, byte[]> files = DamagedStore.filesOf(fs, BACKUPS);
             files.keySet().removeIf(name -> name.startsWith("head-"));
             for (int backup = 1; backup <= 4; backup++) {

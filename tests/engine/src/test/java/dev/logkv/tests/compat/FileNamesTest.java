@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests opening stores whose file names use a locale's non-ASCII digits, as release e04c49c wrote
+ * Tests opening stores whose file names use a locale's non-ASCII digits, as release 0.1.0 wrote
  * them. {@link DigitStores} generated the stores.
  */
 @Tag("text")

@@ -336,7 +336,7 @@ class MigrationChainTest {
     }
 
     /**
-     * Release 0cce96be wrote the archive. Each bucket has 600 records, whose prices in euros equal
+     * Release 0.4.0 wrote the archive. Each bucket has 600 records, whose prices in euros equal
      * their keys, and the index of prices. Its migration was paused after 512 records. The bucket
      * "skipping" had two pending migrations.
      */
