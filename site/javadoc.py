@@ -34,7 +34,7 @@ def on_files(files: Files, config: MkDocsConfig) -> None:
 
 def on_page_markdown(markdown: str, **_: object) -> str:
     """Points links to the Javadoc at its page. In the repository, they lead to the command that builds it."""
-    return re.sub(r"(Javadoc\]\([\w./]*)README\.md#as-a-site", rf"\1../{PAGE}", markdown)
+    return re.sub(r"how to build (the Javadoc\]\([\w./]*)README\.md#as-a-site", rf"\1../{PAGE}", markdown)
 
 
 def on_post_build(config: MkDocsConfig) -> None:
