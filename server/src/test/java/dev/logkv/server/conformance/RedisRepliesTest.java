@@ -25,10 +25,11 @@ class RedisRepliesTest {
     }
 
     @Test
-    void memoryUsage_withSamples_extrapolatesFromTheFirstElements() {
+    void memoryUsage_withSamples_extrapolates() {
         server.run("RPUSH l a b c d e ffffff");
 
-        server.expect("MEMORY USAGE l", ":7");
+        server.expect("MEMORY USAGE l SAMPLES 1", ":17");
+        server.expect("MEMORY USAGE l", ":12");
         server.expect("MEMORY USAGE l SAMPLES 0", ":12");
         server.expect("MEMORY USAGE l SAMPLES 100", ":12");
         server.expect("MEMORY USAGE l SAMPLES -1", "-ERR syntax error");

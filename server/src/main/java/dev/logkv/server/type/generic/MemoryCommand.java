@@ -20,10 +20,17 @@ import java.util.LongSummaryStatistics;
 
 /**
  * {@code MEMORY USAGE}: the bytes of a key's name and content, without the overhead of storing
- * them. For a collection, it extrapolates from the first elements.
+ * them. For a collection, it extrapolates from samples.
  */
 final class MemoryCommand {
-    private static final int DEFAULT_SAMPLES = 5;
+    private static final int DEFAULT_SAMPLES = 16;
+
+    /**
+     * The fewest members of a hash, set or sorted set that are read. A table of up to this many may
+     * be in insertion or score order. A larger one is in hash order, so its first members are a
+     * random sample.
+     */
+    private static final int MEMBERS_MIN = 128;
 
     private MemoryCommand() {}
 
@@ -46,32 +53,40 @@ final class MemoryCommand {
         Item item = call.item(2);
         if (item.exists()) {
             long count = samples == 0 ? item.size() : Math.min(samples, item.size());
-            call.reply()
-                    .integer(item.name().length + Math.round(item.size() * unitBytes(item, count)));
+            call.reply().integer(item.name().length + Math.round(contentBytes(item, count)));
         } else {
             call.reply().nil();
         }
     }
 
-    /**
-     * Estimates the mean size of a collection's elements in bytes. Returns 1 for a string, whose
-     * size is already in bytes.
-     */
-    private static double unitBytes(Item item, long samples) {
+    private static double contentBytes(Item item, long samples) {
         return switch (item.type()) {
-            case NONE, STRING -> 1;
-            case LIST -> meanBytes(new ListValue(item), samples);
-            case HASH -> meanBytes(new HashValue(item), samples, true);
-            case SET -> meanBytes(new SetValue(item), samples, false);
-            case ZSET -> meanBytes(new SortedSetValue(item), samples, false) + Double.BYTES;
-            case STREAM -> new StreamValue(item).meanEntryBytes(samples);
+            case NONE, STRING -> (double) item.size();
+            case LIST -> bytes(new ListValue(item), samples);
+            case HASH -> item.size() * meanBytes(new HashValue(item), samples, true);
+            case SET -> item.size() * meanBytes(new SetValue(item), samples, false);
+            case ZSET ->
+                    item.size()
+                            * (meanBytes(new SortedSetValue(item), samples, false) + Double.BYTES);
+            case STREAM -> new StreamValue(item).estimateBytes(samples);
         };
     }
 
-    private static double meanBytes(ListValue list, long samples) {
-        var lengths = new LongSummaryStatistics();
-        list.forEach(0, samples, ListEnd.LEFT, (_, _, length) -> lengths.accept(length));
-        return lengths.getAverage();
+    /**
+     * Divides a list into sections, each of which its middle element represents. The first sections
+     * double in length from one element on, so that an untypical beginning gets its true weight.
+     */
+    private static double bytes(ListValue list, long samples) {
+        var bytes = new LongSummaryStatistics();
+        long widthMax = Math.ceilDiv(list.size(), samples);
+        for (long from = 0; from < list.size(); ) {
+            long width = Math.min(Math.clamp(from, 1, widthMax), list.size() - from);
+            long first = from + width / 2;
+            long end = widthMax == 1 ? list.size() : first + 1; // read all elements in one pass
+            list.forEach(first, end, ListEnd.LEFT, (_, _, length) -> bytes.accept(width * length));
+            from = Math.max(from + width, end);
+        }
+        return (double) bytes.getSum();
     }
 
     private static double meanBytes(MemberTable table, long samples, boolean withValues) {
@@ -80,7 +95,7 @@ final class MemoryCommand {
                 entry -> {
                     byte[] member = entry.member();
                     lengths.accept(member.length + (withValues ? table.valueLength(member) : 0));
-                    return lengths.getCount() < samples;
+                    return lengths.getCount() < Math.max(samples, MEMBERS_MIN);
                 });
         return lengths.getAverage();
     }

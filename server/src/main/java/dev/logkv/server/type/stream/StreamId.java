@@ -40,6 +40,12 @@ record StreamId(long millis, long sequence) implements Comparable<StreamId> {
         return new StreamId(sequence == 0 ? millis - 1 : millis, sequence - 1);
     }
 
+    /** Returns an id about halfway to a later one. */
+    StreamId halfwayTo(StreamId last) {
+        long middle = last.millis - ((last.millis - millis) >>> 1);
+        return new StreamId(middle, middle == last.millis ? last.sequence >>> 1 : 0);
+    }
+
     boolean isAfter(StreamId other) {
         return compareTo(other) > 0;
     }

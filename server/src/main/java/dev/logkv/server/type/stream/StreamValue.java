@@ -134,18 +134,36 @@ public final class StreamValue {
         return count;
     }
 
-    /** Returns the mean size of the first entries, with their ids. */
-    public double meanEntryBytes(long samples) {
+    /**
+     * Estimates the size of all entries, with their ids. The first entries count only for
+     * themselves. The others are extrapolated from the newest, and those in the middle of the ids.
+     *
+     * @param samples how many entries to read in each of the three places
+     */
+    public double estimateBytes(long samples) {
+        LongSummaryStatistics first = measure(StreamId.MIN, false, samples);
+        long others = length() - first.getCount();
+        if (others == 0) {
+            return (double) first.getSum();
+        }
+        LongSummaryStatistics rest = measure(StreamId.MIN, true, Math.min(samples, others));
+        if (others > samples) {
+            rest.combine(measure(firstId.halfwayTo(lastId), false, samples));
+        }
+        return first.getSum() + others * rest.getAverage();
+    }
+
+    private LongSummaryStatistics measure(StreamId from, boolean isReversed, long count) {
         var lengths = new LongSummaryStatistics();
         forEach(
-                StreamId.MIN,
+                from,
                 StreamId.MAX,
-                false,
+                isReversed,
                 entry -> {
                     lengths.accept(StreamId.BYTES + entry.encoded().length);
-                    return lengths.getCount() < samples;
+                    return lengths.getCount() < count;
                 });
-        return lengths.getAverage();
+        return lengths;
     }
 
     /** Appends an entry with an id after {@link #lastId}. The stream is created if it is absent. */

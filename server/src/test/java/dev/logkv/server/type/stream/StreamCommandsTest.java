@@ -130,7 +130,7 @@ class StreamCommandsTest {
                 XREADGROUP GROUP g c STREAMS s > => [[s, [[250-0, [f, 250]]]]]
                 TYPE s => +stream
                 OBJECT ENCODING s => stream
-                MEMORY USAGE s SAMPLES 1 => :5251
+                MEMORY USAGE s SAMPLES 1 => :5749
                 SCAN 0 TYPE stream => [0, [s]]
                 SORT s => WRONGTYPE
                 ZUNION 1 s => WRONGTYPE
