@@ -13,6 +13,9 @@ public interface DeferredRead {
      */
     void writeTo(ReplyBuffer reply, LongConsumer memory);
 
+    /** Adds the time that writing the reply has taken to the command's statistics. Thread-safe. */
+    void count(long nanos);
+
     /** Returns the heap memory that this read retains. */
     long bytes();
 

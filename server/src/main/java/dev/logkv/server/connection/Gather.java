@@ -206,6 +206,11 @@ public final class Gather {
         }
 
         @Override
+        public void count(long nanos) {
+            reads.forEach(read -> read.count(nanos / reads.size()));
+        }
+
+        @Override
         public boolean blocksWrites() {
             return reads.stream().anyMatch(DeferredRead::blocksWrites);
         }

@@ -155,6 +155,9 @@ public final class LargeReply {
         private long spaceCheckedMillis;
         private long blockingMillis;
 
+        /** The current read's time without its waits, minus the current {@link System#nanoTime}. */
+        private long workNanos;
+
         Producer(Client client, Clients clients, Executor loop, InstantSource clock) {
             this.clock = clock;
             spaceCheckedMillis = clock.millis();
@@ -186,10 +189,7 @@ public final class LargeReply {
                 for (Part part : parts) {
                     write(bytes, from, part.position() - from);
                     from = part.position();
-                    ReplyPieces.write(
-                            reply -> part.read().writeTo(reply, this::use),
-                            part.resp3(),
-                            this::write);
+                    produce(part);
                 }
                 write(bytes, from, bytes.length - from);
             } finally {
@@ -198,6 +198,17 @@ public final class LargeReply {
             // Send the last piece only after closing the snapshots, because sending may block until
             // the client reads.
             send();
+        }
+
+        private void produce(Part part) {
+            DeferredRead read = part.read();
+            workNanos = -System.nanoTime();
+            try {
+                ReplyPieces.write(
+                        reply -> read.writeTo(reply, this::use), part.resp3(), this::write);
+            } finally {
+                read.count(workNanos + System.nanoTime());
+            }
         }
 
         private void write(byte[] source, int from, int count) {
@@ -244,12 +255,15 @@ public final class LargeReply {
         }
 
         private void awaitRoom() {
+            workNanos += System.nanoTime();
             try {
                 do {
                     checkSpace();
                 } while (!room.tryAcquire(CHECK_MILLIS, TimeUnit.MILLISECONDS));
             } catch (InterruptedException _) {
                 throw new CancellationException();
+            } finally {
+                workNanos -= System.nanoTime();
             }
             checkActive();
         }

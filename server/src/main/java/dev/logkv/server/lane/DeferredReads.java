@@ -41,7 +41,7 @@ final class DeferredReads {
     private static final long SMALL_BYTES_MAX = 256;
 
     // The estimated heap sizes of a Read and a View, without arguments and pending writes.
-    private static final long READ_BYTES = 128;
+    private static final long READ_BYTES = 200;
     private static final long VIEW_BYTES = 4 << 10;
 
     /**
@@ -125,6 +125,7 @@ final class DeferredReads {
                         view.keyspace(),
                         isNew,
                         bytes,
+                        execution.tally().defer(call),
                         failures);
         execution.defer(
                 view, new LargeReply.Part(call.reply().replyBytes(), call.reply().isResp3(), read));
@@ -136,6 +137,7 @@ final class DeferredReads {
             Keyspace keyspace,
             boolean ownsView,
             long bytes,
+            LongConsumer counter,
             Failures failures)
             implements DeferredRead {
         @Override
@@ -152,6 +154,11 @@ final class DeferredReads {
             } finally {
                 overlay.rollBack();
             }
+        }
+
+        @Override
+        public void count(long nanos) {
+            counter.accept(nanos);
         }
 
         @Override

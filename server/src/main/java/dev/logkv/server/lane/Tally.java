@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.function.LongConsumer;
 
 /**
  * One attempt's records for the statistics, the slow log and the monitors. They are held back until
@@ -33,6 +34,9 @@ final class Tally {
     // Both lists are created on first use, because most requests need neither.
     private List<Timed> calls = List.of();
     private List<Runnable> others = List.of();
+
+    /** Whether the command that ends next has been {@linkplain #defer deferred}. */
+    private boolean isDeferred;
 
     Tally(Workspace work) {
         this.work = work;
@@ -64,6 +68,17 @@ final class Tally {
         others.add(record);
     }
 
+    /**
+     * Marks the running command as {@linkplain DeferredReads deferred}. Any thread may pass the
+     * time of its remaining work to the result, which counts that time, and makes the command's one
+     * entry in the slow log.
+     */
+    LongConsumer defer(Call call) {
+        isDeferred = true;
+        long firstNanos = System.nanoTime() - work.timer().nanos();
+        return nanos -> Loaders.post(work.loop(), () -> countRest(call, firstNanos, nanos));
+    }
+
     boolean isFull() {
         return others.size() >= OTHERS_MAX;
     }
@@ -93,11 +108,19 @@ final class Tally {
     }
 
     private void holdLogs(Call call, long nanos) {
-        if (work.slowLog().isSlow(call, nanos)) {
+        if (!isDeferred && work.slowLog().isSlow(call, nanos)) {
             hold(work.slowLog().prepare(call, nanos));
         }
+        isDeferred = false;
         if (isShown(call, false)) {
             hold(work.monitors().prepare(call));
+        }
+    }
+
+    private void countRest(Call call, long firstNanos, long nanos) {
+        count(call.command(), 0, nanos);
+        if (work.slowLog().isSlow(call, firstNanos + nanos)) {
+            work.slowLog().prepare(call, firstNanos + nanos).run();
         }
     }
 

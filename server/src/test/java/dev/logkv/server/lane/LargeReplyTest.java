@@ -7,6 +7,8 @@ import dev.logkv.testkit.RespClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -81,6 +83,36 @@ class LargeReplyTest {
         assertThat(replies.get(1)).startsWith("[0" + PADDING).endsWith(", last]");
         assertThat(replies.get(3)).startsWith("[1" + PADDING).endsWith(", last]");
         assertThat(replies.getLast()).isEqualTo(":1");
+    }
+
+    @Test
+    void largeRead_isLoggedOnce_withAllTheTimeThatItsStatisticsHave() {
+        fill("RPUSH l @");
+        server.run("CONFIG SET slowlog-log-slower-than 0");
+        server.run("LRANGE l 0 -1");
+
+        String log = server.run("SLOWLOG GET 1");
+        String micros = log.split(", ")[2].substring(1);
+        assertThat(server.run("SLOWLOG GET 10")).containsOnlyOnce("LRANGE");
+        Matcher counted =
+                Pattern.compile("lrange:calls=1,usec=(\\d+)")
+                        .matcher(server.run("INFO commandstats"));
+        assertThat(counted.find()).isTrue();
+        assertThat(Long.parseLong(counted.group(1))).isGreaterThanOrEqualTo(Long.parseLong(micros));
+    }
+
+    @Test
+    void largeRead_isLoggedWhenItsWorkEnds_evenIfItsClientLeaves() {
+        server.run(SPARSE);
+        server.run("CONFIG SET slowlog-log-slower-than 0");
+        RespClient leaving = server.connect();
+        leaving.send("GET", "long").flush();
+        server.client().runUntil("INFO commandstats", info -> info.contains("cmdstat_get:calls=1"));
+        assertThat(server.run("SLOWLOG GET -1")).doesNotContain("[GET, long]");
+
+        leaving.close();
+
+        server.client().runUntil("SLOWLOG GET -1", log -> log.contains("[GET, long]"));
     }
 
     @Test
