@@ -60,7 +60,7 @@ class CoreTest {
                     InstantSource.system(),
                     UserSource.OPEN);
     private final Core core = new Core(node, new LocalBackend(store, committer), null);
-    private final Latencies latencies = node.statistics().measureLatencies();
+    private final Latencies latencies = node.statistics().measureLatencies(System::nanoTime);
 
     static void declareCommands(Core core) {
         Commands.declare(

@@ -5,8 +5,12 @@ import dev.logkv.server.connection.ClientState.Plain;
 import dev.logkv.server.connection.ClientState.Reason;
 import dev.logkv.server.connection.ClientState.Waiting;
 import dev.logkv.server.connection.Request.Run;
+import dev.logkv.server.measure.Delay;
+import dev.logkv.server.measure.Delays;
 import dev.logkv.server.resp.ReplyBuffer;
 import java.util.BitSet;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -58,8 +62,14 @@ public final class Client implements Transport.Receiver {
     /** The shards that this client has written to. */
     private final BitSet writtenShards = new BitSet(0);
 
-    /** When the request that now waits for the disk was first queued; 0 if no request waits. */
-    private long parkedSinceNanos;
+    /** When the current request was first queued or held back. Its latency counts from then. */
+    private long sinceNanos;
+
+    /** Whether the request has begun a {@link Delay} since this client was last queued. */
+    private boolean isHeld;
+
+    /** The sampled waiting time of the current request; null until a sample finds it waiting. */
+    private @Nullable Map<Delay, Long> waitedNanos;
 
     Client(long id, Transport transport, ClientSession session, Clients clients, Intake intake) {
         this.id = id;
@@ -377,17 +387,47 @@ public final class Client implements Transport.Receiver {
     public long beginQueueing(long nanos) {
         assert state == Plain.IDLE : state;
         state = Plain.QUEUED;
-        long sinceNanos = parkedSinceNanos == 0 ? nanos : parkedSinceNanos;
-        parkedSinceNanos = 0;
+        sinceNanos = isHeld ? sinceNanos : nanos;
+        waitedNanos = isHeld ? waitedNanos : null;
+        isHeld = false;
         return sinceNanos;
     }
 
     /**
-     * Saves the time at which a request was first queued, so that its measured latency includes its
-     * wait for the disk.
+     * Records the wait of the current request, if it has lasted since the previous sample.
+     *
+     * @param elapsedNanos the time since that sample
      */
-    public void keepQueuedTime(long nanos) {
-        parkedSinceNanos = nanos;
+    void sampleWait(Delays delays, long elapsedNanos) {
+        if (fanout != null) {
+            fanout.branches().forEach(part -> part.runner().sampleWait(delays, elapsedNanos));
+        }
+        Delay cause = delay();
+        if (cause == null) {
+            waitedNanos = null;
+            isHeld = false;
+        } else if (waitedNanos == null) {
+            waitedNanos = new EnumMap<>(Delay.class);
+        } else {
+            delays.record(cause, waitedNanos.merge(cause, elapsedNanos, Long::sum));
+        }
+    }
+
+    /**
+     * Returns what holds this client up. The result is null if it waits for nothing, has asked for
+     * its wait, or has yet to read its replies.
+     */
+    private @Nullable Delay delay() {
+        if (owner != null && (isQueued() || isRunning() || output.outbox() != null)) {
+            return owner.delay();
+        } else if (output.unsentBytes() > 0) {
+            return null;
+        } else if (state instanceof Waiting waiting) {
+            return waiting.reason().delay();
+        } else if (!output.largeReplies().isEmpty()) {
+            return Delay.LARGE_REPLY;
+        }
+        return clients.holdsInputBack(this) ? Delay.MEMORY : null;
     }
 
     /** Marks this client as running, and decides which requests belong to its turn. */
@@ -422,6 +462,14 @@ public final class Client implements Transport.Receiver {
             return;
         }
         assert state == Plain.IDLE || isRunning() : state;
+        // Outside a turn, a request that follows a reply has a wait of its own. Otherwise the short
+        // waits of an endless pipeline would add up.
+        boolean isNew = isRunning() ? output.outbox() != null && !isMidTurn() : !isHeld;
+        isHeld = waiting.reason().delay() != null;
+        if (isHeld && isNew) {
+            sinceNanos = clients.nanos();
+            waitedNanos = null;
+        }
         state = waiting;
         countWaiting(waiting.reason(), 1);
     }

@@ -1,5 +1,8 @@
 package dev.logkv.server.connection;
 
+import dev.logkv.server.measure.Delay;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What a {@link Client} is doing. Only an idle client is woken, so it is never in two queues.
  *
@@ -81,6 +84,23 @@ public sealed interface ClientState {
          */
         public boolean keepsTurn() {
             return this == DISK || this == RANK_TREE || this == STALL;
+        }
+
+        /**
+         * Returns how the wait is reported, or null if the client has asked for it. The parts of a
+         * fanout report their own waits.
+         */
+        public @Nullable Delay delay() {
+            return switch (this) {
+                case KEYS, RESULT, FANOUT -> null;
+                case PAUSE -> Delay.PAUSE;
+                case LEADER, CATCH_UP -> Delay.LEADER;
+                case DISK -> Delay.DISK;
+                case RANK_TREE -> Delay.RANK_TREE;
+                case STALL -> Delay.STALL;
+                case LARGE_COMMAND -> Delay.COMMAND;
+                case OUTPUT -> Delay.MEMORY;
+            };
         }
     }
 }

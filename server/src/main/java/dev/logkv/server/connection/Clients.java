@@ -1,6 +1,7 @@
 package dev.logkv.server.connection;
 
 import dev.logkv.server.acl.User;
+import dev.logkv.server.measure.Latencies;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.Counter;
 import dev.logkv.server.measure.Statistics.Gauge;
@@ -69,6 +70,7 @@ public final class Clients {
     private long idleSecondsMax;
     private long inputBytes;
     private long lastId;
+    private long sampledNanos;
     private boolean refusesNew;
 
     public Clients(Limits limits, Statistics statistics, WallClock clock, Executor loop) {
@@ -256,6 +258,16 @@ public final class Clients {
         }
     }
 
+    /** Records how long each request has been held up, if latencies are measured. */
+    public void sampleWaits() {
+        Latencies latencies = statistics.latencies();
+        if (latencies != null) {
+            long elapsedNanos = nanos() - sampledNanos;
+            sampledNanos += elapsedNanos;
+            byId.values().forEach(client -> client.sampleWait(latencies.delays(), elapsedNanos));
+        }
+    }
+
     /** Returns whether {@link #tick} has a timeout to count for any client. */
     public boolean needsTicks() {
         return !inputQueue.isEmpty() || outputQueue.unreadBytes() > 0;
@@ -322,6 +334,10 @@ public final class Clients {
             inputBytes += client.input().count(client.hasEnded() ? 0 : client.retainedBytes());
             inputQueue.update(client);
         }
+    }
+
+    boolean holdsInputBack(Client client) {
+        return inputQueue.holdsBack(client);
     }
 
     boolean mayRead(Client client) {
@@ -459,6 +475,11 @@ public final class Clients {
     /** Returns the last clock reading, in epoch milliseconds. */
     long millis() {
         return clock.lastMillis();
+    }
+
+    /** See {@link Statistics#nanos}. */
+    long nanos() {
+        return statistics.nanos();
     }
 
     public Limits limits() {

@@ -122,6 +122,10 @@ public final class Fanout {
         client.wake();
     }
 
+    Iterable<Branch> branches() {
+        return byShard.values();
+    }
+
     void resumePostponed() {
         byShard.values().forEach(Branch::resumeIfPostponed);
     }

@@ -147,6 +147,11 @@ final class InputQueue {
         return places.containsKey(client);
     }
 
+    /** Returns whether a client's socket is not read, for lack of memory. */
+    boolean holdsBack(Client client) {
+        return hasWaiting && places.containsKey(client) && places.get(client).waits;
+    }
+
     boolean isStalled(Client client) {
         return stalled.containsKey(client);
     }

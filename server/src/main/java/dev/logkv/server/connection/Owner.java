@@ -1,5 +1,6 @@
 package dev.logkv.server.connection;
 
+import dev.logkv.server.measure.Delay;
 import java.util.function.Consumer;
 
 /**
@@ -19,4 +20,7 @@ public interface Owner {
 
     /** Returns whether the lane's replica was a follower when its last batch of commands began. */
     boolean isFollower();
+
+    /** Returns what the lane's queued requests and unsent replies wait for now. */
+    Delay delay();
 }

@@ -181,6 +181,7 @@ public final class HttpPort implements AutoCloseable {
         Metrics current = metrics;
         if (current == null) {
             current = metricsFactory.get();
+            current.register(status.probe());
             metrics = current;
         }
         return current.scrape();

@@ -1,5 +1,7 @@
 package dev.logkv.server.http;
 
+import dev.logkv.server.measure.Delay;
+import dev.logkv.server.measure.Delays;
 import dev.logkv.server.node.SlowLog;
 import dev.logkv.server.node.Ticker;
 import java.util.List;
@@ -19,10 +21,11 @@ final class LoopProbe {
 
     private final SlowLog slowLog;
     private final Ticker ticker;
+    private final Delays delays;
     private volatile SlowCommands slowCommands;
-    private long delayNanosMax;
 
-    LoopProbe(SlowLog slowLog, Ticker ticker) {
+    LoopProbe(SlowLog slowLog, Ticker ticker, Delays delays) {
+        this.delays = delays;
         this.slowLog = slowLog;
         this.ticker = ticker;
         slowCommands = new SlowCommands(List.of(), slowLog.thresholdMicros());
@@ -31,9 +34,9 @@ final class LoopProbe {
     /**
      * Records the delay, and copies the slow log. Call it on the event loop as each tick begins.
      */
-    synchronized void visit() {
-        delayNanosMax = delayNanos();
+    void visit() {
         try {
+            delays.record(Delay.EVENT_LOOP, ticker.overdueNanos());
             slowCommands =
                     new SlowCommands(
                             slowLog.entries().stream().limit(ENTRIES_MAX).toList(),
@@ -43,19 +46,14 @@ final class LoopProbe {
         }
     }
 
-    /** Returns the longest delay since the last call, including one that has not ended. */
-    synchronized long takeDelayNanos() {
-        long delay = delayNanos();
-        delayNanosMax = 0;
-        return delay;
+    /** See {@link Delays#longestSeconds}. The result includes the delay of a tick that is due. */
+    double longestSeconds(Delay cause, int spanSeconds) {
+        delays.record(Delay.EVENT_LOOP, ticker.overdueNanos());
+        return delays.longestSeconds(cause, spanSeconds);
     }
 
     /** Returns the slow log as of the last visit. */
     SlowCommands slowCommands() {
         return slowCommands;
-    }
-
-    private long delayNanos() {
-        return Math.max(delayNanosMax, ticker.overdueNanos());
     }
 }

@@ -1,9 +1,13 @@
 package dev.logkv.server.http;
 
+import static dev.logkv.server.measure.Delays.WINDOW_SECONDS;
+
 import dev.logkv.LogKV;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.control.Backups;
+import dev.logkv.server.measure.Delay;
+import dev.logkv.server.measure.Histogram;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.Statistics.CommandCounter;
 import dev.logkv.server.measure.Statistics.Counter;
@@ -24,14 +28,20 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.HashSet;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** The metrics of the server, its stores and the JVM, for Prometheus. Not thread-safe. */
 final class Metrics implements AutoCloseable {
     private static final String PREFIX = "logkv.server.";
     private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+
+    // The bounds of the latency histogram: 33 microseconds to 69 seconds. Powers of two are exact.
+    private static final long BOUND_NANOS_MIN = 1L << 15;
+    private static final long BOUND_NANOS_MAX = 1L << 36;
 
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -95,6 +105,18 @@ final class Metrics implements AutoCloseable {
         }
     }
 
+    /** Adds the gauges of the longest waits. */
+    void register(LoopProbe probe) {
+        for (Delay cause : Delay.values()) {
+            Gauge.builder(
+                            PREFIX + "delay_seconds",
+                            () -> probe.longestSeconds(cause, WINDOW_SECONDS))
+                    .description("The longest wait of the last minute, even if it has not ended")
+                    .tag("cause", lowerCase(cause))
+                    .register(registry);
+        }
+    }
+
     Page scrape() {
         LogKV store = stores.standalone();
         if (storeMetrics == null && store != null) {
@@ -118,7 +140,8 @@ final class Metrics implements AutoCloseable {
                         s -> s.errors().getOrDefault(code, 0L));
             }
         }
-        return new Page(HttpResponseStatus.OK, CONTENT_TYPE, registry.scrape());
+        return new Page(
+                HttpResponseStatus.OK, CONTENT_TYPE, registry.scrape() + requestLatencies());
     }
 
     @Override
@@ -131,6 +154,21 @@ final class Metrics implements AutoCloseable {
         }
         collections.close();
         registry.close();
+    }
+
+    /** Writes the histogram itself, because Micrometer cannot export one that it does not fill. */
+    private String requestLatencies() {
+        long[] counts = Objects.requireNonNull(statistics.latencies()).requests().counts();
+        var text = new StringBuilder("# HELP @ Latency of requests, with their waits\n");
+        text.append("# TYPE @ histogram\n");
+        for (long nanos = BOUND_NANOS_MIN; nanos <= BOUND_NANOS_MAX; nanos *= 2) {
+            long count = Histogram.countBelow(counts, nanos);
+            text.append("@_bucket{le=\"" + (double) nanos / 1e9 + "\"} " + count + "\n");
+        }
+        long total = LongStream.of(counts).sum();
+        text.append("@_bucket{le=\"+Inf\"} " + total + "\n@_count " + total + "\n");
+        text.append("@_sum " + Histogram.sum(counts) / 1e9 + "\n");
+        return text.toString().replace("@", "logkv_server_request_seconds");
     }
 
     private boolean isUsed(Command command) {

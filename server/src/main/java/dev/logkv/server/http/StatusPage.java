@@ -7,6 +7,7 @@ import dev.logkv.server.control.Backups;
 import dev.logkv.server.control.Deployment;
 import dev.logkv.server.control.server.InfoCommand;
 import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.measure.Delay;
 import dev.logkv.server.measure.Latencies;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.net.CertificateWatch;
@@ -54,11 +55,11 @@ final class StatusPage {
         this.slowLog = slowLog;
         this.health = health;
         this.certificates = certificates;
-        latencies = statistics.measureLatencies();
+        latencies = statistics.measureLatencies(System::nanoTime);
     }
 
     void start(ScheduledExecutorService httpLoop, Ticker ticker) {
-        probe = new LoopProbe(slowLog, ticker);
+        probe = new LoopProbe(slowLog, ticker, latencies.delays());
         ticker.observe(probe()::visit);
         var _ =
                 httpLoop.scheduleWithFixedDelay(
@@ -89,7 +90,8 @@ final class StatusPage {
 
     private void sample() {
         Map<Quantity, Double> values = Reading.of(deployment, statistics).quantities();
-        values.put(Quantity.LOOP_DELAY_SECONDS, probe().takeDelayNanos() / 1e9);
+        double delay = probe().longestSeconds(Delay.EVENT_LOOP, History.SAMPLE_SECONDS);
+        values.put(Quantity.LOOP_DELAY_SECONDS, delay);
         history.add(
                 new Interval(
                         startNanos,
@@ -112,6 +114,7 @@ final class StatusPage {
                                 certificates.warnings(),
                                 backup == null ? List.<String>of() : backup.warnings(),
                                 Warnings.ofStores(reading.stores(), headroomBytes),
+                                Warnings.ofWaits(probe()),
                                 minute == null ? List.<String>of() : Warnings.ofLastMinute(minute))
                         .flatMap(List::stream)
                         .toList();
@@ -168,7 +171,7 @@ final class StatusPage {
                 .sum();
     }
 
-    private LoopProbe probe() {
+    LoopProbe probe() {
         return Objects.requireNonNull(probe);
     }
 }

@@ -4,6 +4,8 @@ import dev.logkv.Stats;
 import dev.logkv.Stats.TaskStats;
 import dev.logkv.server.health.Diagnosis;
 import dev.logkv.server.health.Warning;
+import dev.logkv.server.measure.Delay;
+import dev.logkv.server.measure.Delays;
 import dev.logkv.server.spi.Topology;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +14,7 @@ import java.util.Locale;
 /** Finds what needs an operator's attention although the {@link Health} check passes. */
 final class Warnings {
 
-    /** The shortest stall or delay that causes a warning. Shorter waits are normal. */
+    /** The shortest wait that causes a warning. Shorter waits are normal. */
     private static final double WAIT_SECONDS_MIN = 1;
 
     /** A warning appears if the disk space left is below this fraction of the stores' size. */
@@ -20,11 +22,24 @@ final class Warnings {
 
     private Warnings() {}
 
+    static List<String> ofWaits(LoopProbe probe) {
+        var warnings = new ArrayList<String>();
+        for (Delay cause : Delay.values()) {
+            double seconds = probe.longestSeconds(cause, Delays.WINDOW_SECONDS);
+            if (seconds >= WAIT_SECONDS_MIN) {
+                warnings.add(
+                        String.format(
+                                Locale.ROOT,
+                                "%s held up requests for %.1f seconds in the last minute",
+                                cause.text,
+                                seconds));
+            }
+        }
+        return warnings;
+    }
+
     static List<String> ofLastMinute(Interval minute) {
         var warnings = new ArrayList<String>();
-        addWait(warnings, "the event loop was blocked", minute.get(Quantity.LOOP_DELAY_SECONDS));
-        addWait(warnings, "writes were stalled", minute.get(Quantity.STALLED_SECONDS));
-        addWait(warnings, "writes were throttled", minute.get(Quantity.THROTTLED_SECONDS));
         addCount(warnings, "failed commits", minute.get(Quantity.FAILED_COMMITS));
         addCount(warnings, "refused connections", minute.get(Quantity.REJECTED_CONNECTIONS));
         addCount(
@@ -56,14 +71,6 @@ final class Warnings {
                         .filter(warning -> warning.kind() != Warning.Kind.LEADER)
                         .map(Warning::text)
                         .toList();
-    }
-
-    private static void addWait(List<String> warnings, String what, double seconds) {
-        if (seconds >= WAIT_SECONDS_MIN) {
-            warnings.add(
-                    String.format(
-                            Locale.ROOT, "%s for %.1f seconds in the last minute", what, seconds));
-        }
     }
 
     private static void addCount(List<String> warnings, String what, double count) {

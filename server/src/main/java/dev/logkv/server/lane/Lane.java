@@ -7,6 +7,8 @@ import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.connection.WatchedKeys;
 import dev.logkv.server.keyspace.Key;
 import dev.logkv.server.keyspace.Layout;
+import dev.logkv.server.measure.Delay;
+import dev.logkv.server.measure.Latencies;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Shortage;
 import dev.logkv.server.spi.SlotRange;
@@ -120,6 +122,15 @@ public final class Lane implements Scheduler {
     @Override
     public boolean isFollower() {
         return work.backend().isFollower();
+    }
+
+    @Override
+    public Delay delay() {
+        return switch (state) {
+            case RUNNING, POLLING, OFFLOADED -> Delay.COMMAND;
+            case COMMITTING -> Delay.COMMIT;
+            default -> !isHome && work.memory().isExhausted() ? Delay.MEMORY : turns.delay();
+        };
     }
 
     /** Returns whether a follower's round would see only a part of some command's writes. */
@@ -306,7 +317,15 @@ public final class Lane implements Scheduler {
     /** Changes the state, and returns true, unless the lane has been abandoned. */
     private boolean enter(State next) {
         state = state == State.ABANDONED ? state : next;
+        occupyLoop(state == next && next != State.OFFLOADED ? delay() : null);
         return state == next;
+    }
+
+    private void occupyLoop(@Nullable Delay cause) {
+        Latencies latencies = work.statistics().latencies();
+        if (latencies != null) {
+            latencies.delays().occupy(cause);
+        }
     }
 
     private void runRound() {
@@ -362,6 +381,7 @@ public final class Lane implements Scheduler {
             return;
         }
         CompletableFuture<@Nullable Void> commit = round.commit();
+        occupyLoop(null);
         if (commit.isDone()) {
             afterCommit(Futures.failureOf(commit));
         } else {

@@ -6,8 +6,8 @@ import dev.logkv.server.measure.Statistics;
 import java.util.Arrays;
 
 /**
- * Measures the rounds of a lane for the {@link Latencies}. It reads the clock once for a client's
- * turn and twice for a round, and not at all unless latencies are measured.
+ * Measures the rounds of a lane for the {@link Latencies}. It reads the clock twice for a round,
+ * and not at all unless latencies are measured.
  */
 final class RoundTimer {
     private final Statistics statistics;
@@ -22,11 +22,6 @@ final class RoundTimer {
 
     RoundTimer(Statistics statistics) {
         this.statistics = statistics;
-    }
-
-    /** Returns {@link System#nanoTime}, or 0 if latencies are not measured. */
-    long nanos() {
-        return statistics.latencies() == null ? 0 : System.nanoTime();
     }
 
     void countReply(long sinceNanos) {
@@ -47,7 +42,7 @@ final class RoundTimer {
 
     void beginCommit() {
         timesCommit = statistics.spikes().thresholdMillis() > 0;
-        commitNanos = timesCommit ? System.nanoTime() : nanos();
+        commitNanos = timesCommit ? System.nanoTime() : statistics.nanos();
     }
 
     /** Records the round's commit and request latencies, just before its replies are sent. */
@@ -64,7 +59,7 @@ final class RoundTimer {
         if (latencies == null) {
             return;
         }
-        long nanos = System.nanoTime();
+        long nanos = statistics.nanos();
         if (hasWrites) {
             latencies.commits().record(nanos - commitNanos, 1);
         }

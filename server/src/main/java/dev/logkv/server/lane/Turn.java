@@ -23,7 +23,7 @@ final class Turn {
         return client;
     }
 
-    /** Marks the idle client as queued, at a time from the {@link RoundTimer}. */
+    /** Marks the idle client as queued, at a time by the clock of the latencies. */
     void queue(long nanos) {
         queuedNanos = client.beginQueueing(nanos);
     }

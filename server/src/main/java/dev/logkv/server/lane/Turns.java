@@ -1,14 +1,17 @@
 package dev.logkv.server.lane;
 
 import dev.logkv.server.connection.Client;
+import dev.logkv.server.connection.ClientState.Waiting;
 import dev.logkv.server.connection.Owner;
 import dev.logkv.server.connection.Request;
 import dev.logkv.server.connection.Request.Run;
+import dev.logkv.server.measure.Delay;
 import dev.logkv.server.measure.Statistics.Counter;
 import dev.logkv.server.spi.Shortage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,7 +78,7 @@ final class Turns {
 
     void add(Client client) {
         Turn turn = open != null && isOpen(client) ? open : new Turn(client);
-        turn.queue(roundTimer.nanos());
+        turn.queue(work.statistics().nanos());
         client.pin(lane);
         // Put a request that needs a shard thread first in the queue. Its round will be long, and
         // requests that ran before it in that round would get their replies only at the end.
@@ -114,6 +117,13 @@ final class Turns {
     /** Returns whether a client's turn has begun and not ended. */
     boolean isOpen(Client client) {
         return open != null && open.client().equals(client);
+    }
+
+    /** Returns what the queued turns wait for between two rounds. */
+    Delay delay() {
+        return open != null && open.client().state() instanceof Waiting waiting
+                ? Objects.requireNonNullElse(waiting.reason().delay(), Delay.QUEUE)
+                : Delay.QUEUE;
     }
 
     /** Returns whether a round would have something to run. */
@@ -373,9 +383,6 @@ final class Turns {
             if (isInterrupted || !continues || isStopped) {
                 closeTurn();
             }
-        }
-        if (client.isWaiting() && !client.isBlocked()) {
-            client.keepQueuedTime(turn.queuedNanos());
         }
         boolean moves = client.isRunning() && client.input().hasPending();
         if (moves && client.output().outbox() != null) {

@@ -62,6 +62,8 @@
  * <tr><td>the end of a large command that it has overtaken<td>{@code EarlierState}<td>it is a single read
  * </table>
  *
+ * <p>{@code measure.Delays} reports the long waits, except those that a client has chosen.
+ *
  * <p><b>Shard threads.</b> With several shards, the first step passes the {@linkplain
  * dev.logkv.server.command.Command#isShardLocal local} requests to a shard thread, as one {@code
  * Offload}. That thread then owns the lane's keyspace and reply buffer, and the loop serves other

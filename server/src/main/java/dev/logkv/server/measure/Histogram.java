@@ -2,6 +2,7 @@ package dev.logkv.server.measure;
 
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
 
 /**
  * Counts durations in logarithmic buckets, eight for each power of two. The counts only grow, so
@@ -56,6 +57,11 @@ public final class Histogram {
      */
     public static long countBelow(long[] counts, long nanos) {
         return Arrays.stream(counts, 0, bucketOf(nanos)).sum();
+    }
+
+    /** Returns the total of all durations in nanoseconds, within 6.25 %. */
+    public static double sum(long[] counts) {
+        return IntStream.range(0, BUCKETS).mapToDouble(i -> counts[i] * middleOf(i)).sum();
     }
 
     private static int bucketOf(long nanos) {

@@ -1,11 +1,11 @@
 package dev.logkv.server.measure;
 
 /**
- * The server-wide latency histograms. A <i>round</i> is a batch of commands that commit together.
+ * The server-wide latencies. A <i>round</i> is a batch of commands that commit together.
  *
  * @param requests for each request, the time from queueing its client to sending its round's
- *     replies. This includes the wait for earlier rounds, all commands of the request's round, and
- *     the commit
+ *     replies. This includes the wait for earlier rounds, any other {@link Delay} since the client
+ *     was queued or held back, all commands of the request's round, and the commit
  * @param commits for each round that has writes, the time of its commit
  */
-public record Latencies(Histogram requests, Histogram commits) {}
+public record Latencies(Histogram requests, Histogram commits, Delays delays) {}

@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,6 +83,7 @@ public final class Statistics {
     private final Map<String, Long> errors = new ConcurrentHashMap<>();
     private volatile AtomicLongArray commands = new AtomicLongArray(0);
     private @Nullable Latencies latencies;
+    private LongSupplier clock = () -> 0;
     private volatile Runnable progressListener = () -> {};
 
     // Confined to the event loop. A command's histogram is created at its first execution.
@@ -92,16 +94,22 @@ public final class Statistics {
     private long writesBeforeReset;
 
     /**
-     * Enables latency histograms, which cost extra clock reads. Call it before the server starts.
+     * Enables the latencies, which cost extra clock reads. Call it before the server starts.
+     *
+     * @param nanos {@link System#nanoTime}, or a test's clock
      */
-    public Latencies measureLatencies() {
-        latencies = new Latencies(new Histogram(), new Histogram());
+    public Latencies measureLatencies(LongSupplier nanos) {
+        clock = nanos;
+        latencies = new Latencies(new Histogram(), new Histogram(), new Delays(nanos));
         return latencies;
     }
 
-    /**
-     * Returns the latency histograms, or null unless {@link #measureLatencies} has enabled them.
-     */
+    /** Returns the time by which latencies are measured, or 0 if they are not. */
+    public long nanos() {
+        return clock.getAsLong();
+    }
+
+    /** Returns the latencies, or null unless {@link #measureLatencies} has enabled them. */
     public @Nullable Latencies latencies() {
         return latencies;
     }

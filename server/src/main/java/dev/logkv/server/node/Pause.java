@@ -107,7 +107,6 @@ public final class Pause {
 
     /** Makes a client wait for the end of the current write stall. */
     public void holdForStall(Client client) {
-        client.keepQueuedTime(System.nanoTime());
         beginWait(client, Reason.STALL);
     }
 

@@ -429,6 +429,7 @@ public final class Lanes {
      * sweep also tells a replica's lane whether it still leads its shard.
      */
     private void tick() {
+        node.clients().sampleWaits(); // before the requests that wait for a leader are queued again
         if (stopRequested
                 || node.clients().needsTicks()
                 || (leaders != null && leaders.hasWaiters())) {

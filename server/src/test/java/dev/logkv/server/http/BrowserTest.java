@@ -153,7 +153,7 @@ class BrowserTest {
             clock.release();
         }
         awaitText("#verdict h2", "Degraded");
-        assertThat(text("#verdict")).contains("The event loop was blocked for");
+        assertThat(text("#verdict")).contains("A blocked event loop held up requests for");
     }
 
     @Test

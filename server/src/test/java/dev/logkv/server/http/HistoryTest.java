@@ -74,15 +74,13 @@ class HistoryTest {
     }
 
     @Test
-    void warnings_ofAStall_lastForOneMinute() {
-        var totals = Map.of(Quantity.STALLED_SECONDS, 1.5, Quantity.FAILED_COMMITS, 1_200.0);
+    void warnings_ofFailedCommits_lastForOneMinute() {
+        var totals = Map.of(Quantity.FAILED_COMMITS, 1_200.0);
         for (int i = 0; i < 30; i++) {
             sample(totals);
         }
         assertThat(Warnings.ofLastMinute(history.recent().orElseThrow()))
-                .containsExactly(
-                        "writes were stalled for 1.5 seconds in the last minute",
-                        "failed commits in the last minute: 1,200");
+                .containsExactly("failed commits in the last minute: 1,200");
 
         sample(totals);
         assertThat(Warnings.ofLastMinute(history.recent().orElseThrow())).isEmpty();

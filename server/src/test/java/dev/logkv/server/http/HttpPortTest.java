@@ -59,7 +59,12 @@ class HttpPortTest {
                         "logkv_server_errors_total{code=\"ERR\"} 1.0",
                         "logkv_server_keyspace_misses_total 1.0",
                         "logkv_server_connected_clients 1.0",
+                        "# TYPE logkv_server_request_seconds histogram",
+                        "logkv_server_request_seconds_bucket{le=\"68.719476736\"} 5",
+                        "logkv_server_request_seconds_count 5",
+                        "logkv_server_delay_seconds{cause=\"stall\"} 0.0",
                         "logkv_writable{store=\"server\"} 1.0");
+        assertThat(page).contains("logkv_server_delay_seconds{cause=\"event_loop\"}");
         assertThat(page).contains("jvm_memory_used_bytes{", "jvm_gc_", "server_headroom_bytes");
     }
 

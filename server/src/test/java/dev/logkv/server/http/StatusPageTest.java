@@ -18,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -165,6 +166,27 @@ class StatusPageTest {
             cluster.setLeader(1, null);
             assertThat(status(node).toString())
                     .contains("\"unhealthy\",\"problems\":[\"no leader for shard 1\"]");
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void status_whileOneShardOfAPipelineWaitsForTheDisk_namesTheCause() throws IOException {
+        var cluster = new FakeCluster(2);
+        try (LogKVServer node = cluster.serve(ServerOptions.builder().port(0).httpPort(0).build());
+                var client = new RespClient(node.address())) {
+            client.run("SET a 1");
+            cluster.replica(1).holdReads();
+            client.send("GET", "b").send("GET", "a").flush();
+
+            JsonObject status = status(node);
+            while (!status.get("warnings").toString().contains("disk reads held up requests")) {
+                status = status(node);
+            }
+
+            assertThat(status.get("verdict").getAsString()).isEqualTo("degraded");
+            assertThat(Http.get(node, "/metrics")).containsPattern("cause=\"disk\"} [1-9]");
+            cluster.replica(1).releaseReads();
         }
     }
 

@@ -32,6 +32,10 @@ final class SimulatedServer implements AutoCloseable {
     private final PortlessServer server;
     private @Nullable Peer downloader;
     private int threads;
+    private long diskMillis = 1;
+    private long commitMillis = 1;
+    private boolean isStalled;
+    private Runnable onCommit = () -> {};
 
     /**
      * Counts the threads that the server creates, and refuses those for disk reads. The event loop
@@ -61,11 +65,14 @@ final class SimulatedServer implements AutoCloseable {
      * @param missShare the share of the reads that find their data on disk
      */
     SimulatedServer(long memoryBytes, double missShare, SplittableRandom random) {
+        this(memoryBytes, () -> random.nextDouble() < missShare);
+    }
+
+    /** Starts a server that asks at each read whether its data is on disk. */
+    SimulatedServer(long memoryBytes, BooleanSupplier misses) {
         threadCreation.set(true);
-        LogKV cold =
-                ColdStore.of(
-                        store, () -> random.nextDouble() < missShare, () -> loop.delayNextTask(1));
-        var committer = new SlowCommitter(new StoreCommitter(store, Durability.BUFFERED), loop);
+        LogKV cold = ColdStore.of(store, misses, () -> loop.delayNextTask(diskMillis));
+        var committer = new SlowCommitter(new StoreCommitter(store, Durability.BUFFERED));
         server =
                 new PortlessServer(
                         new LocalBackend(cold, committer),
@@ -81,6 +88,23 @@ final class SimulatedServer implements AutoCloseable {
 
     Statistics statistics() {
         return server.node().statistics();
+    }
+
+    void setDiskMillis(long millis) {
+        diskMillis = millis;
+    }
+
+    void setCommitMillis(long millis) {
+        commitMillis = millis;
+    }
+
+    void setStalled(boolean stalls) {
+        isStalled = stalls;
+    }
+
+    /** Runs an action in each commit, on the committing thread. */
+    void onCommit(Runnable action) {
+        onCommit = action;
     }
 
     int threads() {
@@ -169,10 +193,20 @@ final class SimulatedServer implements AutoCloseable {
         store.close();
     }
 
-    /**
-     * Completes each commit after a millisecond, except at the start, which blocks on its commit.
-     */
-    private record SlowCommitter(Committer real, SimulatedLoop loop) implements Committer {
+    /** Delays each commit, except at the start and on a shard thread, which block on theirs. */
+    private final class SlowCommitter implements Committer {
+        private final Committer real;
+        private final Thread loopThread = Thread.currentThread();
+
+        SlowCommitter(Committer real) {
+            this.real = real;
+        }
+
+        @Override
+        public long writeDelayMillis() {
+            return isStalled ? 10 : 0;
+        }
+
         @Override
         public long bytesMax() {
             return real.bytesMax();
@@ -186,9 +220,10 @@ final class SimulatedServer implements AutoCloseable {
         @Override
         public CompletableFuture<@Nullable Void> commit(Effects effects) {
             CompletableFuture<@Nullable Void> stored = real.commit(effects);
-            return loop.millis() == 0
+            onCommit.run();
+            return loop.millis() == 0 || !Thread.currentThread().equals(loopThread)
                     ? stored
-                    : stored.thenRunAsync(() -> {}, task -> loop.after(1, task));
+                    : stored.thenRunAsync(() -> {}, task -> loop.after(commitMillis, task));
         }
     }
 }
