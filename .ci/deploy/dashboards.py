@@ -26,6 +26,7 @@ COURSES = {
     "DiskLow": ("logkv_server_headroom_bytes{}", "300x40", "200x40"),
     "WritesRefused": ('logkv_server_errors_total{code="OOM"}', "1x38 2 2", "1+1x40"),
     "WritesStalled": ('logkv_stalls_seconds_sum{cause="backlog"}', "0+6x40", "0+30x40"),
+    "RequestsDelayed": ('logkv_server_delay_seconds{cause="event_loop"}', "0.2x38 30 30", "0.2x30 2x10"),
     "TaskFailing": ("logkv_task_failures_total{}", "0x37 1x3", "0+1x40"),
     "ConnectionsRejected": ("logkv_server_rejected_connections_total{}", "5x40", "0+1x40"),
     "BackupFailing": ("logkv_server_backup_warnings{}", "0x38 1 1", "1x40"),

@@ -84,6 +84,16 @@ groups:
           description: Write less, or use a faster disk.
           runbook: docs/operate/performance.md#write-stalls
 
+      # The gauge keeps a wait for a minute, so one wait of under four minutes does not fire this.
+      - alert: LogKVRequestsDelayed
+        expr: max by (job, instance) (logkv_server_delay_seconds{job=~".*logkv.*"}) >= 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Requests to {{ $labels.instance }} keep waiting for a second or more."
+          description: Its status page and the dashboard name the cause.
+          runbook: docs/operate/performance.md#find-out-why-it-is-slow
+
       - alert: LogKVTaskFailing
         expr: rate(logkv_task_failures_total{job=~".*logkv.*"}[5m]) > 0
         for: 10m
