@@ -2,12 +2,10 @@ package dev.logkv.cli.option;
 
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.record.TreeText;
-import dev.logkv.cli.record.TypedColumns;
 import dev.logkv.engine.tool.StoredCodecs;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,17 +50,12 @@ public final class TypedJson {
                 });
     }
 
-    /** Returns an entry as the cells of a table row; see {@link TypedColumns#cells}. */
-    public List<@Nullable Object> cells(
-            TypedColumns columns, byte[] key, byte[] value, @Nullable Instant expiry) {
-        return decoding(key, () -> columns.cells(key, value, expiry));
-    }
-
     private static String text(byte[] key, Supplier<Object> decoded) {
         return decoding(key, () -> TreeText.json(decoded.get()));
     }
 
-    private static <T> T decoding(byte[] key, Supplier<T> decoded) {
+    /** Returns a result from the codecs, or fails with a message that names the entry. */
+    public static <T> T decoding(byte[] key, Supplier<T> decoded) {
         try {
             return decoded.get();
         } catch (IllegalArgumentException e) {

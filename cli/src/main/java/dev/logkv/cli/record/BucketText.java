@@ -200,23 +200,25 @@ public final class BucketText {
         return convert(field, false, (type, tree) -> type.merge(tree, () -> toComplete(key)));
     }
 
-    /** Encodes a tree as the value to put under a key, like {@link #merged(byte[], Field)}. */
-    byte[] merged(byte[] key, Object tree) {
+    /**
+     * Encodes a tree as the value to put under a key, like {@link #merged(byte[], Field)}.
+     *
+     * @param isPartial whether the input omits components, even if the tree has them
+     */
+    byte[] merged(byte[] key, Object tree, boolean isPartial) {
         StoredCodecs.Type values = requireNonNull(codecs()).values();
+        lastCompleted = isPartial ? key : null;
         try {
             return values.merge(tree, () -> toComplete(key));
         } catch (IllegalStateException e) {
             throw unusable(e);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    "%s. The values of bucket '%s' have the type %s%s"
+                    "%s. The values of bucket '%s' have the type %s"
                             .formatted(
                                     Excerpt.of("" + e.getMessage(), PROBLEM_CHARS_MAX),
                                     bucket,
-                                    values,
-                                    wasPartial(key) && values.kind().equals("record")
-                                            ? "; if \\N means null, use --null '\\N'"
-                                            : ""),
+                                    values),
                     e);
         }
     }
@@ -235,7 +237,7 @@ public final class BucketText {
         }
     }
 
-    /** Returns whether the last value for this array of a key omitted components. */
+    /** Returns whether the last value omitted components. Its key is recognized by identity. */
     public boolean wasPartial(byte[] key) {
         return key == lastCompleted;
     }

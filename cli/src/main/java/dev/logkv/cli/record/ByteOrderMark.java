@@ -17,13 +17,14 @@ final class ByteOrderMark {
         return Arrays.equals(Arrays.copyOf(start, MARK.length), MARK);
     }
 
-    /** Returns a stream that begins after the mark, if there is one. */
+    /** Returns a stream that begins after the mark. A converted file can have two. */
     static InputStream skip(InputStream in) throws IOException {
-        byte[] start = in.readNBytes(MARK.length);
         var rest = new PushbackInputStream(in, MARK.length);
-        if (!Arrays.equals(start, MARK)) {
-            rest.unread(start);
-        }
+        byte[] start;
+        do {
+            start = rest.readNBytes(MARK.length);
+        } while (begins(start));
+        rest.unread(start);
         return rest;
     }
 }

@@ -19,7 +19,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the text of a table cell by its type, in the forms that databases and spreadsheets write.
+ * The user's options for a typed bucket's table, and the parser of its cells, which takes the forms
+ * that databases and spreadsheets write.
  *
  * @param zone the zone of times that have none, or null to refuse them
  * @param timeFormat parses the user's own format of times, or null
@@ -95,10 +96,16 @@ public record CellParser(
         if (text.isEmpty() || !parts.matches()) {
             return text;
         }
-        return (parts.group(1) == null ? "P" : parts.replaceFirst("P$1D"))
-                + (parts.matches() && parts.group(3) != null
-                        ? parts.replaceFirst("T$2$3H$2$4M$2$5S")
-                        : "");
+        String time =
+                parts.group(3) == null
+                        ? ""
+                        : "T%1$s%2$sH%1$s%3$sM%1$s%4$sS"
+                                .formatted(
+                                        parts.group(2),
+                                        parts.group(3),
+                                        parts.group(4),
+                                        parts.group(5));
+        return "P" + Objects.requireNonNullElse(parts.group(1), "0") + "D" + time;
     }
 
     /** Rewrites a date or a time in the form of a scalar kind. */

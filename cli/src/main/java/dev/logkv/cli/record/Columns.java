@@ -1,15 +1,11 @@
 package dev.logkv.cli.record;
 
-import dev.logkv.cli.console.KeyText;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
 
 /**
  * A table row, stored as a JSON object of strings: {@code
@@ -42,24 +38,17 @@ record Columns(List<String> names, List<String> values) {
 
     /** Returns the row, or null unless the bytes are exactly what {@link #encode} writes. */
     static @Nullable Columns decode(byte[] bytes) {
-        String text = bytes.length < 2 || bytes[0] != '{' ? null : KeyText.utf8(bytes);
-        if (text == null) {
+        var row = new Columns(new ArrayList<>(), new ArrayList<>());
+        try {
+            FlatJson.members(bytes)
+                    .forEach(
+                            (name, text) -> {
+                                row.names.add(name);
+                                row.values.add(text == null ? ABSENT : text);
+                            });
+        } catch (IllegalArgumentException e) {
             return null;
         }
-        try (JsonParser json = Json.parser(text)) {
-            var names = new ArrayList<String>();
-            var values = new ArrayList<String>();
-            json.nextToken();
-            for (String name = json.nextName(); name != null; name = json.nextName()) {
-                if (json.nextToken() != JsonToken.VALUE_STRING) {
-                    return null;
-                }
-                names.add(name);
-                values.add(json.getString());
-            }
-            return Arrays.equals(encode(names, values), bytes) ? new Columns(names, values) : null;
-        } catch (JacksonException e) {
-            return null;
-        }
+        return Arrays.equals(encode(row.names, row.values), bytes) ? row : null;
     }
 }

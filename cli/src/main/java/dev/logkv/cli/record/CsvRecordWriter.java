@@ -1,12 +1,17 @@
 package dev.logkv.cli.record;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
 
-import dev.logkv.cli.console.KeyText;
+import de.siegmar.fastcsv.writer.CsvWriter;
+import de.siegmar.fastcsv.writer.LineDelimiter;
+import de.siegmar.fastcsv.writer.QuoteStrategy;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.Arrays;
+import java.io.OutputStreamWriter;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -24,16 +29,16 @@ public final class CsvRecordWriter implements RecordWriter {
      */
     public record Dialect(char separator, @Nullable String absent, boolean isForSpreadsheet) {}
 
-    /**
-     * The characters that a spreadsheet may treat as separators, and that therefore need quotes.
-     */
-    private static final String SPREADSHEET_SEPARATORS = ",;\t";
-
-    private final CsvFields csv;
+    private final CsvWriter csv;
     private final CsvShape shape;
-    private final byte[] absent;
-    private final boolean hasAbsentText;
-    private final boolean isForSpreadsheet;
+    private final Dialect dialect;
+    private final String absent;
+
+    /** The fields of the current line, and those among them that get quotes in any case. */
+    private final List<String> line = new ArrayList<>();
+
+    private final BitSet quoted = new BitSet();
+
     private long formulaLikeCells;
     private long prefixedCells;
 
@@ -45,16 +50,20 @@ public final class CsvRecordWriter implements RecordWriter {
     /** Writes the header. The writer takes ownership of the stream. */
     public CsvRecordWriter(OutputStream out, CsvShape shape, Dialect dialect) throws IOException {
         this.shape = shape;
-        isForSpreadsheet = dialect.isForSpreadsheet();
-        hasAbsentText = dialect.absent() != null;
-        String usual = isForSpreadsheet ? "" : Columns.ABSENT;
-        absent = (dialect.absent() == null ? usual : dialect.absent()).getBytes(UTF_8);
-        csv =
-                new CsvFields(
-                        out, dialect.separator(), isForSpreadsheet ? SPREADSHEET_SEPARATORS : "");
-        if (isForSpreadsheet) {
-            csv.writeByteOrderMark(); // without it, Excel assumes a legacy code page
+        this.dialect = dialect;
+        absent =
+                requireNonNullElse(
+                        dialect.absent(), dialect.isForSpreadsheet() ? "" : Columns.ABSENT);
+        var text = new OutputStreamWriter(new BufferedOutputStream(out, 64 << 10), UTF_8);
+        if (dialect.isForSpreadsheet()) {
+            text.write('\ufeff'); // without this byte order mark, Excel assumes a legacy code page
         }
+        csv =
+                CsvWriter.builder()
+                        .fieldSeparator(dialect.separator())
+                        .lineDelimiter(LineDelimiter.LF)
+                        .quoteStrategy(new Quotes())
+                        .build(text);
         List<String> header =
                 switch (shape) {
                     case CsvShape.Table table -> table.names();
@@ -62,99 +71,97 @@ public final class CsvRecordWriter implements RecordWriter {
                     case CsvShape.Hex _ -> CsvRecords.HEX_HEADER;
                 };
         // A quoted header tells an import that the file uses quoting; see QuoteCheck.
-        csv.quoteAll(dialect.separator() == '\t' && !isForSpreadsheet);
-        for (String name : header) {
-            cell(name.getBytes(UTF_8));
-        }
-        csv.quoteAll(false);
-        csv.endLine();
+        quoted.set(0, header.size(), dialect.separator() == '\t' && !dialect.isForSpreadsheet());
+        header.forEach(name -> cell(name, false));
+        endLine();
     }
 
     /** Writes a record, which must fit the shape. */
     @Override
-    public void write(byte[] key, byte[] value) throws IOException {
+    public void write(byte[] key, byte[] value) {
         switch (shape) {
-            case CsvShape.Table table -> writeMembers(table, FlatJson.members(value));
+            case CsvShape.Table table -> members(table.names(), FlatJson.members(value));
             case CsvShape.Text _ -> {
-                cell(key);
-                cell(value);
+                cell(new String(key, UTF_8), false);
+                cell(new String(value, UTF_8), false);
             }
             case CsvShape.Hex _ -> {
-                cell(HexFormat.of().formatHex(key).getBytes(US_ASCII));
-                cell(HexFormat.of().formatHex(value).getBytes(US_ASCII));
+                cell(HexFormat.of().formatHex(key), false);
+                cell(HexFormat.of().formatHex(value), false);
             }
         }
-        csv.endLine();
+        endLine();
     }
 
     /**
      * Writes a row of a typed bucket, from {@link TypedColumns#cells}. Null is an empty cell. Text
-     * that an import would take for null or for an absent component is quoted.
+     * that an import would take for null, for an absent component or for protected text is marked
+     * as text.
      */
-    public void write(List<@Nullable Object> cells) throws IOException {
+    public void write(List<@Nullable Object> cells) {
         for (Object cell : cells) {
             if (cell == null || cell == TypedColumns.ABSENT) {
-                String usual = cell == null ? "" : Columns.ABSENT;
-                csv.write(hasAbsentText ? absent : usual.getBytes(UTF_8));
+                line.add(requireNonNullElse(dialect.absent(), cell == null ? "" : Columns.ABSENT));
                 continue;
             }
             String text = TreeText.cell(cell);
-            byte[] bytes = KeyText.bytes(text);
-            csv.quoteAll(
-                    text.isBlank()
-                            || text.equals(Columns.ABSENT)
-                            || text.equals("NULL")
-                            || Arrays.equals(bytes, absent));
-            // Only a char can be an unpaired surrogate.
-            cell(
-                    bytes == null
-                            ? "\\u%04x".formatted((int) text.charAt(0)).getBytes(UTF_8)
-                            : bytes,
-                    !(cell instanceof Number));
-            csv.quoteAll(false);
+            quoted.set(
+                    line.size(),
+                    text.isBlank() || List.of(Columns.ABSENT, "NULL", absent).contains(text));
+            if (text.length() == 1 && Character.isSurrogate(text.charAt(0))) {
+                text = "\\u%04x".formatted((int) text.charAt(0)); // UTF-8 cannot encode this char
+            }
+            boolean isPlain =
+                    dialect.isForSpreadsheet() || SpreadsheetText.unprotect(text).equals(text);
+            cell(isPlain ? text : SpreadsheetText.protect(text), !(cell instanceof Number));
         }
-        csv.endLine();
+        endLine();
     }
 
-    private void writeMembers(CsvShape.Table table, Map<String, byte @Nullable []> members)
-            throws IOException {
-        for (String name : table.names()) {
-            byte[] text = members.get(name);
+    private void members(List<String> names, Map<String, @Nullable String> members) {
+        for (String name : names) {
+            String text = members.get(name);
             if (text == null) {
-                csv.write(absent);
+                line.add(absent);
             } else {
-                column(table, text);
+                // Quote an empty string if it would otherwise look like a missing value, or like a
+                // blank line, which readers skip.
+                quoted.set(line.size(), text.isEmpty() && (absent.isEmpty() || names.size() == 1));
+                cell(text, false);
             }
         }
     }
 
-    private void column(CsvShape.Table table, byte[] text) throws IOException {
-        // Quote an empty string if it would otherwise look like a missing value, or like a blank
-        // line, which readers skip.
-        if (text.length == 0 && (absent.length == 0 || table.names().size() == 1)) {
-            csv.writeQuotes();
-        } else {
-            cell(text);
-        }
+    private void cell(String text, boolean isText) {
+        boolean protects =
+                dialect.isForSpreadsheet() && SpreadsheetText.needsProtection(text, isText);
+        line.add(protects ? SpreadsheetText.protect(text) : text);
+        prefixedCells += protects && !line.getLast().startsWith("=") ? 1 : 0;
+        formulaLikeCells +=
+                !dialect.isForSpreadsheet() && SpreadsheetText.isFormulaLike(text) ? 1 : 0;
     }
 
-    private void cell(byte[] bytes) throws IOException {
-        cell(bytes, false);
+    private void endLine() {
+        csv.writeRecord(line);
+        line.clear();
+        quoted.clear();
     }
 
-    private void cell(byte[] bytes, boolean isText) throws IOException {
-        if (isForSpreadsheet) {
-            String text = new String(bytes, UTF_8);
-            if (SpreadsheetText.needsProtection(text, isText)) {
-                String field = SpreadsheetText.protect(text);
-                prefixedCells += field.startsWith("=") ? 0 : 1;
-                csv.write(field.getBytes(UTF_8));
-                return;
-            }
-        } else if (SpreadsheetText.isFormulaLike(bytes)) {
-            formulaLikeCells++;
+    /** Adds quotes beyond those of RFC 4180. */
+    private final class Quotes implements QuoteStrategy {
+        @Override
+        public boolean quoteEmpty(int lineNumber, int field) {
+            return quoted.get(field);
         }
-        csv.write(bytes);
+
+        /** Also quotes what could be taken for a byte order mark, or for another separator. */
+        @Override
+        public boolean quoteValue(int lineNumber, int field, String text) {
+            return quoted.get(field)
+                    || (field == 0 && text.charAt(0) >= '\uf000')
+                    || (dialect.isForSpreadsheet()
+                            && text.chars().anyMatch(c -> ",;\t".indexOf(c) >= 0));
+        }
     }
 
     /** Returns how many cells that begin like a formula were written unprotected. */

@@ -5,7 +5,6 @@ import dev.logkv.cli.record.BucketText.Source;
 import dev.logkv.engine.tool.StoredCodecs;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,6 +64,9 @@ public final class CsvRecords implements RecordReader {
 
     /** Encodes rows for a typed bucket; null if they are stored as JSON, or are pairs. */
     private @Nullable TypedRows typed;
+
+    /** Whether the key columns are those of {@link TypedColumns}. */
+    private boolean isOwnTable;
 
     private boolean hasQuotedHeader;
     private boolean hasEscapes;
@@ -167,11 +169,11 @@ public final class CsvRecords implements RecordReader {
         checkWidth(row);
         List<String> fields = fields(row);
         try {
-            if (keyColumns.length > 0) {
-                key = rule.convert(key(fields), text, cells);
+            if (keyColumns.length > 0 && !isOwnTable) {
+                key = rule.convert(rows::place, keyParts(fields), text, cells);
             }
             if (typed != null) {
-                readTyped(typed, row, fields, width);
+                readTyped(typed, row, fields, Math.min(width, fields.size()));
             } else if (keyColumns.length > 0) {
                 value = text.merged(key, new Field(Source.CELL, value(fields)));
             } else {
@@ -185,68 +187,67 @@ public final class CsvRecords implements RecordReader {
     }
 
     @Override
-    public void convertWith(BucketText text, CellParser cells, boolean isJson)
+    public boolean convertWith(BucketText text, CellParser cells, boolean isJson)
             throws BadRecordException {
         this.text = text;
         this.cells = cells;
-        boolean isOwnTable = keyColumns.length == 0 && TypedColumns.hasKey(columns);
-        StoredCodecs codecs = isOwnTable || keyColumns.length > 0 ? text.codecs() : null;
-        if (codecs == null && isOwnTable) {
-            throw BadRecordException.finalAt(
-                    headerPlace,
+        boolean needsCodecs = keyColumns.length == 0 && TypedColumns.hasKey(columns);
+        StoredCodecs codecs = needsCodecs || keyColumns.length > 0 ? text.codecs() : null;
+        if (codecs == null) {
+            check(
+                    !needsCodecs,
                     "this is the table of a typed bucket; first open the bucket with its program, and select it with --bucket. Any other table needs --key");
+            return false;
         }
-        if (codecs == null || !TypedRows.splits(codecs, columns)) {
-            return;
-        }
-        var rows = new TypedRows(text, codecs, cells);
+        TypedColumns own = TypedColumns.of(codecs);
         var others =
                 new ArrayList<>(
-                        isOwnTable
-                                ? rows.columns().keyNames()
+                        needsCodecs
+                                ? own.keyNames()
                                 : IntStream.of(keyColumns).mapToObj(columns::get).toList());
-        if (!columns.containsAll(others)) {
-            throw BadRecordException.finalAt(
-                    headerPlace,
-                    "the key of this bucket needs the columns " + Excerpt.list(others));
+        isOwnTable = others.equals(own.keyNames());
+        if (!isOwnTable && !TypedRows.splits(codecs, columns)) {
+            return false;
         }
-        others.add(rows.columns().expiryName());
+        check(
+                columns.containsAll(others),
+                "the key of this bucket needs the columns " + Excerpt.list(others));
+        for (String name : cells.ignored()) {
+            check(
+                    TypedRows.find(name, columns) != null,
+                    "there is no column '%s' to ignore; the columns are: %s"
+                            .formatted(name, Excerpt.list(columns)));
+        }
+        others.add(own.expiryName());
+        typed = new TypedRows(text, codecs, cells, isOwnTable);
         try {
-            rows.bind(columns, others);
+            typed.bind(columns, others);
         } catch (IllegalArgumentException e) {
-            throw BadRecordException.finalAt(headerPlace, String.valueOf(e.getMessage()));
+            check(false, String.valueOf(e.getMessage()));
         }
-        typed = rows;
+        return true;
     }
 
-    /**
-     * Encodes a row for a typed bucket.
-     *
-     * @param width the number of fields before padding. The padding is left out if it would clear
-     *     the components of a stored record
-     */
+    private void check(boolean headerFits, String problem) throws BadRecordException {
+        if (!headerFits) {
+            throw BadRecordException.finalAt(headerPlace, problem);
+        }
+    }
+
+    /** Encodes a row for a typed bucket. The columns from {@code width} on only pad a short row. */
     private void readTyped(TypedRows target, CsvRow row, List<String> fields, int width) {
-        // An export quotes only the header of a table with tabs.
-        boolean quotesAll =
-                hasQuotedHeader
-                        && (layout.separator() != '\t' || row.isQuoted(0) && keyColumns.length > 0);
-        int count =
-                width < columns.size() && keyColumns.length > 0 && text.merges(key)
-                        ? width
-                        : columns.size();
-        var cellsByName = new HashMap<String, TypedRows.Cell>();
-        for (int i = 0; i < count; i++) {
+        // A quoted header suggests that all text is quoted. An export with tabs is the exception.
+        boolean quotesAll = hasQuotedHeader && (layout.separator() != '\t' || !isOwnTable);
+        var byName = new HashMap<String, @Nullable Object>();
+        for (int i = 0; i < width; i++) {
             String field = fields.get(i);
             boolean isQuoted = row.isQuoted(i) && (field.isEmpty() || !quotesAll);
-            cellsByName.put(columns.get(i), new TypedRows.Cell(field, isQuoted));
-            hasEscapes |=
-                    keyColumns.length > 0
-                            && layout.separator() == '\t'
-                            && ESCAPE.matcher(field).find();
+            byName.put(columns.get(i), new TypedRows.Cell(field, isQuoted));
+            hasEscapes |= !isOwnTable && layout.separator() == '\t' && ESCAPE.matcher(field).find();
         }
-        key = keyColumns.length > 0 ? key : target.key(cellsByName);
-        expiry = target.expiry(cellsByName);
-        value = target.value(key, cellsByName, quotesAll);
+        key = isOwnTable ? target.key(byName) : key;
+        expiry = target.expiry(byName);
+        value = target.value(key, byName, quotesAll);
     }
 
     /**
@@ -297,17 +298,17 @@ public final class CsvRecords implements RecordReader {
      * columns; in a {@code key,value} file it counts as an entry.
      */
     private boolean isNothing(CsvRow row) {
-        boolean hasKeyColumns = keyColumns.length > 0 || (typed != null && !row.isQuoted(0));
+        boolean hasKeyColumns = isOwnTable ? !row.isQuoted(0) : keyColumns.length > 0;
         return (hasKeyColumns || (row.size() == 1 && columns.size() > 1)) && row.isBlank();
     }
 
-    private byte[] key(List<String> fields) throws BadRecordException {
+    private List<String> keyParts(List<String> fields) {
         var parts = new ArrayList<String>(keyColumns.length);
         for (int column : keyColumns) {
             String part = fields.get(column);
             parts.add(part.equals(Columns.ABSENT) ? "" : part.strip());
         }
-        return rule.key(rows::place, parts).getBytes(StandardCharsets.UTF_8);
+        return parts;
     }
 
     private List<String> fields(CsvRow row) throws BadRecordException {
@@ -315,7 +316,7 @@ public final class CsvRecords implements RecordReader {
         if (fields == null) {
             throw BadRecordException.notText(place());
         }
-        if (isMarked) {
+        if (isMarked && !isOwnTable) {
             fields.replaceAll(SpreadsheetText::unprotect);
         }
         return fields;

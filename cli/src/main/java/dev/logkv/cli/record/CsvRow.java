@@ -4,26 +4,23 @@ import de.siegmar.fastcsv.reader.AbstractBaseCsvCallbackHandler;
 import dev.logkv.cli.console.KeyText;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The current row of a CSV parser. One instance is reused for all rows and keeps the fields as
- * bytes, to avoid allocation per row.
+ * The current row of a CSV parser, which reuses one instance for all rows. The parser reads each
+ * byte as one character, so that invalid UTF-8 spoils only its row.
  */
 final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
 
     private final CsvText text;
     private final boolean isPadded;
     private final char separator;
-    private byte[] bytes = new byte[1 << 10];
-    private int[] ends = new int[16];
-    private int count;
+    private final List<String> raw = new ArrayList<>();
     private long line;
-    private boolean isAscii;
+
     private final BitSet quoted = new BitSet();
     private boolean hasNeedlessQuotes;
 
@@ -41,8 +38,7 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
     @Override
     protected void handleBegin(long startingLineNumber) {
         line = startingLineNumber;
-        count = 0;
-        isAscii = true;
+        raw.clear();
 
         quoted.clear();
         hasNeedlessQuotes = false;
@@ -58,7 +54,7 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
         while (isPadded && from < to && buffer[to - 1] == ' ') {
             to--;
         }
-        add(buffer, from, to);
+        raw.add(new String(buffer, from, to - from));
         quoted.set(index, isQuoted);
         hasNeedlessQuotes = hasNeedlessQuotes || (isQuoted && !needsQuotes(buffer, from, to));
     }
@@ -71,28 +67,6 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
             }
         }
         return false;
-    }
-
-    private void add(char[] buffer, int from, int to) {
-        int start = count == 0 ? 0 : ends[count - 1];
-        int end = start + to - from;
-        if (end > bytes.length) {
-            bytes = Arrays.copyOf(bytes, Math.max(end, 2 * bytes.length));
-        }
-        if (count == ends.length) {
-            ends = Arrays.copyOf(ends, 2 * count);
-        }
-        int all = 0;
-
-        byte[] target = bytes;
-        for (int i = from, at = start; i < to; i++, at++) {
-            char c = buffer[i];
-            target[at] = (byte) c;
-            all |= c;
-        }
-
-        isAscii &= all < 0x80;
-        ends[count++] = end;
     }
 
     @Override
@@ -108,7 +82,7 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
 
     /** Returns the number of fields. */
     int size() {
-        return count;
+        return raw.size();
     }
 
     /** Whether some field was enclosed in quotes. */
@@ -135,13 +109,13 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
     int linesWithFields(IntPredicate fits) {
         int lines = 0;
         int fields = 0;
-        for (int field = 0; field < count; field++) {
+        for (String field : raw) {
             fields++;
-            for (int i = start(field); i < ends[field]; i++) {
-                if (bytes[i] == '\n' || bytes[i] == '\r') {
+            for (char c : field.toCharArray()) {
+                if (c == '\n' || c == '\r') {
                     lines += fits.test(fields) ? 1 : 0;
                     fields = 1;
-                } else if (bytes[i] == separator) {
+                } else if (c == separator) {
                     fields++;
                 }
             }
@@ -151,51 +125,33 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
 
     /** Appends empty fields, up to the given size. */
     void pad(int size) {
-        char[] empty = {};
-        while (count < size) {
-            add(empty, 0, 0);
+        while (raw.size() < size) {
+            raw.add("");
         }
     }
 
     /** Drops trailing empty fields, down to the given size. */
     void shorten(int size) {
-        while (count > size && start(count - 1) == ends[count - 1]) {
-            count--;
+        while (raw.size() > size && raw.getLast().isEmpty()) {
+            raw.removeLast();
         }
     }
 
-    /** Whether there is nothing but white space in any field. */
+    /** Whether there is nothing but spaces and tabs in any field. */
     boolean isBlank() {
-        for (int i = 0; count > 0 && i < ends[count - 1]; i++) {
-            if (bytes[i] != ' ' && bytes[i] != '\t') {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** Returns a field, or null when it is not UTF-8. */
-    @Nullable String field(int index) {
-        int start = start(index);
-        return isAscii
-                ? new String(bytes, start, ends[index] - start, StandardCharsets.ISO_8859_1)
-                : KeyText.utf8(Arrays.copyOfRange(bytes, start, ends[index]));
+        return raw.stream().allMatch(field -> field.chars().allMatch(c -> c == ' ' || c == '\t'));
     }
 
     /** Returns all fields, or null when one is not UTF-8. */
     @Nullable List<String> fields() {
-        var fields = new ArrayList<String>(count);
-        for (int i = 0; i < count; i++) {
-            String field = field(i);
+        var fields = new ArrayList<String>(raw.size());
+        for (String bytes : raw) {
+            String field = KeyText.utf8(bytes.getBytes(StandardCharsets.ISO_8859_1));
             if (field == null) {
                 return null;
             }
             fields.add(field);
         }
         return fields;
-    }
-
-    private int start(int index) {
-        return index == 0 ? 0 : ends[index - 1];
     }
 }

@@ -14,11 +14,11 @@ final class FlatJson {
     private FlatJson() {}
 
     /**
-     * Returns the members in their order, in UTF-8: numbers as they are written, null for null.
+     * Returns the members in their order: numbers as they are written, null for null.
      *
      * @throws IllegalArgumentException with the cause, if the value is not such an object
      */
-    static Map<String, byte @Nullable []> members(byte[] value) {
+    static Map<String, @Nullable String> members(byte[] value) {
         String text = KeyText.utf8(value);
         if (text == null) {
             throw new IllegalArgumentException("it is not text");
@@ -28,16 +28,16 @@ final class FlatJson {
                 throw new IllegalArgumentException("it is not a JSON object");
             }
             json.nextToken();
-            Map<String, byte @Nullable []> members = new LinkedHashMap<>();
+            Map<String, @Nullable String> members = new LinkedHashMap<>();
             for (String name = json.nextName(); name != null; name = json.nextName()) {
                 JsonToken type = json.nextToken();
                 if (type.isStructStart()) {
                     throw new IllegalArgumentException(
-                            "its member '%s' is an object or an array"
-                                    .formatted(KeyText.show(utf8(name), false)));
+                            "its member '%s' is an object or an array".formatted(Excerpt.of(name)));
                 }
-                utf8(name);
-                members.put(name, type == JsonToken.VALUE_NULL ? null : utf8(json.getString()));
+                members.put(
+                        checked(name),
+                        type == JsonToken.VALUE_NULL ? null : checked(json.getString()));
             }
             if (json.nextToken() != null) {
                 throw new IllegalArgumentException("it has more than one JSON value");
@@ -48,11 +48,10 @@ final class FlatJson {
         }
     }
 
-    private static byte[] utf8(String text) {
-        byte[] bytes = KeyText.bytes(text);
-        if (bytes == null) {
+    private static String checked(String text) {
+        if (text.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
             throw new IllegalArgumentException("it has an unpaired surrogate");
         }
-        return bytes;
+        return text;
     }
 }

@@ -107,7 +107,7 @@ public final class JsonlRecords implements RecordReader {
             if (rule.columns().isEmpty()) {
                 readPair(members);
             } else {
-                key = rule.convert(lines.bytes(joinedKey(members)), text, cells);
+                key = rule.convert(lines::place, keyParts(members), text, cells);
                 value =
                         typed == null
                                 ? text.merged(key, new Field(strings, lines.line()))
@@ -120,15 +120,16 @@ public final class JsonlRecords implements RecordReader {
     }
 
     @Override
-    public void convertWith(BucketText text, CellParser cells, boolean isJson) {
+    public boolean convertWith(BucketText text, CellParser cells, boolean isJson) {
         this.text = text;
         this.cells = cells;
         strings = isJson ? Source.TYPED : Source.STRING;
         StoredCodecs codecs = rule.columns().isEmpty() ? null : text.codecs();
         typed =
                 codecs != null && TypedRows.splits(codecs, List.of())
-                        ? new TypedRows(text, codecs, cells)
+                        ? new TypedRows(text, codecs, cells, false)
                         : null;
+        return typed != null;
     }
 
     private byte[] typedValue(TypedRows rows) {
@@ -139,7 +140,8 @@ public final class JsonlRecords implements RecordReader {
                                 row.put(
                                         (String) name,
                                         member instanceof String string
-                                                ? new TypedRows.Cell(string, true)
+                                                ? new TypedRows.Cell(
+                                                        string, !string.equals(cells.nullText()))
                                                 : member));
         rows.bind(List.copyOf(row.keySet()), rule.columns());
         return rows.value(key, row, false);
@@ -195,7 +197,7 @@ public final class JsonlRecords implements RecordReader {
         return members;
     }
 
-    private String joinedKey(Map<String, String> members) throws BadRecordException {
+    private List<String> keyParts(Map<String, String> members) throws BadRecordException {
         var parts = new ArrayList<String>();
         for (String name : rule.columns()) {
             String part = members.get(name);
@@ -210,9 +212,10 @@ public final class JsonlRecords implements RecordReader {
                         "no member '%s' for the key; the members are: %s"
                                 .formatted(name, Excerpt.list(members.keySet())));
             }
+            var _ = lines.bytes(part); // refuses an unpaired surrogate
             parts.add(part);
         }
-        return rule.key(lines::place, parts);
+        return parts;
     }
 
     /**

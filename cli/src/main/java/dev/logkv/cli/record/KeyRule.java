@@ -3,7 +3,6 @@ package dev.logkv.cli.record;
 import dev.logkv.cli.record.BucketText.Field;
 import dev.logkv.cli.record.BucketText.Source;
 import dev.logkv.engine.tool.StoredCodecs;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -92,31 +91,29 @@ public record KeyRule(List<String> columns, String separator, Map<String, Form> 
     }
 
     /**
-     * Encodes the result of {@link #key} as the bytes that the bucket stores. If the bucket has a
-     * composite key codec and there are several key columns, each column becomes one component.
-     * Otherwise the text is converted as a whole.
+     * Returns the stored key of a record with these values. If the bucket has a composite key codec
+     * and there are several key columns, each value becomes one component. Otherwise the joined
+     * text is converted as a whole.
      */
-    byte[] convert(byte[] key, BucketText text, CellParser cells) {
+    byte[] convert(Supplier<String> place, List<String> values, BucketText text, CellParser cells)
+            throws BadRecordException {
         StoredCodecs codecs = text.codecs();
-        String rest = new String(key, StandardCharsets.UTF_8);
         if (codecs == null || !codecs.keys().isCompositeKey() || columns.size() == 1) {
+            String key = key(place, values);
 
             return text.key(
-                    codecs == null || TypedRows.holdsText(codecs.keys())
-                            ? new Field(Source.CELL, key)
-                            : Field.of(Source.CELL, cells.normalize(codecs.keys(), rest)),
+                    Field.of(
+                            Source.CELL,
+                            codecs == null || TypedRows.holdsText(codecs.keys())
+                                    ? key
+                                    : cells.normalize(codecs.keys(), key)),
                     true);
         }
-        var parts = new ArrayList<String>();
-        while (parts.size() < columns.size() - 1) {
-            int at = rest.lastIndexOf(separator);
-            parts.addFirst(rest.substring(at + separator.length()));
-            rest = rest.substring(0, at);
-        }
-        parts.addFirst(rest);
         List<StoredCodecs.Type> types = codecs.keys().components();
-        for (int i = 0; i < parts.size() && parts.size() == types.size(); i++) {
-            parts.set(i, cells.normalize(types.get(i), parts.get(i)));
+        var parts = new ArrayList<String>();
+        for (int i = 0; i < values.size(); i++) {
+            String part = part(place, i, values.get(i));
+            parts.add(values.size() == types.size() ? cells.normalize(types.get(i), part) : part);
         }
         return codecs.keys().encode(parts, true);
     }

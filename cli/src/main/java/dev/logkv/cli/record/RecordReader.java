@@ -36,10 +36,13 @@ public interface RecordReader extends Closeable {
      *
      * @param cells parses the columns of a typed bucket's rows
      * @param isJson whether the file is known to be the output of {@code export --json}
+     * @return whether each column becomes a part of a typed value
      * @throws BadRecordException if the file's columns do not fit the bucket
      */
-    default void convertWith(BucketText text, CellParser cells, boolean isJson)
-            throws BadRecordException {}
+    default boolean convertWith(BucketText text, CellParser cells, boolean isJson)
+            throws BadRecordException {
+        return false;
+    }
 
     /** Describes anything unusual that was detected in the file. */
     default List<String> remarks() {

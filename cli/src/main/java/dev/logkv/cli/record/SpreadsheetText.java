@@ -1,7 +1,5 @@
 package dev.logkv.cli.record;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -59,11 +57,11 @@ final class SpreadsheetText {
 
     private SpreadsheetText() {}
 
-    /** Returns whether UTF-8 text begins like a formula. Negative numbers do not count. */
-    static boolean isFormulaLike(byte[] text) {
-        return text.length > 0
-                && FORMULA_STARTS.indexOf(text[0]) >= 0
-                && !NEGATIVE_NUMBER_OR_DASH.matcher(new String(text, UTF_8)).matches();
+    /** Returns whether text begins like a formula. Negative numbers do not count. */
+    static boolean isFormulaLike(String text) {
+        return !text.isEmpty()
+                && FORMULA_STARTS.indexOf(text.charAt(0)) >= 0
+                && !NEGATIVE_NUMBER_OR_DASH.matcher(text).matches();
     }
 
     /**
@@ -86,7 +84,8 @@ final class SpreadsheetText {
     /** Returns the text from which {@link #protect} made a field, or else the field itself. */
     static String unprotect(String field) {
         if (field.startsWith("'")) {
-            return protect(field.substring(1)).equals(field) ? field.substring(1) : field;
+            String rest = field.substring(1);
+            return needsProtection(rest, true) && protect(rest).equals(field) ? rest : field;
         }
         if (!field.startsWith("=") || !FORMULA_PART.matcher(field).replaceAll("").isEmpty()) {
             return field;

@@ -55,8 +55,7 @@ public final class TextInput extends FilterInputStream {
             return new TextInput(start.all(), remarks);
         }
         remarks.add(found.name());
-        InputStream utf8 = new Utf8Input(start.all(), found);
-        return new TextInput(ByteOrderMark.skip(utf8), remarks);
+        return new TextInput(new Utf8Input(start.all(), found), remarks);
     }
 
     private static boolean begins(Beginning start, String hex) {

@@ -11,23 +11,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The columns of a typed bucket's table: {@code _key} or {@code _key_PART} for each part of the
- * key, the record's components or else {@code _value}, and {@code _expiry}. The three reserved
- * names get further underscores if a component has such a name. Immutable.
+ * key, the record's components or else {@code _value}, and {@code _expiry}. The names of the key
+ * and the expiry get further underscores if a component has such a name.
  */
-public final class TypedColumns {
+public record TypedColumns(
+        StoredCodecs codecs,
+        List<Type> keyParts,
+        List<String> keyNames,
+        List<String> valueNames,
+        String expiryName) {
     /** The cell of a component that a stored record lacks. */
     static final Object ABSENT = new Object();
 
     private static final Pattern KEY = Pattern.compile("(?i)_+key(_[^,;\t|]+)?");
 
-    private final StoredCodecs codecs;
-    private final List<Type> keyParts;
-    private final List<String> keyNames = new ArrayList<>();
-    private final List<String> valueNames;
-    private final String expiryName;
-
-    public TypedColumns(StoredCodecs codecs) {
-        this.codecs = codecs;
+    public static TypedColumns of(StoredCodecs codecs) {
         boolean isRecord = codecs.values().isRecord();
         List<String> names = codecs.values().components().stream().map(Type::name).toList();
         String prefix = "_";
@@ -35,13 +33,18 @@ public final class TypedColumns {
             prefix += "_";
         }
         boolean isComposite = codecs.keys().isCompositeKey();
-        keyParts = isComposite ? codecs.keys().components() : List.of(codecs.keys());
+        List<Type> keyParts = isComposite ? codecs.keys().components() : List.of(codecs.keys());
+        var keyNames = new ArrayList<String>();
         for (Type part : keyParts) {
             String name = part.name().isEmpty() ? "" + (keyNames.size() + 1) : part.name();
             keyNames.add(prefix + (isComposite ? "key_" + name : "key"));
         }
-        valueNames = isRecord ? names : List.of("_value");
-        expiryName = prefix + "expiry";
+        return new TypedColumns(
+                codecs,
+                keyParts,
+                keyNames,
+                isRecord ? names : List.of("_value"),
+                prefix + "expiry");
     }
 
     private static boolean isTaken(String prefix, List<String> names) {
@@ -53,33 +56,12 @@ public final class TypedColumns {
         return header.stream().anyMatch(KEY.asMatchPredicate());
     }
 
-    List<Type> keyParts() {
-        return keyParts;
-    }
-
-    List<String> keyNames() {
-        return keyNames;
-    }
-
-    List<String> valueNames() {
-        return valueNames;
-    }
-
-    String expiryName() {
-        return expiryName;
-    }
-
     /** Returns the names of all columns. The last is that of the expiry time. */
     public List<String> names() {
         var names = new ArrayList<>(keyNames);
         names.addAll(valueNames);
         names.add(expiryName);
         return names;
-    }
-
-    /** Returns the number of key columns, which come first. */
-    public int keyCount() {
-        return keyNames.size();
     }
 
     /**

@@ -10,9 +10,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,8 @@ final class TypedRows {
      *     Columns#ABSENT}
      */
     record Cell(String text, boolean isQuoted) {
+        static final Cell ABSENT = new Cell(Columns.ABSENT, false);
+
         boolean is(@Nullable String marker) {
             return !isQuoted && text.equals(marker);
         }
@@ -49,11 +53,15 @@ final class TypedRows {
     private Map<String, String> components = Map.of();
     private boolean hasNullAsText;
 
-    TypedRows(BucketText text, StoredCodecs codecs, CellParser parser) {
+    /** Whether the file is an export of a typed bucket, in which text may be protected. */
+    private final boolean isOwnTable;
+
+    TypedRows(BucketText text, StoredCodecs codecs, CellParser parser, boolean isOwnTable) {
+        this.isOwnTable = isOwnTable;
         this.text = text;
         this.codecs = codecs;
         this.parser = parser;
-        columns = new TypedColumns(codecs);
+        columns = TypedColumns.of(codecs);
         Type values = codecs.values();
         for (Type type : values.isRecord() ? values.components() : List.of(values)) {
             types.put(columns.valueNames().get(types.size()), type);
@@ -64,7 +72,9 @@ final class TypedRows {
      * Returns whether a row's columns are parts of the value, which otherwise holds the whole row.
      */
     static boolean splits(StoredCodecs codecs, List<String> header) {
-        return header.contains("_value") || !HOLDS_ROW.matcher(codecs.values().kind()).matches();
+        return header.contains("_value")
+                || !codecs.values().constants().isEmpty()
+                || !HOLDS_ROW.matcher(codecs.values().kind()).matches();
     }
 
     TypedColumns columns() {
@@ -86,52 +96,55 @@ final class TypedRows {
         if (header.equals(names)) {
             return;
         }
+        var left = new ArrayList<>(header);
+        parser.ignored().forEach(name -> left.remove(find(name, header)));
         var found = new LinkedHashMap<String, String>();
-        var extra = new ArrayList<String>();
         List<String> known = columns.valueNames();
-        List<String> plain = known.stream().map(TypedRows::plain).toList();
-        for (int i = 0; i < header.size(); i++) {
-            String name = header.get(i);
-            int position = i;
-            if (parser.ignored().stream()
-                    .anyMatch(each -> ColumnNames.indexOf(each, header) == position)) {
-                continue;
-            }
-            int index = known.indexOf(codecs.values().currentName(name));
-            if (index < 0 && !(name.startsWith("_") && others.contains(name))) {
-                index =
-                        codecs.values().isRecord() || others.contains(name)
-                                ? ColumnNames.indexOf(plain(name), plain)
-                                : 0;
-            }
-            if (index >= 0 && !found.containsValue(known.get(index))) {
-                found.put(name, known.get(index));
-            } else if (index >= 0 || !others.contains(name)) {
-                extra.add(name.isEmpty() ? "" + (i + 1) : name);
+        left.stream().filter(known::contains).forEach(name -> found.put(name, name));
+        for (String name : left) {
+            String component = find(codecs.values().currentName(name), known);
+            if (component != null
+                    && !found.containsValue(component)
+                    && !(name.startsWith("_") && others.contains(name))) {
+                found.put(name, component);
             }
         }
-        if (!extra.isEmpty()) {
+        left.removeIf(name -> found.containsKey(name) || others.contains(name));
+        if (found.isEmpty() && left.size() == 1 && !codecs.values().isRecord()) {
+            found.put(left.removeFirst(), known.getFirst());
+        }
+        if (!left.isEmpty()) {
+            left.replaceAll(name -> name.isEmpty() ? "" + (header.indexOf(name) + 1) : name);
+            String advice =
+                    found.isEmpty()
+                            ? "Give the columns these names in a header line"
+                            : "Rename the columns, or omit them with --ignore-columns '%s'"
+                                    .formatted(Excerpt.of(String.join(",", left), 400));
             throw new IllegalArgumentException(
-                    "the bucket has no component for these columns: %s. Its components are: %s. Rename the columns, or omit them with --ignore-columns '%s'"
-                            .formatted(
-                                    Excerpt.list(extra),
-                                    Excerpt.list(known),
-                                    Excerpt.of(String.join(",", extra), 400)));
+                    "the bucket has no component for these columns: %s. Its components are: %s. %s"
+                            .formatted(Excerpt.list(left), Excerpt.list(known), advice));
         }
         names = header;
         components = found;
     }
 
-    private static String plain(String name) {
-        return name.replaceAll("[-_ ]", "");
+    /** Returns the name in a list that matches a name, or null if none or several do. */
+    static @Nullable String find(String name, List<String> names) {
+        UnaryOperator<String> plain = each -> each.replaceAll("[-_ ]", "");
+        int index =
+                names.contains(name)
+                        ? names.indexOf(name)
+                        : ColumnNames.indexOf(
+                                plain.apply(name), names.stream().map(plain).toList());
+        return index < 0 ? null : names.get(index);
     }
 
     /** Encodes the key in the columns of {@link TypedColumns#keyNames}. */
-    byte[] key(Map<String, Cell> row) {
+    byte[] key(Map<String, @Nullable Object> row) {
         var parts = new ArrayList<@Nullable Object>();
         for (Type type : columns.keyParts()) {
             String name = columns.keyNames().get(parts.size());
-            Cell cell = row.getOrDefault(name, new Cell("", false));
+            Cell cell = row.get(name) instanceof Cell given ? given : new Cell("", false);
             if (cell.text().isEmpty() && !cell.isQuoted()) {
                 throw new IllegalArgumentException(
                         "the key column '%s' is empty; write it like %s"
@@ -145,15 +158,19 @@ final class TypedRows {
     }
 
     /** Returns the expiry time of a row, or null if it has none. */
-    @Nullable Instant expiry(Map<String, Cell> row) {
-        Cell cell = row.get(columns.expiryName());
+    @Nullable Instant expiry(Map<String, @Nullable Object> row) {
+        Cell cell =
+                parser.ignored().contains(columns.expiryName())
+                        ? null
+                        : (Cell) row.get(columns.expiryName());
         try {
             return cell == null
                             || cell.text().isBlank()
                             || cell.is(Columns.ABSENT)
                             || cell.is(parser.nullText())
                     ? null
-                    : Instant.parse(parser.time("instant", cell.text().strip()));
+                    : Instant.parse(
+                            parser.time("instant", SpreadsheetText.unprotect(cell.text()).strip()));
         } catch (DateTimeException e) {
             throw new IllegalArgumentException(
                     "the expiry is not a time; write it like 2026-03-01T14:30:00Z", e);
@@ -166,39 +183,50 @@ final class TypedRows {
      * @param row a {@link Cell}, a JSON value or null for each column that the row has
      * @param quotesAll whether the file quotes every field, so that an empty one may mean null
      */
-    byte[] value(byte[] key, Map<String, ?> row, boolean quotesAll) {
+    byte[] value(byte[] key, Map<String, @Nullable Object> row, boolean quotesAll) {
         Map<?, ?> stored = text.storedRecord(key);
         var tree = new LinkedHashMap<String, @Nullable Object>();
+        var omitted = new HashSet<String>();
         for (Map.Entry<String, String> column : components.entrySet()) {
             String component = column.getValue();
-            Object given = row.get(column.getKey());
-            boolean isOmitted = !row.containsKey(column.getKey());
-            if (given instanceof Cell cell && cell.is(parser.nullText())) {
+            Object old = stored == null ? null : stored.get(component);
+            Object given = row.getOrDefault(column.getKey(), Cell.ABSENT);
+            if (given instanceof Cell cell
+                    && cell.is(parser.nullText())
+                    && row.containsKey(column.getKey())) {
                 given = null;
             } else if (given instanceof Cell cell
                     && stored != null
+                    && old == null
                     && (quotesAll ? cell.text().isEmpty() : cell.is(""))) {
-                given = new Cell("", false);
-                isOmitted = !stored.containsKey(component);
-            } else if (given instanceof Cell cell) {
-                isOmitted = cell.is(Columns.ABSENT);
+                given = stored.containsKey(component) ? null : Cell.ABSENT;
             }
-            if (!isOmitted) {
-                Object old = stored == null ? null : stored.get(component);
+            if (Cell.ABSENT.equals(given)) {
+                omitted.add(component);
+            } else {
                 tree.put(
                         component,
                         parse(column.getKey(), requireNonNull(types.get(component)), given, old));
             }
         }
+        // A positional record can lack only its last components, so a gap becomes null.
+        boolean isGap = false;
+        for (String component : columns.valueNames().reversed()) {
+            boolean isStored = stored != null && stored.containsKey(component);
+            if (isGap && !isStored && omitted.contains(component)) {
+                tree.put(component, null);
+            }
+            isGap |= codecs.values().kind().equals("record") && tree.containsKey(component);
+        }
         if (codecs.values().isRecord()) {
-            return text.merged(key, tree);
+            return text.merged(key, tree, !omitted.isEmpty());
         }
         Object value = tree.get(columns.valueNames().getFirst());
         if (value == null) {
             throw new IllegalArgumentException(
                     "the row has no value; write it like " + codecs.values().example());
         }
-        return text.merged(key, value);
+        return text.merged(key, value, false);
     }
 
     private @Nullable Object parse(
@@ -226,12 +254,11 @@ final class TypedRows {
     }
 
     private @Nullable Object parse(Type type, Cell cell, @Nullable Object stored) {
-        String given = cell.text();
-
-        // A spreadsheet saves empty text like null, and keeps the apostrophe before long text.
-        if (stored != null && SpreadsheetText.unprotect(given).equals(TreeText.cell(stored))) {
+        // A spreadsheet saves empty text like null.
+        if (stored != null && cell.text().equals(TreeText.cell(stored))) {
             return stored;
         }
+        String given = isOwnTable ? SpreadsheetText.unprotect(cell.text()) : cell.text();
         if (holdsText(type)) {
             if (given.isEmpty()) {
                 return cell.isQuoted() ? "" : null;

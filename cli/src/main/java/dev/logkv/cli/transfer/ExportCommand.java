@@ -147,7 +147,7 @@ public final class ExportCommand implements Callable<Integer> {
             description =
                     "csv: text for null and for a column that a row lacks. With '', empty"
                             + " fields are quoted. Default: \\N, which an import understands; '' with"
-                            + " --spreadsheet.")
+                            + " --spreadsheet. With --table, only a missing component is \\N.")
     private @Nullable String absent;
 
     @Option(
@@ -189,7 +189,7 @@ public final class ExportCommand implements Callable<Integer> {
                 write(
                         fileFormat() == RecordFormat.JSONL
                                 ? out -> writeRecords(source, records, out)
-                                : out -> writeTable(source, records, out));
+                                : out -> writeTable(source, out));
             } else {
                 AppliedChanges.warnIfIncomplete(session.db(), snapshot, context.streams());
                 Supplier<Cursor> source = selected.in(session.db(), snapshot);
@@ -295,9 +295,8 @@ public final class ExportCommand implements Callable<Integer> {
         }
     }
 
-    private void writeTable(Supplier<Cursor> source, TypedJson records, OutputStream out)
-            throws IOException {
-        var columns = new TypedColumns(requireNonNull(text.codecs()));
+    private void writeTable(Supplier<Cursor> source, OutputStream out) throws IOException {
+        var columns = TypedColumns.of(requireNonNull(text.codecs()));
         expiring = 0;
         visit(
                 "inspect",
@@ -306,7 +305,7 @@ public final class ExportCommand implements Callable<Integer> {
                     expiring += cursor.expiry() == null ? 0 : 1;
                     return expiring == 0;
                 });
-        int from = valuesOnly ? columns.keyCount() : 0;
+        int from = valuesOnly ? columns.keyNames().size() : 0;
         int to = columns.names().size() - (expiring == 0 ? 1 : 0);
         try (var csv =
                 csvWriter(out, new CsvShape.Table(columns.names().subList(from, to), List.of()))) {
@@ -315,11 +314,13 @@ public final class ExportCommand implements Callable<Integer> {
                     source,
                     cursor -> {
                         csv.write(
-                                records.cells(
-                                                columns,
+                                TypedJson.decoding(
                                                 cursor.key(),
-                                                cursor.value(),
-                                                cursor.expiry())
+                                                () ->
+                                                        columns.cells(
+                                                                cursor.key(),
+                                                                cursor.value(),
+                                                                cursor.expiry()))
                                         .subList(from, to));
                         return true;
                     });
@@ -386,9 +387,7 @@ public final class ExportCommand implements Callable<Integer> {
         visit("inspect", source, cursor -> finder.observe(cursor.key(), cursor.value()));
         CsvShape shape = finder.shape();
         if (shape instanceof CsvShape.Table table) {
-            if (!spreadsheet) {
-                notices().keyToImportWith(table);
-            }
+            notices().keyToImportWith(table);
         } else if (finder.hasColumns()) {
             notices().keysAreNoColumns();
         }

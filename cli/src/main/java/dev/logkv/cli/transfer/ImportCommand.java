@@ -18,7 +18,6 @@ import dev.logkv.cli.option.StoreArguments;
 import dev.logkv.cli.option.SyncArgument;
 import dev.logkv.cli.record.BadRecordException;
 import dev.logkv.cli.record.BucketText;
-import dev.logkv.cli.record.CellParser;
 import dev.logkv.cli.record.Overwrites;
 import dev.logkv.engine.tool.StoredCodecs;
 import java.io.IOException;
@@ -144,7 +143,6 @@ public final class ImportCommand implements Callable<Integer> {
     @Mixin private QuietArgument quiet;
 
     private BucketText text = BucketText.RAW;
-    private CellParser cells = CellParser.DEFAULT;
 
     @Override
     public Integer call() throws IOException {
@@ -156,7 +154,7 @@ public final class ImportCommand implements Callable<Integer> {
         if (raw && json.isSet()) {
             throw CommandFailure.usage("--json cannot be used with --raw");
         }
-        key.cells(bucket.isGiven());
+        key.checkEffect(bucket.isGiven(), bucket.isGiven());
         var inputs = new ArrayList<InputFile>();
         for (InputFile file : files) {
             inputs.addAll(file.expand());
@@ -205,7 +203,7 @@ public final class ImportCommand implements Callable<Integer> {
                             key.hasColumns() ? "" : "--raw, or key_hex and value_hex");
             text.mergingWith(merges ? overwrites.in(bucket.name())::value : _ -> null);
         }
-        cells = key.cells(text.isTyped());
+
         checkNumbering();
         var buckets = new ImportBuckets(db, bucket, bulk, first.content().records());
         var load =
@@ -317,7 +315,9 @@ public final class ImportCommand implements Callable<Integer> {
                     }
                 });
         try {
-            file.content().records().convertWith(text, cells, json.isSet());
+            key.checkEffect(
+                    text.isTyped(),
+                    file.content().records().convertWith(text, key.cells(), json.isSet()));
             importer.run(
                     file.content().records(),
                     () -> {

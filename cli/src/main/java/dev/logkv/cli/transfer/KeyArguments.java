@@ -88,19 +88,26 @@ final class KeyArguments {
     }
 
     /**
-     * Returns the parser for the columns of a typed bucket.
+     * Refuses the options that would have no effect on a file.
      *
      * @param isTyped whether the bucket is typed
-     * @throws CommandFailure if an option would have no effect
+     * @param splitsRows whether each column becomes a part of a typed value
      */
-    CellParser cells(boolean isTyped) {
-        if (!isTyped && timeFormat != null && times.isEmpty()) {
-            throw CommandFailure.usage("--time-format needs --time-key, or a typed bucket");
-        }
-        if (!isTyped && (zone != null || nullText != null || !ignored.isEmpty())) {
+    void checkEffect(boolean isTyped, boolean splitsRows) {
+        boolean parsesTimes = splitsRows || (isTyped && hasColumns());
+        if (!parsesTimes && timeFormat != null && times.isEmpty()) {
             throw CommandFailure.usage(
-                    "--zone, --null and --ignore-columns need a bucket that a program has opened with its codecs");
+                    "--time-format needs --time-key, or the table of a typed bucket");
         }
+        if ((!parsesTimes && zone != null)
+                || (!splitsRows && (nullText != null || !ignored.isEmpty()))) {
+            throw CommandFailure.usage(
+                    "--zone, --null and --ignore-columns need a table, and a bucket that a program has opened with the codecs of its records");
+        }
+    }
+
+    /** Returns the parser for the columns of a typed bucket. */
+    CellParser cells() {
         if (zone != null && !times.isEmpty()) {
             throw CommandFailure.usage(
                     "--time-key reads UTC; with --zone, name the column in --key instead");

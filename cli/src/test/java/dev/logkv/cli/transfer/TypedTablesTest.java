@@ -155,6 +155,44 @@ class TypedTablesTest {
 
         ok("import - --key id", "'id','name','homeCity'~'1','',''~");
         assertThat(out("get 1 --json")).isEqualTo("{'name':null,'homeCity':''}~");
+
+        users(new User("Ada", "London"));
+        ok("import - --key id", "'id','name'~'1',''~");
+        assertThat(out("get 1 --json")).isEqualTo("{'name':'','homeCity':'London'}~");
+    }
+
+    @Test
+    void shortRow_omitsItsLastColumns_whichABulkLoadCannotMerge() {
+        users(new User("Ada", "London"));
+
+        ok("import - --short-rows", "_key,name,homeCity~1,Al~");
+
+        assertThat(out("get 1 --json")).isEqualTo("{'name':'Al','homeCity':'London'}~");
+        assertThat(
+                        refused(
+                                "import - --key id --short-rows --bulk",
+                                "id,name,homeCity~9,Ada,London~9,Al~"))
+                .contains("omit --bulk");
+    }
+
+    @Test
+    void ownTable_isRecognized_withKeyOptionOrWithoutItsByteOrderMark() {
+        create(KeyCodec.ofBytes(), Codec.ofString());
+
+        ok("import -", "_key,name~12,34~'=''0700''','=''007'''~");
+        Cli.runWithInput(
+                "_key,_value\n00ff,x\n".getBytes(UTF_8),
+                "import",
+                store,
+                "-",
+                "-b",
+                "b",
+                "--key",
+                "_key");
+
+        assertThat(out("export --table")).isEqualTo("_key,_value~00ff,x~0700,007~12,34~");
+        assertThat(refused("import - --key id --ignore-columns pin", "id,pin~a,1~"))
+                .contains("codecs of its records");
     }
 
     @Test
@@ -166,17 +204,13 @@ class TypedTablesTest {
                 .contains("--null NULL");
         assertThat(ok("import - --key id --null NULL", header + "2\tNULL\t1\t1\tNULL~").err())
                 .isEmpty();
-        assertThat(refused("import - --key id", header + "3\t\\N\t1\t1\t\\N~"))
-                .contains("--null '\\N'");
-        assertThat(
-                        ok(
-                                        "import - --key id --null \\N",
-                                        header + "3\t\\N\t1\t1\t\\N~4\ta\\nb\t1\t1\t~")
-                                .err())
+
+        assertThat(ok("import - --key id", header + "3\t\\N\t1\t1\t\\N~4\ta\\nb\t1\t1\t~").err())
                 .contains("backslashes");
 
         assertThat(out("export --table"))
-                .isEqualTo("_key,code,price,stock,tags~1,'NULL',,1,~2,,1,1,~3,,1,1,~4,a\\nb,1,1,~");
+                .isEqualTo(
+                        "_key,code,price,stock,tags~1,'NULL',,1,~2,,1,1,~3,,1,1,\\N~4,a\\nb,1,1,~");
     }
 
     @Test
@@ -237,8 +271,8 @@ local|2026-12-01 10:15+01|like 2026-03-01T14:30:00
 day|2026-12-01 10:15|like 2026-03-01
 weekday|Mo|MONDAY
 ids|'{1,2}'|JSON array
-note|x|--ignore-columns 'note'
-paid,PAID|t,f|--ignore-columns 'PAID'
+count,note|1,x|--ignore-columns 'note'
+PAID,paid|t,f|--ignore-columns 'PAID'
 """
                 .lines()
                 .map(line -> line.split("\\|", -1))
@@ -261,6 +295,11 @@ paid,PAID|t,f|--ignore-columns 'PAID'
         assertThat(refused("import - --key id --raw", "id,count~1,1~")).contains("cannot read");
         assertThat(refused("import -", "_key,count~,1~")).contains("'_key' is empty");
         assertThat(refused("import -", "_key_id,count~1,1~")).contains("needs the columns _key");
+        assertThat(refused("import - --key id --ignore-columns cuont", "id,count~1,1~"))
+                .contains("no column 'cuont'");
+        assertThat(refused("import - --key 1 --no-header", "1,1~"))
+                .contains("header line")
+                .doesNotContain("--ignore");
         assertThat(out("scan")).isEmpty();
 
         ok("import - --key id --ignore-columns 1,Note", ",id,note,count~0,1,x,5~");

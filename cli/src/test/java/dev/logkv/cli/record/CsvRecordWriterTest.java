@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the quoting and writing of CSV fields. */
 @Tag("text")
-class CsvFieldsTest {
+class CsvRecordWriterTest {
 
     private final ByteArrayOutputStream file = new ByteArrayOutputStream();
 
@@ -33,12 +34,8 @@ class CsvFieldsTest {
 
     private String line(String... fields) throws IOException {
         file.reset();
-        try (var csv = new CsvFields(file)) {
-            for (String field : fields) {
-                csv.write(field.getBytes(StandardCharsets.UTF_8));
-            }
-            csv.endLine();
-        }
+        // The header is written like any other line.
+        new CsvRecordWriter(file, new CsvShape.Table(List.of(fields), List.of())).close();
         return file.toString(StandardCharsets.UTF_8);
     }
 }
