@@ -1,5 +1,7 @@
 package dev.logkv.engine.copy;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.logkv.LogKVException;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.Directory;
@@ -21,9 +23,8 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +58,7 @@ public final class StoredState implements AutoCloseable {
 
     private final Directory directory;
     private final StoredManifest manifest;
-    private final Map<String, StoreFile> files = new HashMap<>();
+    private final TreeMap<String, StoreFile> files = new TreeMap<>();
     private final List<LogPart> log = new ArrayList<>();
     private final List<LogPart> kept = new ArrayList<>();
     private long fsyncNanos;
@@ -301,17 +302,25 @@ public final class StoredState implements AutoCloseable {
         }
     }
 
+    /**
+     * Closes all files, even if one fails. It does not allocate, because the heap may be exhausted.
+     */
     private void closeFiles() throws IOException {
-        Cleanup cleanup = new Cleanup();
-        files.values().forEach(file -> cleanup.run(file::close));
-        cleanup.finish();
+        try {
+            while (!files.isEmpty()) {
+                requireNonNull(files.remove(files.firstKey())).close();
+            }
+        } finally {
+            if (!files.isEmpty()) {
+                closeFiles();
+            }
+        }
     }
 
     @Override
     public void close() throws IOException {
-        Cleanup cleanup = new Cleanup();
-        cleanup.run(this::closeFiles);
-        cleanup.run(directory::close);
-        cleanup.finish();
+        try (directory) {
+            closeFiles();
+        }
     }
 }
