@@ -2,7 +2,7 @@ package dev.logkv.cluster;
 
 import dev.logkv.cluster.base.NodeClock;
 import dev.logkv.cluster.node.NodeOpener;
-import dev.logkv.cluster.raft.Rehearsal;
+import dev.logkv.cluster.raft.RaftWarmUp;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.ClusterProvider;
 import dev.logkv.server.spi.NodeAddress;
@@ -32,6 +32,6 @@ public final class RatisProvider implements ClusterProvider {
 
     @Override
     public void warmUp(Path scratch) throws IOException {
-        Rehearsal.run(scratch, new NodeClock(InstantSource.system(), System::nanoTime));
+        RaftWarmUp.run(scratch, new NodeClock(InstantSource.system(), System::nanoTime));
     }
 }

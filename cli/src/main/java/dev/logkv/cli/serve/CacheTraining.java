@@ -7,7 +7,6 @@ import dev.logkv.server.LogKVServer;
 import dev.logkv.server.Reply;
 import dev.logkv.server.ReplyException;
 import dev.logkv.server.ServerOptions;
-import dev.logkv.server.spi.NodeSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
@@ -16,10 +15,6 @@ import java.time.Duration;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
@@ -29,15 +24,12 @@ import java.util.function.BooleanSupplier;
  * {@link WarmUp}. For cluster nodes, it also starts two nodes and moves a shard's leadership
  * between them.
  *
- * 
- * <p>The training runs once. If it fails, as it can on a very slow machine, servers start without the cache.
-*/
+ * <p>The training runs once. If it fails, as it can on a very slow machine, servers start without
+ * the cache.
+ */
 final class CacheTraining {
     /** The system property that the launcher sets to train the cache for cluster nodes. */
     private static final String FOR_NODES = "logkv.cache.forNodes";
-
-
-
 
     /**
      * The minimum number of rounds of warm-up requests. They run even past the time limit, so that
@@ -47,7 +39,6 @@ final class CacheTraining {
 
     private static final Duration STEP_TIME_MAX = Duration.ofSeconds(30);
     private static final Duration PAUSE = Duration.ofMillis(50);
-
 
     private CacheTraining() {}
 
@@ -60,8 +51,6 @@ final class CacheTraining {
         }
     }
 
-
-
     private static void train() throws IOException, InterruptedException {
         boolean isForNodes = Boolean.getBoolean(FOR_NODES);
         long endNanos = System.nanoTime() + WarmUp.REQUESTS_TIME_MAX.toNanos();
@@ -70,20 +59,19 @@ final class CacheTraining {
                 () -> rounds.incrementAndGet() > ROUNDS_MIN && System.nanoTime() - endNanos >= 0;
         new WarmUp(ServerOptions.builder())
                 .runInScratchDirectory(
-                        isForNodes ? CacheTraining::rehearse : _ -> {}, STEP_TIME_MAX, isDone);
+                        isForNodes ? CacheTraining::tryRaftWarmUp : _ -> {}, STEP_TIME_MAX, isDone);
         if (isForNodes) {
             runNodes();
-}
+        }
     }
-
 
     /**
      * Runs the Raft warm-up (an election and some replication), and continues if it times out. Its
      * timeouts are short because, outside the training, a starting node waits for the warm-up.
      */
-    private static void rehearse(Path directory) {
+    private static void tryRaftWarmUp(Path directory) {
         try {
-            WarmUp.rehearseRaft(directory);
+            WarmUp.warmUpRaft(directory);
         } catch (IllegalStateException | CompletionException _) {
             // An election or a commit has timed out. That is ignored here, because runNodes runs
             // the same code with longer timeouts.
@@ -100,7 +88,7 @@ final class CacheTraining {
             try (LogKVServer founder = LogKVServer.start(first.path(), founding)) {
                 // Write before the second node starts: only the leader accepts writes, and the
                 // first node is sure to be the leader only while it is alone.
-                
+
                 retry(founder, "SET", "key", "value");
                 int port = founder.address().getPort();
                 ServerOptions joining =
@@ -116,7 +104,6 @@ final class CacheTraining {
         return ServerOptions.builder()
                 .port(ports.remove())
                 .raftPort(ports.remove())
-                
                 .password(password);
     }
 
@@ -130,8 +117,7 @@ final class CacheTraining {
     }
 
     /** Repeats a command until the cluster accepts it. */
-    private static void retry(LogKVServer node, String... command)
-            throws InterruptedException {
+    private static void retry(LogKVServer node, String... command) throws InterruptedException {
         long startNanos = System.nanoTime();
         while (true) {
             try {

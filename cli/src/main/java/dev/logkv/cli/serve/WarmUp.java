@@ -25,7 +25,7 @@ import java.util.function.LongSupplier;
 /**
  * Runs requests on a scratch server, so that the JVM compiles their code before heavy traffic
  * arrives. A standalone server warms up while it already serves its clients. A cluster node warms
- * up before it starts, and meanwhile runs a {@linkplain ClusterProvider#warmUp rehearsal}: a Raft
+ * up before it starts, and meanwhile runs the {@linkplain ClusterProvider#warmUp Raft warm-up}: an
  * election and some replication on loopback ports.
  *
  * <p>The scratch server listens on a free loopback port, with a random password, and keeps its data
@@ -120,7 +120,7 @@ final class WarmUp implements AutoCloseable {
 
     /** Warms up for a node, and returns a line for the log. */
     String runForNode() {
-        return runBefore(WarmUp::rehearseRaft, START_WAIT_MAX);
+        return runBefore(WarmUp::warmUpRaft, START_WAIT_MAX);
     }
 
     /**
@@ -128,15 +128,15 @@ final class WarmUp implements AutoCloseable {
      * globally instead of per thread, because the real node reuses some of Ratis's threads, which
      * would otherwise stay muted.
      *
-     * @param rehearsal runs beside the requests, in the scratch directory
+     * @param raft runs beside the requests, in the scratch directory
      * @param waitMax after this time, the warm-up is abandoned
      */
-    String runBefore(Consumer<Path> rehearsal, Duration waitMax) {
+    String runBefore(Consumer<Path> raft, Duration waitMax) {
         OneLineLoggers.setMuted(true);
         try {
             CompletableFuture<String> outcome =
                     CompletableFuture.supplyAsync(
-                            () -> attempt(rehearsal, stopRequest::isDone), THREADS);
+                            () -> attempt(raft, stopRequest::isDone), THREADS);
             ended = outcome;
             return outcome.copy()
                     .completeOnTimeout(
@@ -166,10 +166,10 @@ final class WarmUp implements AutoCloseable {
      * Runs the warm-up, and returns its outcome as a log message. A failure is reported in the
      * message instead of thrown.
      */
-    private String attempt(Consumer<Path> rehearsal, BooleanSupplier isNeedless) {
+    private String attempt(Consumer<Path> raft, BooleanSupplier isNeedless) {
         long startNanos = System.nanoTime();
         try {
-            long requests = runInScratchDirectory(rehearsal, REQUESTS_TIME_MAX, isNeedless);
+            long requests = runInScratchDirectory(raft, REQUESTS_TIME_MAX, isNeedless);
             return String.format(
                     Locale.ROOT,
                     "warmed up with %,d requests on a scratch store in %.1f s",
@@ -181,13 +181,12 @@ final class WarmUp implements AutoCloseable {
     }
 
     /**
-     * Runs the requests and the rehearsal, and returns the number of requests.
+     * Runs the requests and the Raft warm-up, and returns the number of requests.
      *
      * @param timeMax the time limit for starting the scratch server and sending the requests
      * @param isNeedless polled between groups of requests; true stops the requests
      */
-    long runInScratchDirectory(
-            Consumer<Path> rehearsal, Duration timeMax, BooleanSupplier isNeedless)
+    long runInScratchDirectory(Consumer<Path> raft, Duration timeMax, BooleanSupplier isNeedless)
             throws IOException {
         long endNanos = System.nanoTime() + timeMax.toNanos();
         try (TemporaryPath scratch = TemporaryPath.directory(PREFIX)) {
@@ -197,8 +196,7 @@ final class WarmUp implements AutoCloseable {
                         stop();
                         await(unused, STOP_WAIT_MAX);
                     });
-            var beside =
-                    CompletableFuture.runAsync(() -> rehearsal.accept(scratch.path()), THREADS);
+            var beside = CompletableFuture.runAsync(() -> raft.accept(scratch.path()), THREADS);
             try {
                 scratch.deleteAbandoned(PREFIX, Instant.now().minus(ABANDONED_AFTER));
                 return runIn(scratch.path().resolve("warm-up"), endNanos, isNeedless);
@@ -208,7 +206,7 @@ final class WarmUp implements AutoCloseable {
         }
     }
 
-    static void rehearseRaft(Path directory) {
+    static void warmUpRaft(Path directory) {
         try {
             ClusterProvider.find().orElseThrow().warmUp(directory);
         } catch (IOException e) {

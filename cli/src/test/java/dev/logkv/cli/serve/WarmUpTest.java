@@ -33,7 +33,7 @@ class WarmUpTest {
     }
 
     @Test
-    void runBefore_whoseRehearsalHangs_abandonsIt() {
+    void runBefore_whoseRaftWarmUpHangs_abandonsIt() {
         var scratch = new CompletableFuture<Path>();
         var release = new CompletableFuture<Boolean>();
 

@@ -36,7 +36,7 @@ class GroupCloseTest {
 
     @BeforeEach
     void createGroup(@TempDir Path root) throws IOException {
-        NodeSettings node = Rehearsal.freeNodes(root, CLOCK).getFirst();
+        NodeSettings node = RaftWarmUp.freeNodes(root, CLOCK).getFirst();
         files =
                 new RaftDirectory(
                         root.resolve("raft"), new ShardId(UUID.randomUUID(), 0, ShardId.FOUNDED));
@@ -114,7 +114,7 @@ class GroupCloseTest {
     }
 
     private RaftGroup startLeader() throws IOException {
-        RaftGroup group = host.start(files, new Rehearsal.NoState());
+        RaftGroup group = host.start(files, new RaftWarmUp.NoState());
         group.stand();
         await(group::leads);
         return group;

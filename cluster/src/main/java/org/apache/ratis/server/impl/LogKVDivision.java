@@ -27,7 +27,6 @@ import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
-import org.apache.ratis.thirdparty.com.google.common.util.concurrent.MoreExecutors;
 import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MemoizedSupplier;
@@ -53,8 +52,6 @@ public final class LogKVDivision extends RaftServerImpl {
             TimeDuration rpcSleepTime,
             TimeDuration rpcSlownessTimeout)
             implements DivisionProperties {}
-
-    private static final ExecutorService CALLER = MoreExecutors.newDirectExecutorService();
 
     private static final long CLOSE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -314,47 +311,6 @@ public final class LogKVDivision extends RaftServerImpl {
             }
         } finally {
             lock.unlock();
-        }
-    }
-
-    /**
-     * Returns a direct executor unless this member leads, so that a follower replies to an append
-     * on the thread that completed it. A leader keeps Ratis's executor, which it uses only for a
-     * request that blocks.
-     *
-     * <p>Limitation: Ratis hands each reply to this executor, which costs a thread switch.
-     *
-     * <p>Remove when Ratis replies without an executor. The patch only saves time and has no test
-     * of its own: compare the latency of replicated writes.
-     */
-    @Override
-    ExecutorService getServerExecutor() {
-        return getInfo().isLeader() ? super.getServerExecutor() : CALLER;
-    }
-
-    /**
-     * Wakes the leader's commit thread after the leader's own fsync, but only if an entry may be
-     * ready to commit: the leader is the only voter, or a follower has acknowledged an uncommitted
-     * entry.
-     *
-     * <p>Limitation: Ratis wakes the thread after every fsync, which wastes a thread switch if no
-     * follower has acknowledged the entry yet.
-     *
-     * <p>Remove when Ratis makes the same check. The patch only saves time and has no test of its
-     * own: compare the latency of replicated writes.
-     */
-    @Override
-    void submitUpdateCommitEvent() {
-        long[] matched = getInfo().getFollowerMatchIndices();
-        if (matched == null) {
-            return;
-        }
-        boolean mayCommit = getRaftConf().getCurrentPeers().size() == 1;
-        for (long index : matched) {
-            mayCommit |= index > getRaftLog().getLastCommittedIndex();
-        }
-        if (mayCommit) {
-            super.submitUpdateCommitEvent();
         }
     }
 }

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  * ports. The members alternate as leader and replicate some entries. A node would otherwise load
  * and link that code while its clients wait for its first election.
  */
-public final class Rehearsal {
+public final class RaftWarmUp {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** The time budget of the warm-up. Once it has elapsed, no further Raft term is run. */
@@ -30,7 +30,7 @@ public final class Rehearsal {
     private static final int TERMS_MAX = 3;
     private static final int ENTRIES_PER_TERM = 40;
 
-    private Rehearsal() {}
+    private RaftWarmUp() {}
 
     /** Runs the warm-up, and stops both members. Their files remain in the directory. */
     public static void run(Path directory, NodeClock clock) throws IOException {
