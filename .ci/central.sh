@@ -12,7 +12,7 @@ fail() {
 [[ $# = 2 && $1 == https://?* ]] || fail "usage: .ci/central.sh https://PROJECT KEY"
 url=$1 key=$2
 version=$(.ci/version.sh)
-# A rehearsal names no real project, and treats a snapshot as its release.
+# A trial release names no real project, and treats a snapshot as its release.
 [[ $version != *-SNAPSHOT || $url == *.invalid ]] || fail "Maven Central takes no snapshot, and the version is $version"
 version=${version%-SNAPSHOT}
 [ -z "$(git status --porcelain)" ] || fail "the checkout has uncommitted changes"

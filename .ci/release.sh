@@ -20,7 +20,7 @@ done
 if [[ $version != *-SNAPSHOT ]]; then
     [ -z "$(git status --porcelain)" ] || fail "the checkout has uncommitted changes"
     grep -qxF "## $version" CHANGELOG.md || fail "CHANGELOG.md needs the heading '## $version'"
-    # A rehearsal's artifacts name no real project, and are never published.
+    # A trial release's artifacts name no real project, and are never published.
     [[ ${1:-} == *.invalid ]] || [ ! -h "$(sh launcher/find-jdk25.sh)/lib/security/cacerts" ] ||
         fail "the runtime would trust this machine's certificate authorities; set JAVA_HOME to a JDK from its vendor's archive"
 fi

@@ -74,7 +74,7 @@ class DriverTest(unittest.TestCase):
         return self.capture(lambda: gate.run(self.checkout, names, threading.Event()))
 
     def soak(self, *arguments: str) -> int:
-        """A turn takes ten seconds."""
+        """A job takes ten seconds."""
         now = itertools.count(0, 10)
         return self.capture(lambda: soak.run(self.checkout, arguments, threading.Event(), lambda: next(now)))
 

@@ -102,7 +102,7 @@ class TasksTest {
             OK
             OK
             move-from-redis.md#prepare
-            move-from-redis.md#rehearse
+            move-from-redis.md#make-a-trial-copy
             move-from-redis.md#move-with-the-writers-stopped
             move-from-redis.md#1-follow-redis
             $ redis-cli -p 6390 set order:2 paid

@@ -13,11 +13,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Confirms that a read-only <i>round</i> (a group of commands) on the leader has seen the newest
- * data, without writing a log entry. It uses Raft's read-index rule: if a majority is still in the
- * leader's term after the reads, no newer leader can have committed anything before them. If that
- * is not confirmed quickly, the caller proposes the round as a log entry, which then decides the
- * outcome. Thread-safe.
+ * Confirms that a read-only round (see docs/reference/glossary.md) on the leader has seen the
+ * newest data, without writing a log entry. It uses Raft's read-index rule: if a majority is still
+ * in the leader's term after the reads, no newer leader can have committed anything before them. If
+ * that is not confirmed quickly, the caller proposes the round as a log entry, which then decides
+ * the outcome. Thread-safe.
  *
  * <p>Most rounds ask only the voters that answered first last time, which halves the messages.
  */

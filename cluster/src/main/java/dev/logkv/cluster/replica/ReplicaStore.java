@@ -44,11 +44,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The store of a replica, to which log entries are applied. Thread-safe.
  *
- * <p>The changes of a <i>round</i> (commands that the server commits together) and the new {@link
- * Applied} record, which contains the log position, are written as one unsynced batch. A crash may
- * lose the last batches, but never part of a batch, so the store always records exactly where
- * replay must resume. The Raft log serves as the store's write-ahead log, and is purged only up to
- * {@link #synced}.
+ * <p>The changes of a round (see docs/reference/glossary.md) and the new {@link Applied} record,
+ * which contains the log position, are written as one unsynced batch. A crash may lose the last
+ * batches, but never part of a batch, so the store always records exactly where replay must resume.
+ * The Raft log serves as the store's write-ahead log, and is purged only up to {@link #synced}.
  *
  * <p>The store's compactions judge expiry by the timestamp of the last synced log entry, not by the
  * node's clock. With a later time, they could drop a key that is still live in the state to which a

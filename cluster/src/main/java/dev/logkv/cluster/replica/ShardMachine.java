@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies a shard's committed entries to its store, and determines from them whether the pending
- * <i>round</i> (a group of commands proposed as one entry) has committed. Thread-safe.
+ * round (see docs/reference/glossary.md) has committed. Thread-safe.
  *
  * <p>The server's thread, the group's applying thread and the node's periodic timeout check may all
  * try to complete the round's future. The first outcome wins.

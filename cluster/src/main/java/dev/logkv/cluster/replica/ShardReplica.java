@@ -27,10 +27,10 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A running replica: a store and its Raft group. While it leads, it commits the server's
- * <i>rounds</i>, which are groups of commands whose writes form one batch. The package
- * documentation explains why that is linearizable. One server thread at a time begins and commits
- * rounds. Any thread may call the methods that {@link Replica} does not declare.
+ * A running replica: a store and its Raft group. While it leads, it commits the server's rounds
+ * (see docs/reference/glossary.md). The package documentation explains why that is linearizable.
+ * One server thread at a time begins and commits rounds. Any thread may call the methods that
+ * {@link Replica} does not declare.
  */
 public final class ShardReplica implements Replica {
     /**

@@ -4,7 +4,7 @@
  *
  * <h2>When a reply may be sent</h2>
  *
- * <p>The leader runs a <i>round</i> (a group of commands) against its own store, and only then
+ * <p>The leader runs a round (see docs/reference/glossary.md) against its own store, and only then
  * proposes the round's <i>effects</i> (its writes). Followers thus run no commands, and nothing
  * needs to be deterministic. The price is that the round was computed before Raft ordered it,
  * perhaps by a leader that had already been deposed. So the {@link Entry} carries its <i>basis</i>:

@@ -236,7 +236,7 @@ public final class BackgroundBackup implements ContinuousBackup {
             }
         }
         if (current == null && !(isLast && isStandingBy)) {
-            isStandingBy = !standby.isTurnOf(role.replica());
+            isStandingBy = !standby.isDueAt(role.replica());
         }
         return isStandingBy;
     }

@@ -94,7 +94,7 @@ final class Standby {
      * Returns whether the replica should back up its shard now. If not, removes the hold that
      * retains the store's log for backups.
      */
-    boolean isTurnOf(ContinuousBackup.Replica replica) throws IOException {
+    boolean isDueAt(ContinuousBackup.Replica replica) throws IOException {
         long term = replica.identity().term();
         if (places.scheduler().millis() < pollMillis && term == polledTerm && !wants(replica)) {
             return false;
@@ -119,7 +119,7 @@ final class Standby {
      */
     void check(Repository repository, boolean isFenced) throws IOException {
         read(repository);
-        boolean isTurn =
+        boolean isDue =
                 !isFenced || head.isReleased() || repository.objects().isLocal() || isSilent();
         ShardRole role = places.role();
         if (role != null) {
@@ -127,9 +127,9 @@ final class Standby {
             boolean isOwn =
                     head.isOf(cluster) && Objects.equals(head.node(cluster), role.replica().node());
             // If the head names another node or cluster, Ownership.claim decides on the takeover.
-            isTurn = wants(role.replica()) && (isTurn || !isOwn);
+            isDue = wants(role.replica()) && (isDue || !isOwn);
         }
-        if (!isTurn) {
+        if (!isDue) {
             throw Ownership.fencedOff();
         }
     }

@@ -28,7 +28,7 @@ public final class MappedReads {
      * safepoint poll from loops with a known bound. One iteration is enough; the others guard
      * against loop peeling.
      */
-    private static volatile int turns = 3;
+    private static volatile int iterations = 3;
 
     /** Written so that no read is optimized away. */
     @SuppressWarnings("UnusedVariable") // write-only by design
@@ -54,9 +54,9 @@ public final class MappedReads {
 
     /** Runs a safepoint poll, at which the JVM throws any pending error. */
     private static void meetFault() {
-        int turn = 0;
-        while (turn < turns) {
-            turn++;
+        int iteration = 0;
+        while (iteration < iterations) {
+            iteration++;
         }
     }
 

@@ -46,7 +46,7 @@ public final class Picker {
         // A manual compaction of a key range goes first, but alternates with other steps while
         // writers are throttled.
         RangeCompaction range = input.backlog().range();
-        boolean isRangeFirst = range != null && !(range.hadTurn() && runDebt(version) > 0);
+        boolean isRangeFirst = range != null && !(range.ranLast() && runDebt(version) > 0);
         return (isRangeFirst ? steps.ofBacklog() : new Plan.Nothing())
                 .or(() -> forRunCount(tree, steps, reclamation, input.pressure()))
                 .or(steps::ofBacklog)

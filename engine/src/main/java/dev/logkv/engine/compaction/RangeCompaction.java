@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * @param span the key range
  * @param tables the numbers of the tables that are left to sweep
  * @param garbage the reclaimable bytes of each value segment at the start, by id
- * @param hadTurn whether the last step was a sweep or a rewrite
+ * @param ranLast whether the last step was a sweep or a rewrite
  */
 public record RangeCompaction(
-        KeySpan span, Set<Long> tables, Map<Long, Long> garbage, boolean hadTurn) {
+        KeySpan span, Set<Long> tables, Map<Long, Long> garbage, boolean ranLast) {
 
     /** A value segment is emptied if the compaction has freed this fraction of it. */
     private static final double FREED_MIN = 0.05;

@@ -28,7 +28,7 @@ final class OpenLoad implements LoadInput.Target, AutoCloseable {
     private final LoadTables tables;
     private final List<LoadWorker> workers;
     private final List<LoadTables.Part> parts;
-    private int turn;
+    private int current;
 
     /** The approximate size of the current table, for sorted input. */
     private long tableBytes;
@@ -60,25 +60,25 @@ final class OpenLoad implements LoadInput.Target, AutoCloseable {
         if (!isOrdered) {
             endTable();
         }
-        LoadTables.Part part = parts.get(turn);
+        LoadTables.Part part = parts.get(current);
         if (isOrdered) {
             tableBytes += entries.end();
-            entries.busyUntil(workers.get(turn).begin(() -> part.addOrdered(entries)));
+            entries.busyUntil(workers.get(current).begin(() -> part.addOrdered(entries)));
             if (tableBytes >= tables.tableBytes()) {
                 endTable();
             }
         } else {
             long first = tables.expect(entries.count());
-            entries.busyUntil(workers.get(turn).begin(() -> part.addAny(entries, first)));
-            turn = (turn + 1) % THREADS;
+            entries.busyUntil(workers.get(current).begin(() -> part.addAny(entries, first)));
+            current = (current + 1) % THREADS;
         }
     }
 
     /** Finishes the current table of sorted input, if any, and switches to the next worker. */
     private void endTable() {
         if (tableBytes > 0) {
-            workers.get(turn).begin(parts.get(turn)::end);
-            turn = (turn + 1) % THREADS;
+            workers.get(current).begin(parts.get(current)::end);
+            current = (current + 1) % THREADS;
             tableBytes = 0;
         }
     }

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A transaction is <i>starved</i> after {@value #ATTEMPTS} failed attempts, or sooner if the
  * attempts are slow. If its last conflict was with another write, {@link StarvationGuard} then
- * gives it a <i>turn</i>: a limited period of priority, in which writes to the data that it reads
- * must wait. A conflict caused by an expired value earns no turn, because priority cannot prevent
+ * gives it a <i>grant</i>: a limited period of priority, in which writes to the data that it reads
+ * must wait. A conflict caused by an expired value earns no grant, because priority cannot prevent
  * expiry and would only stall writers.
  */
 final class Transactions {
@@ -34,11 +34,11 @@ final class Transactions {
     private static final long STARVED_MILLIS = 1_000;
 
     /**
-     * The number of priority turns before a transaction fails. The limit is needed because a body
-     * that waits for a conflicting writer makes every turn time out, and each turn would be longer
-     * than the last.
+     * The number of priority grants before a transaction fails. The limit is needed because a body
+     * that waits for a conflicting writer makes every grant time out, and each grant would be
+     * longer than the last.
      */
-    private static final int TURNS = 3;
+    private static final int GRANTS = 3;
 
     /** The number of attempts made without a pause. */
     private static final int AT_ONCE = 3;
@@ -156,8 +156,8 @@ final class Transactions {
     }
 
     /**
-     * Retries with priority, in up to {@value #TURNS} turns. The first turn protects what the
-     * previous attempt read. The later turns also protect each whole bucket in which the attempts
+     * Retries with priority, in up to {@value #GRANTS} grants. The first grant protects what the
+     * previous attempt read. The later grants also protect each whole bucket in which the attempts
      * read different keys, because the next attempt's keys are then unknown.
      *
      * @param lost the last attempt without priority
@@ -172,8 +172,8 @@ final class Transactions {
         StarvationGuard guard = parts.isolation().starvationGuard();
         StoreTransaction transaction = lost;
         ReadSet widened = lost.reads();
-        for (int turns = 0; turns < TURNS; turns++) {
-            try (var turn =
+        for (int grants = 0; grants < GRANTS; grants++) {
+            try (var grant =
                     guard.begin(widened, transaction.written(), conflicts.slowestMillis())) {
                 do {
                     transaction = new StoreTransaction(parts, false, null);
@@ -184,8 +184,8 @@ final class Transactions {
                         conflicts.add(e);
                     }
                     widened = widened.widenedBy(transaction.reads());
-                    turn.announce(turns == 0 ? transaction.reads() : widened);
-                } while (!turn.isOver());
+                    grant.announce(grants == 0 ? transaction.reads() : widened);
+                } while (!grant.isOver());
             }
             if (conflicts.isLastExpiry() && conflicts.count() > ATTEMPTS) {
                 break;

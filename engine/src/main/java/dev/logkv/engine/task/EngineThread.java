@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A thread of the {@link EngineThreads} pool. It runs one worker's step repeatedly while the worker
- * has work; each run is a <i>turn</i>. Then it parks, still bound to the worker, and the pool may
+ * has work; each run is a <i>pass</i>. Then it parks, still bound to the worker, and the pool may
  * reassign it.
  *
  * <p>It takes the worker's name, so that a thread dump shows the task and the store.
@@ -31,7 +31,7 @@ final class EngineThread extends Thread {
     @Nullable EngineThread older;
     @Nullable EngineThread newer;
 
-    /** When this thread last ran a turn, in {@link System#nanoTime}. */
+    /** When this thread last ran a pass, in {@link System#nanoTime}. */
     long workedNanos;
 
     /** When this thread last started work because of a wake-up, as opposed to a timer. */
@@ -62,11 +62,11 @@ final class EngineThread extends Thread {
     @Override
     public void run() {
         while (threads.awaitWork(this)) {
-            doTurns();
+            doPasses();
         }
     }
 
-    private void doTurns() {
+    private void doPasses() {
         ThreadWorker mine = worker;
         if (mine != null) {
             call(mine.name);

@@ -49,7 +49,7 @@ public final class EngineThreads {
 
     /**
      * How long a queued worker waits at the thread limit before it gets an extra thread. Nearly
-     * every turn (one run of a worker's step) is shorter, and the delay is tolerable for a caller.
+     * every pass (one run of a worker's step) is shorter, and the delay is tolerable for a caller.
      */
     private static final long PATIENCE_MILLIS = 10;
 
@@ -140,7 +140,7 @@ public final class EngineThreads {
         workers++;
     }
 
-    /** Registers a worker and starts a dedicated thread for all its turns. */
+    /** Registers a worker and starts a dedicated thread for all its passes. */
     void startConfined(ThreadWorker worker) {
         EngineThread own = new EngineThread(this, worker);
         worker.thread = own;
@@ -201,8 +201,8 @@ public final class EngineThreads {
     }
 
     /**
-     * Stops a worker and waits for its running turn, if any. An idle thread that is bound to it
-     * needs no waiting for, because it checks with the pool before it starts a turn.
+     * Stops a worker and waits for its running pass, if any. An idle thread that is bound to it
+     * needs no waiting for, because it checks with the pool before it starts a pass.
      */
     void stop(ThreadWorker worker) {
         boolean interrupted = false;
@@ -226,7 +226,7 @@ public final class EngineThreads {
         }
     }
 
-    /** Ends a worker without waiting for its turn. Idempotent. */
+    /** Ends a worker without waiting for its pass. Idempotent. */
     synchronized void retire(ThreadWorker worker) {
         if (worker.stopped) {
             return;
@@ -283,9 +283,9 @@ public final class EngineThreads {
     }
 
     /**
-     * Parks the calling thread until it has a turn to run, possibly for a different worker.
+     * Parks the calling thread until it has a pass to run, possibly for a different worker.
      *
-     * @return true if there is a turn; false if the thread must exit
+     * @return true if there is a pass; false if the thread must exit
      */
     boolean awaitWork(EngineThread thread) {
         thread.workedNanos = System.nanoTime();

@@ -30,18 +30,19 @@ public interface Scheduler {
      */
     long WATCH_MILLIS = 250;
 
-    /** The body of a worker. One execution of it is called a turn. */
+    /** The body of a worker. One execution of it is called a pass. */
     @FunctionalInterface
     interface Step {
 
         /**
-         * Does the pending work. The turns of one worker never overlap, and each happens-before the
-         * next, but they may run on different threads. A turn starts with a clear interrupt flag.
+         * Does the pending work. The passes of one worker never overlap, and each happens-before
+         * the next, but they may run on different threads. A pass starts with a clear interrupt
+         * flag.
          *
          * <p>Must not throw. An exception does not reach the callers that wait for the work: it is
          * only logged, and the step runs again after {@link #AFTER_THROW_MILLIS}.
          *
-         * @return milliseconds until the next turn unless the worker is woken earlier: 0 for
+         * @return milliseconds until the next pass unless the worker is woken earlier: 0 for
          *     immediately, {@link #UNTIL_WOKEN} for no timer
          */
         long run();
@@ -51,8 +52,8 @@ public interface Scheduler {
     interface Worker {
 
         /**
-         * Schedules a turn, or one more if a turn is running. Wake-ups before that turn starts are
-         * coalesced, and each happens-before the turn. Cheap and never blocks. Any thread may call
+         * Schedules a pass, or one more if a pass is running. Wake-ups before that pass starts are
+         * coalesced, and each happens-before the pass. Cheap and never blocks. Any thread may call
          * it, including the step's own. Does nothing once the worker has stopped.
          */
         void wake();
@@ -76,14 +77,14 @@ public interface Scheduler {
     }
 
     /**
-     * Starts a worker. Its first turn runs immediately, possibly before this returns.
+     * Starts a worker. Its first pass runs immediately, possibly before this returns.
      *
      * @param name identifies the worker in thread names and messages
      */
     Worker start(String name, Step step);
 
     /**
-     * Like {@link #start}, but the first turn need not run until the worker is woken. Waking does
+     * Like {@link #start}, but the first pass need not run until the worker is woken. Waking does
      * not allocate, so a worker that is registered in advance can take over work that ran out of
      * memory.
      */
@@ -92,8 +93,8 @@ public interface Scheduler {
     }
 
     /**
-     * Starts a worker whose turns all run on one thread, for work that keeps thread-confined memory
-     * between turns. Otherwise like {@link #start}.
+     * Starts a worker whose passes all run on one thread, for work that keeps thread-confined
+     * memory between passes. Otherwise like {@link #start}.
      */
     Worker startConfined(String name, Step step);
 

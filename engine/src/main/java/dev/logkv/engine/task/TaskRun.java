@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * afterwards, when a second error does no harm. Such a {@linkplain OutOfMemory shortage} never
  * escalates.
  *
- * <p>One worker runs all turns. Any thread may read the statistics.
+ * <p>One worker runs all passes. Any thread may read the statistics.
  */
 final class TaskRun implements Scheduler.Step {
 

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * when it takes the thread away, sets {@code thread} to null and then reads {@code woken}. All four
  * accesses are volatile and thus totally ordered: either the pool sees the flag and queues the
  * worker, or the waker sees no thread and queues it. The same protocol holds between a waker and
- * the worker's parked thread, see {@link EngineThread#park}. {@code woken} is cleared before a turn
- * starts. That turn serves any earlier wake-up and sees the waker's writes; a later wake-up is
- * noticed when the turn ends.
+ * the worker's parked thread, see {@link EngineThread#park}. {@code woken} is cleared before a pass
+ * starts. That pass serves any earlier wake-up and sees the waker's writes; a later wake-up is
+ * noticed when the pass ends.
  *
  * <p>While the worker has a thread, a wake-up costs one volatile write, plus a system call if the
  * thread is parked. Every waker that finds it parked unparks it, not only the first. The first
@@ -114,7 +114,7 @@ final class ThreadWorker implements Scheduler.Worker {
             // threads visible to the step.
             woken.getAndSet(false);
             Thread.interrupted(); // ignore stray interrupts from outside the engine
-            long delayMillis = turn();
+            long delayMillis = pass();
             if (delayMillis == Scheduler.DONE) {
                 threads.retire(this);
                 return;
@@ -130,7 +130,7 @@ final class ThreadWorker implements Scheduler.Worker {
         } while (woken.get() && !stopped && !threads.isStarved());
     }
 
-    private long turn() {
+    private long pass() {
         try {
             return step.run();
         } catch (Throwable t) {

@@ -177,7 +177,7 @@ public final class CompactionTask implements Task {
             return Scheduler.UNTIL_WOKEN;
         }
         try {
-            long next = turn();
+            long next = pass();
             if (next != AT_ONCE) {
                 context.throttle().setSpaceDebt(0); // no space is being reclaimed
             }
@@ -193,7 +193,7 @@ public final class CompactionTask implements Task {
         }
     }
 
-    private long turn() throws IOException {
+    private long pass() throws IOException {
         context.show();
         context.leaks().poll();
         context.tables().updateResidency();

@@ -132,7 +132,7 @@ public final class GroupCommit implements Task {
         StackHeadroom.check();
         long began = System.nanoTime();
         starvationGuard.giveWay(mutation);
-        StarvationGuard.Turn own = starvationGuard.own();
+        StarvationGuard.Grant own = starvationGuard.own();
         long last;
         if (own == null) {
             last = commitNow(mutation);

@@ -19,48 +19,48 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives priority to starved transactions, which have repeatedly lost conflicts. A starved
- * transaction takes a <i>turn</i>, a period of priority, and announces its read set. Other writes
- * that may change that set wait for the end of the turn before they take the write lock.
+ * transaction takes a <i>grant</i>, a period of priority, and announces its read set. Other writes
+ * that may change that set wait for the end of the grant before they take the write lock.
  * Thread-safe.
  *
- * <p>Transactions that conflict with each other get their turns in order of arrival. The turns of
- * unrelated transactions overlap. A turn times out after a multiple of the time that the
+ * <p>Transactions that conflict with each other get their grants in order of arrival. The grants of
+ * unrelated transactions overlap. A grant times out after a multiple of the time that the
  * transaction's earlier attempts took, so a slow transaction can finish, but a hung transaction
  * does not block writers forever.
  *
- * <p>A write waits only for the turns that had begun when it arrived, so a queue of transactions
- * cannot starve it. It may therefore be written during a later turn, and make one attempt of that
- * turn conflict. The guard affects only progress: every commit is still checked for conflicts.
+ * <p>A write waits only for the grants that had begun when it arrived, so a queue of transactions
+ * cannot starve it. It may therefore be written during a later grant, and make one attempt of that
+ * grant conflict. The guard affects only progress: every commit is still checked for conflicts.
  */
 public final class StarvationGuard {
 
-    /** The base timeout of a turn, to which the time for the transaction's attempts is added. */
-    private static final long TURN_MILLIS_MIN = 100;
+    /** The base timeout of a grant, to which the time for the transaction's attempts is added. */
+    private static final long GRANT_MILLIS_MIN = 100;
 
-    /** The longest timeout of a turn. */
-    private static final long TURN_MILLIS_MAX = 60_000;
+    /** The longest timeout of a grant. */
+    private static final long GRANT_MILLIS_MAX = 60_000;
 
     /**
-     * The number of attempts that a turn's timeout allows for. An attempt may still conflict, or be
-     * slower than the earlier attempts.
+     * The number of attempts that a grant's timeout allows for. An attempt may still conflict, or
+     * be slower than the earlier attempts.
      */
-    private static final int TURN_ATTEMPTS = 4;
+    private static final int GRANT_ATTEMPTS = 4;
 
-    /** The most that a turn is extended for synced commits: several fsyncs on a slow disk. */
+    /** The most that a grant is extended for synced commits: several fsyncs on a slow disk. */
     private static final long SYNC_MILLIS_MAX = 5_000;
 
     /**
-     * At the start of a turn, its owner pauses for up to 1/8 of the duration of one attempt, so
+     * At the start of a grant, its owner pauses for up to 1/8 of the duration of one attempt, so
      * that writes in flight can finish.
      */
     private static final int SETTLE_DIVISOR = 8;
 
-    /** The longest pause at the start of a turn: enough to wake a writer and fsync its write. */
+    /** The longest pause at the start of a grant: enough to wake a writer and fsync its write. */
     private static final long SETTLE_MILLIS_MAX = 50;
 
     /**
-     * How often a waiting writer checks whether a turn is over, once the turn is past its deadline
-     * but is being extended because its owner waits for an fsync.
+     * How often a waiting writer checks whether a grant is over, once the grant is past its
+     * deadline but is being extended because its owner waits for an fsync.
      */
     private static final long POLL_MILLIS = 10;
 
@@ -70,20 +70,22 @@ public final class StarvationGuard {
     private final Measures measures;
     private final Health health;
 
-    /** The queue of all waiting and running turns, keyed by order of arrival. */
-    private final NavigableMap<Long, Turn> line = new ConcurrentSkipListMap<>();
+    /** The queue of all waiting and running grants, keyed by order of arrival. */
+    private final NavigableMap<Long, Grant> line = new ConcurrentSkipListMap<>();
 
-    /** The running turns, oldest first. Replaced under the monitor, and read without allocating. */
-    private volatile Turn[] begun = {};
+    /**
+     * The running grants, oldest first. Replaced under the monitor, and read without allocating.
+     */
+    private volatile Grant[] begun = {};
 
     /** Set while the calling thread runs {@link #bypass}. */
     private final ThreadLocal<@Nullable Boolean> isBypassing = new ThreadLocal<>();
 
-    /** The arrival number of the next turn. Guarded by this. */
+    /** The arrival number of the next grant. Guarded by this. */
     private long nextTicket;
 
-    /** How long the latest finished turn took. */
-    private volatile long latestTurnMillis = Long.MAX_VALUE;
+    /** How long the latest finished grant took. */
+    private volatile long latestGrantMillis = Long.MAX_VALUE;
 
     public StarvationGuard(Scheduler scheduler, Measures measures, Health health) {
         this.scheduler = scheduler;
@@ -92,24 +94,24 @@ public final class StarvationGuard {
     }
 
     /** The period in which one transaction has priority. Owned by the thread that began it. */
-    public final class Turn implements AutoCloseable {
+    public final class Grant implements AutoCloseable {
 
         private final Thread owner = Thread.currentThread();
 
-        /** This turn's arrival number, which is its key in the queue of turns. */
+        /** This grant's arrival number, which is its key in the queue of grants. */
         private final long ticket = nextTicket++;
 
         private final WrittenKeys writes;
 
         private long beganMillis;
 
-        // The turn times out at endMillis, which synced commits can postpone up to lastMillis.
+        // The grant times out at endMillis, which synced commits can postpone up to lastMillis.
         private volatile long endMillis = Long.MAX_VALUE;
         private volatile long lastMillis = Long.MAX_VALUE;
 
         /**
          * When the owner's pending synced commit began, or {@code NOT_SYNCING}. The wait for the
-         * disk does not count toward the turn's timeout.
+         * disk does not count toward the grant's timeout.
          */
         private volatile long syncBeganMillis = NOT_SYNCING;
 
@@ -117,7 +119,7 @@ public final class StarvationGuard {
         private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
         private volatile ReadSet reads;
 
-        private Turn(ReadSet reads, WrittenKeys writes) {
+        private Grant(ReadSet reads, WrittenKeys writes) {
             this.writes = writes;
             this.reads = reads;
         }
@@ -127,7 +129,7 @@ public final class StarvationGuard {
             this.reads = reads;
         }
 
-        /** Returns whether this turn has ended or timed out, or the store is closed. */
+        /** Returns whether this grant has ended or timed out, or the store is closed. */
         public boolean isOver() {
             long now = scheduler.millis();
             return now >= lastMillis
@@ -136,7 +138,7 @@ public final class StarvationGuard {
                     || health.isClosed();
         }
 
-        /** Pauses this turn's clock for a synced commit, until {@link #endSync}. */
+        /** Pauses this grant's clock for a synced commit, until {@link #endSync}. */
         void beginSync() {
             syncBeganMillis = scheduler.millis();
         }
@@ -149,41 +151,42 @@ public final class StarvationGuard {
 
         @Override
         public void close() {
-            latestTurnMillis = Math.max(0, scheduler.millis() - beganMillis);
+            latestGrantMillis = Math.max(0, scheduler.millis() - beganMillis);
             ended.complete(null);
             served.complete(null);
             try {
                 line.remove(ticket);
                 publish(this);
             } catch (OutOfMemoryError e) {
-                // Ignored, because a committed transaction must not throw. The turn may stay in the
+                // Ignored, because a committed transaction must not throw. The grant may stay in
+                // the
                 // queue, but it has ended, and so delays no writer.
             }
         }
 
         /**
-         * Starts this turn's timeout, holds back new writers, and pauses so that writes that have
+         * Starts this grant's timeout, holds back new writers, and pauses so that writes that have
          * already passed the guard can finish. The pause is a fraction of {@code attemptMillis} or
-         * of the previous turn's duration, whichever is shorter. {@code attemptMillis} alone can be
-         * too high, because it was measured while other writers competed for the processors.
+         * of the previous grant's duration, whichever is shorter. {@code attemptMillis} alone can
+         * be too high, because it was measured while other writers competed for the processors.
          */
         private void start(long attemptMillis) {
-            long millis = TURN_MILLIS_MIN + TURN_ATTEMPTS * attemptMillis;
+            long millis = GRANT_MILLIS_MIN + GRANT_ATTEMPTS * attemptMillis;
             beganMillis = scheduler.millis();
-            endMillis = beganMillis + Math.min(millis, TURN_MILLIS_MAX);
+            endMillis = beganMillis + Math.min(millis, GRANT_MILLIS_MAX);
             lastMillis = endMillis + SYNC_MILLIS_MAX;
             publish(this);
             served.complete(null);
-            long settleMillis = Math.min(attemptMillis, latestTurnMillis) / SETTLE_DIVISOR;
+            long settleMillis = Math.min(attemptMillis, latestGrantMillis) / SETTLE_DIVISOR;
             scheduler.pause(Math.min(settleMillis, SETTLE_MILLIS_MAX) * 1_000_000);
         }
 
-        private boolean conflictsWith(Turn other) {
+        private boolean conflictsWith(Grant other) {
             return writes.mayChange(other.reads) || other.writes.mayChange(reads);
         }
 
         /**
-         * Waits until this turn ends or times out. The owner may be a virtual thread, so {@link
+         * Waits until this grant ends or times out. The owner may be a virtual thread, so {@link
          * SpareCarriers} ensures that it gets a carrier thread meanwhile.
          */
         private void await() {
@@ -192,7 +195,8 @@ public final class StarvationGuard {
             }
             try (Stall ignored = measures.stall(Cause.PRECEDENCE);
                     var unused = SpareCarriers.watch()) {
-                // Block until the turn begins, so that the waiters of a long queue do not all poll.
+                // Block until the grant begins, so that the waiters of a long queue do not all
+                // poll.
                 scheduler.await(served);
                 long left;
                 do {
@@ -203,8 +207,8 @@ public final class StarvationGuard {
     }
 
     /**
-     * Repeats an attempt that reads and changes a key range, until it succeeds. Each turn is
-     * preceded by an attempt without priority, whose duration sets the turn's timeout. A turn has
+     * Repeats an attempt that reads and changes a key range, until it succeeds. Each grant is
+     * preceded by an attempt without priority, whose duration sets the grant's timeout. A grant has
      * two attempts, because a write that has already passed the guard may make the first fail.
      */
     public void retry(BucketKey from, BucketKey to, BooleanSupplier attempt) {
@@ -213,7 +217,7 @@ public final class StarvationGuard {
         WrittenKeys writes = new WrittenKeys();
         writes.addPossible(from, to);
         for (long began = scheduler.millis(); !attempt.getAsBoolean(); began = scheduler.millis()) {
-            try (Turn ignored = begin(reads, writes, scheduler.millis() - began)) {
+            try (Grant ignored = begin(reads, writes, scheduler.millis() - began)) {
                 for (int i = 0; i < 2; i++) {
                     if (attempt.getAsBoolean()) {
                         return;
@@ -224,25 +228,25 @@ public final class StarvationGuard {
     }
 
     /**
-     * Waits for the turns of conflicting transactions that arrived earlier, and begins a turn.
+     * Waits for the grants of conflicting transactions that arrived earlier, and begins a grant.
      *
      * @param reads the expected read set, which must not be modified afterwards
      * @param writes the expected write set, which must not be modified afterwards
      * @param attemptMillis the duration of the slowest attempt so far
      */
-    public Turn begin(ReadSet reads, WrittenKeys writes, long attemptMillis) {
-        // Check the stack first. An overflow could leave a queued turn that neither begins nor
-        // closes, and so blocks later turns.
+    public Grant begin(ReadSet reads, WrittenKeys writes, long attemptMillis) {
+        // Check the stack first. An overflow could leave a queued grant that neither begins nor
+        // closes, and so blocks later grants.
         StackHeadroom.check();
-        Turn own = null;
+        Grant own = null;
         try {
             synchronized (this) {
-                own = new Turn(reads, writes);
+                own = new Grant(reads, writes);
                 line.put(own.ticket, own);
             }
-            // Wait for the earlier turns from newest to oldest. The end of a turn then wakes only
+            // Wait for the earlier grants from newest to oldest. The end of a grant then wakes only
             // the next waiter, not the whole queue.
-            for (Turn earlier : line.headMap(own.ticket, false).descendingMap().values()) {
+            for (Grant earlier : line.headMap(own.ticket, false).descendingMap().values()) {
                 if (earlier.conflictsWith(own)) {
                     earlier.await();
                 }
@@ -257,17 +261,17 @@ public final class StarvationGuard {
         }
     }
 
-    /** Adds a turn to {@link #begun}, and removes all turns that have ended. */
-    private synchronized void publish(Turn changed) {
-        List<Turn> turns = new ArrayList<>(Arrays.asList(begun));
-        turns.add(changed);
-        turns.removeIf(turn -> turn.ended.isDone());
-        begun = turns.toArray(new Turn[0]);
+    /** Adds a grant to {@link #begun}, and removes all grants that have ended. */
+    private synchronized void publish(Grant changed) {
+        List<Grant> grants = new ArrayList<>(Arrays.asList(begun));
+        grants.add(changed);
+        grants.removeIf(grant -> grant.ended.isDone());
+        begun = grants.toArray(new Grant[0]);
     }
 
     /**
-     * Runs a write without waiting for any turn. Use it if the calling thread holds a lock that a
-     * turn's owner may need.
+     * Runs a write without waiting for any grant. Use it if the calling thread holds a lock that a
+     * grant's owner may need.
      */
     public void bypass(Runnable write) {
         isBypassing.set(true);
@@ -278,36 +282,36 @@ public final class StarvationGuard {
         }
     }
 
-    /** Returns whether a transaction has a turn. If not, {@link #giveWay} does nothing. */
-    boolean hasTurn() {
+    /** Returns whether a transaction has a grant. If not, {@link #giveWay} does nothing. */
+    boolean hasGrant() {
         return begun.length > 0;
     }
 
-    /** Returns the turn of the calling thread, or null if it has none. Does not allocate. */
-    public @Nullable Turn own() {
-        for (Turn turn : begun) {
-            if (turn.owner == Thread.currentThread() && !turn.ended.isDone()) {
-                return turn;
+    /** Returns the grant of the calling thread, or null if it has none. Does not allocate. */
+    public @Nullable Grant own() {
+        for (Grant grant : begun) {
+            if (grant.owner == Thread.currentThread() && !grant.ended.isDone()) {
+                return grant;
             }
         }
         return null;
     }
 
     /**
-     * Waits for the turns of other threads whose read sets a mutation may change. The owner of a
-     * turn waits only for older turns, so two owners never wait for each other. Runs on the
+     * Waits for the grants of other threads whose read sets a mutation may change. The owner of a
+     * grant waits only for older grants, so two owners never wait for each other. Runs on the
      * writer's thread, outside the write lock.
      */
     void giveWay(Mutation mutation) {
-        for (Turn turn : begun) {
-            if (turn.isOver()) {
+        for (Grant grant : begun) {
+            if (grant.isOver()) {
                 continue;
             }
-            if (turn.owner == Thread.currentThread() || isBypassing.get() != null) {
+            if (grant.owner == Thread.currentThread() || isBypassing.get() != null) {
                 return;
             }
-            if (WrittenKeys.mayChange(mutation, turn.reads)) {
-                turn.await();
+            if (WrittenKeys.mayChange(mutation, grant.reads)) {
+                grant.await();
             }
         }
     }

@@ -108,7 +108,7 @@ public final class WritePath {
         if (throttle.isStopped()) {
             throttle.enter(false);
         }
-        if (starvationGuard.hasTurn()) {
+        if (starvationGuard.hasGrant()) {
             starvationGuard.giveWay(kind, bucket, key);
         }
         double filled;

@@ -76,10 +76,11 @@ final class EngineThreadsTest {
 
     /**
      * Runs many workers on few threads while some of them stop. Each wake-up must be followed by a
-     * turn that sees the waker's writes, and a worker's turns must not overlap.
+     * pass that sees the waker's writes, and a worker's passes must not overlap.
      */
     @Test
-    void wake_ofManyWorkersByManyThreads_noneIsLostAndNoTurnsOverlap() throws InterruptedException {
+    void wake_ofManyWorkersByManyThreads_noneIsLostAndNoPassesOverlap()
+            throws InterruptedException {
         int wakers = 3;
         int rounds = 20_000;
         List<Counting> counting = new ArrayList<>();
@@ -102,7 +103,7 @@ final class EngineThreadsTest {
             Counting passing = new Counting(scheduler, 1);
             passing.ask();
             passing.worker.stop();
-            passing.checkNoTurnFollows();
+            passing.checkNoPassFollows();
         }
         for (Thread thread : threads) {
             thread.join();
@@ -123,19 +124,19 @@ final class EngineThreadsTest {
         private final long delayMillis;
         private final Scheduler.Worker worker;
         private volatile int served;
-        private volatile int turns;
+        private volatile int passes;
 
         Counting(Scheduler scheduler, long delayMillis) {
             this.delayMillis = delayMillis;
-            this.worker = scheduler.start("counting", this::turn);
+            this.worker = scheduler.start("counting", this::pass);
         }
 
-        @SuppressWarnings("NonAtomicVolatileUpdate") // turns do not overlap
-        private long turn() {
+        @SuppressWarnings("NonAtomicVolatileUpdate") // passes do not overlap
+        private long pass() {
             if (!running.compareAndSet(false, true)) {
                 overlapped.set(true);
             }
-            turns++;
+            passes++;
             served = asked.get();
             running.set(false);
             return delayMillis;
@@ -152,12 +153,12 @@ final class EngineThreadsTest {
             }
         }
 
-        void checkNoTurnFollows() {
-            int ended = turns;
+        void checkNoPassFollows() {
+            int ended = passes;
             worker.wake();
             worker.stop();
             assertThat(running).isFalse();
-            assertThat(turns).isEqualTo(ended);
+            assertThat(passes).isEqualTo(ended);
         }
     }
 }

@@ -40,10 +40,10 @@ final class ThreadSchedulerTest {
 
     @Test
     void start_runsOnADaemonThread_thatHasItsNameUntilItStops() {
-        CompletableFuture<Thread> turn = new CompletableFuture<>();
-        Scheduler.Worker worker = scheduler.start("syncer", () -> sleepAfter(turn));
+        CompletableFuture<Thread> pass = new CompletableFuture<>();
+        Scheduler.Worker worker = scheduler.start("syncer", () -> sleepAfter(pass));
 
-        Thread thread = scheduler.await(turn);
+        Thread thread = scheduler.await(pass);
         assertThat(thread.getName()).isEqualTo("logkv-test-syncer");
         assertThat(thread.isDaemon()).isTrue();
         assertThat(thread.isVirtual()).isFalse();
@@ -71,7 +71,7 @@ final class ThreadSchedulerTest {
     }
 
     @Test
-    void stop_waitsForTheTurnThatRuns_interruptedOrNot() throws InterruptedException {
+    void stop_waitsForThePassThatRuns_interruptedOrNot() throws InterruptedException {
         CompletableFuture<Thread> began = new CompletableFuture<>();
         CompletableFuture<Void> release = new CompletableFuture<>();
         AtomicInteger ended = new AtomicInteger();
@@ -107,17 +107,17 @@ final class ThreadSchedulerTest {
 
     @Test
     void interrupt_ofASleepingWorker_neitherEndsItNorMakesItSpin() {
-        AtomicInteger turns = new AtomicInteger();
-        AtomicReference<CompletableFuture<Thread>> turn =
+        AtomicInteger passes = new AtomicInteger();
+        AtomicReference<CompletableFuture<Thread>> pass =
                 new AtomicReference<>(new CompletableFuture<>());
         Scheduler.Worker worker =
                 scheduler.start(
                         "syncer",
                         () -> {
-                            turns.incrementAndGet();
-                            return sleepAfter(turn.get());
+                            passes.incrementAndGet();
+                            return sleepAfter(pass.get());
                         });
-        Thread thread = scheduler.await(turn.get());
+        Thread thread = scheduler.await(pass.get());
         awaitState(thread, Thread.State.TIMED_WAITING);
 
         for (int i = 0; i < 100; i++) {
@@ -126,11 +126,11 @@ final class ThreadSchedulerTest {
             assertThat(thread.isAlive()).isTrue();
         }
 
-        turn.set(new CompletableFuture<>());
+        pass.set(new CompletableFuture<>());
         worker.wake();
-        scheduler.await(turn.get());
+        scheduler.await(pass.get());
         worker.stop();
-        assertThat(turns).hasValue(2);
+        assertThat(passes).hasValue(2);
     }
 
     @Test
@@ -270,8 +270,8 @@ final class ThreadSchedulerTest {
         }
     }
 
-    private static long sleepAfter(CompletableFuture<Thread> turn) {
-        turn.complete(Thread.currentThread());
+    private static long sleepAfter(CompletableFuture<Thread> pass) {
+        pass.complete(Thread.currentThread());
         return Scheduler.UNTIL_WOKEN;
     }
 

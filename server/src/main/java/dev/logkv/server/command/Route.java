@@ -1,8 +1,8 @@
 package dev.logkv.server.command;
 
 /**
- * Where a cluster node runs a command. Each shard has a <i>lane</i>, a serial executor. The node's
- * <i>home lane</i> runs the commands that need no shard.
+ * Where a cluster node runs a command. Each shard has a {@linkplain dev.logkv.server.lane.Lane
+ * lane}. The node's <i>home lane</i> runs the commands that need no shard.
  */
 public enum Route {
     /**

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * One client connection: its input, output and {@linkplain ClientState scheduling state}. The
  * transport reports socket events to it, and commands change its {@link ClientSession}.
  *
- * <p>Requests run in a <i>lane</i> ({@link Owner}), the serial executor of one store. The client
+ * <p>Requests run in a {@linkplain dev.logkv.server.lane.Lane lane} ({@link Owner}). The client
  * queues there for a <i>turn</i>: a short run of its requests that no other client interrupts. At
  * most one lane owns a client at a time, which keeps the replies in order.
  *

@@ -17,9 +17,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds back the output of a <i>round</i>, a batch of commands that commit together, until the
- * commit ends. If the commit fails, replies that depend on the round's writes become errors, and
- * dependent messages are dropped. Each <i>lane</i>, the serial executor of a store, has one outbox.
+ * Holds back the output of a {@linkplain dev.logkv.server.lane.Lane round} until the commit ends.
+ * If the commit fails, replies that depend on the round's writes become errors, and dependent
+ * messages are dropped. Each {@linkplain dev.logkv.server.lane.Lane lane} has one outbox.
  */
 public final class Outbox {
 

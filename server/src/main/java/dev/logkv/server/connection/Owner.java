@@ -4,7 +4,7 @@ import dev.logkv.server.measure.Delay;
 import java.util.function.Consumer;
 
 /**
- * The clients' view of a <i>lane</i>, the serial executor of one store. A lane owns a client while
+ * The clients' view of a {@linkplain dev.logkv.server.lane.Lane lane}. A lane owns a client while
  * the client has requests, jobs or unsent replies there.
  */
 public interface Owner {

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that a command can see: the databases on an overlay, the time and a random source. It
- * collects the events that commands cause. Commands run in <i>rounds</i>, whose writes stay in the
- * {@link Overlay} until they are committed as one batch. Not thread-safe.
+ * collects the events that commands cause. Commands run in {@linkplain dev.logkv.server.lane.Lane
+ * rounds}, whose writes stay in the {@link Overlay} until they are committed as one batch. Not
+ * thread-safe.
  *
  * <p>This class has what lasts as long as the store. What lasts for a round is in a {@link
  * RoundState}, and what lasts for one run of a command is in a {@link CommandTrace}.

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Where a {@link Lane} reads and commits: a local store, or a replica of a shard. A lane runs
- * commands in <i>rounds</i>, each committed as one batch. This interface covers all differences
- * between the kinds of lanes, and its default methods describe a lane without data.
+ * commands in {@linkplain Lane rounds}. This interface covers all differences between the kinds of
+ * lanes, and its default methods describe a lane without data.
  */
 public interface Backend {
 

@@ -12,9 +12,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stages of a lane's current <i>round</i>, which runs a batch of requests, commits their writes
- * together and then replies. A <i>sweep</i> is a round that runs {@link Chores}, such as expiry,
- * instead of requests. The {@link Lane} calls the stages in the order of this file.
+ * The stages of a lane's current {@linkplain Lane round}. A <i>sweep</i> is a round that runs
+ * {@link Chores}, such as expiry, instead of requests. The {@link Lane} calls the stages in the
+ * order of this file.
  */
 final class Round {
     private final Workspace work;

@@ -1,7 +1,7 @@
 /**
- * Lanes: each runs the commands on one store, in <i>rounds</i>. A standalone server has one lane. A
- * node of a cluster has one for each replica, and a <i>home</i> lane without data. A {@link
- * dev.logkv.server.lane.Backend} makes a lane standalone or replicated.
+ * Lanes: each runs the commands on one store, in {@linkplain dev.logkv.server.lane.Lane rounds}. A
+ * standalone server has one lane. A node of a cluster has one for each replica, and a <i>home</i>
+ * lane without data. A {@link dev.logkv.server.lane.Backend} makes a lane standalone or replicated.
  *
  * <p><b>Threads.</b> Every round begins and ends on the event loop. A lane has its own keyspace,
  * dispatcher, watches, blocked clients and outbox. The state that lanes share is in {@code node},

@@ -1,7 +1,7 @@
 package dev.logkv.server.measure;
 
 /**
- * The server-wide latencies. A <i>round</i> is a batch of commands that commit together.
+ * The server-wide latencies.
  *
  * @param requests for each request, the time from queueing its client to sending its round's
  *     replies. This includes the wait for earlier rounds, any other {@link Delay} since the client

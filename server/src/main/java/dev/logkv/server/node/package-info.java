@@ -1,10 +1,9 @@
 /**
- * The state shared by a server's <i>lanes</i>, each of which runs one store's commands in batches
- * called <i>rounds</i>: users, subscriptions, client-side caching, the pause and the slow log. It
- * is confined to the event loop, except where a method says otherwise, and depends on no class of a
- * lane: a method that sends something is given the outbox of the running round. Lanes also share
- * the clients, the statistics, the clock, the scripts, the known leaders and the memory of their
- * commits.
+ * The state shared by a server's {@linkplain dev.logkv.server.lane.Lane lanes}: users,
+ * subscriptions, client-side caching, the pause and the slow log. It is confined to the event loop,
+ * except where a method says otherwise, and depends on no class of a lane: a method that sends
+ * something is given the outbox of the running round. Lanes also share the clients, the statistics,
+ * the clock, the scripts, the known leaders and the memory of their commits.
  *
  * <p><b>Nothing here is committed or replicated,</b> so each change must remain correct if its
  * command is undone or its commit fails:

@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each step scans some keys at one end of the leaf, and turns them into small leaves. Steps
  * alternate between the two ends, so the work is proportional to the target's distance from the
  * nearer end. The tree's counts are exact after every step, and other commands may change the set
- * between steps. Confined to the <i>lane</i>, which runs one store's commands serially in batches
- * called <i>rounds</i>.
+ * between steps. Confined to the {@linkplain dev.logkv.server.lane.Lane lane}.
  */
 public final class Division {
     /**

@@ -13,9 +13,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@linkplain RankTree rank trees} of one <i>lane</i>, which runs a store's commands serially
- * and commits them in batches called <i>rounds</i>. The trees' counts must always match the data
- * that commands see in the {@link Overlay}, including uncommitted writes.
+ * The {@linkplain RankTree rank trees} of one {@linkplain dev.logkv.server.lane.Lane lane}. The
+ * trees' counts must always match the data that commands see in the {@link Overlay}, including
+ * uncommitted writes.
  *
  * <p>Commands therefore report their changes, and a journal reverses the changes of a savepoint
  * that is rolled back. A follower gets its changes from {@link ReplicatedChanges}. Whenever a

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * sum of the earlier leaves' counts plus its offset within its leaf, so a query scans only one
  * leaf.
  *
- * <p>Thread-safe: only the <i>lane</i>, which runs the store's commands serially, changes the
- * counts, but other threads read them, and may {@linkplain #shrink shrink} or {@linkplain #drop
- * drop} the tree between any two calls. Each change allocates before it modifies anything, so an
- * exhausted heap leaves the counts exact.
+ * <p>Thread-safe: only the {@linkplain dev.logkv.server.lane.Lane lane} changes the counts, but
+ * other threads read them, and may {@linkplain #shrink shrink} or {@linkplain #drop drop} the tree
+ * between any two calls. Each change allocates before it modifies anything, so an exhausted heap
+ * leaves the counts exact.
  */
 final class RankTree {
     /** The number of keys in a new leaf, unless memory is scarce. */

@@ -29,7 +29,7 @@ import dev.logkv.server.resp.ReplyBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prepares each request for a <i>lane</i>, the serial executor of a store. Admission parses the
+ * Prepares each request for a {@linkplain dev.logkv.server.lane.Lane lane}. Admission parses the
  * request, looks up its command, checks arity and permissions, and holds it during a pause. It then
  * queues the request in the open transaction, or routes it to a lane. It touches no stored data.
  */

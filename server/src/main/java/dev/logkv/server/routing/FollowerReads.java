@@ -19,8 +19,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * Delays reads on a follower so that they see all writes acknowledged before they arrived.
  *
  * <p>A read waits for a {@linkplain Replica#catchUp catch-up} with the leader that began after the
- * read arrived. That catch-up must end before the read's <i>round</i> (its batch of commands) takes
- * its snapshot. One catch-up runs at a time, and serves all reads that arrived before it began.
+ * read arrived. That catch-up must end before the read's {@linkplain dev.logkv.server.lane.Lane
+ * round} takes its snapshot. One catch-up runs at a time, and serves all reads that arrived before
+ * it began.
  */
 final class FollowerReads {
     private final Replica replica;

@@ -33,8 +33,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates, starts and stops a server's {@linkplain Lane lanes}. A lane runs the commands of one
- * store serially, in <i>rounds</i> that each commit as one batch. A <i>sweep</i> is a round of
+ * Creates, starts and stops a server's {@linkplain Lane lanes}. A <i>sweep</i> is a round of
  * background work, such as expiry.
  *
  * <p>A standalone server has only the <i>home</i> lane, with its store. On a cluster node, each

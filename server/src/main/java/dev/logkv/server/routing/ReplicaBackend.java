@@ -19,9 +19,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects a replica to its <i>lane</i>, which runs the shard's commands in batches called
- * <i>rounds</i>. It determines for each round whether the replica leads, and maps failed commits to
- * error replies.
+ * Connects a replica to its {@linkplain dev.logkv.server.lane.Lane lane}. It determines for each
+ * round whether the replica leads, and maps failed commits to error replies.
  */
 final class ReplicaBackend implements Backend {
     private final Replica replica;

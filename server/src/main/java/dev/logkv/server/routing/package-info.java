@@ -1,7 +1,7 @@
 /**
- * Routing: how a request gets from a connection into a <i>lane</i>, which runs one store's commands
- * in batches called <i>rounds</i>, and which lanes there are. It is confined to the event loop;
- * {@link dev.logkv.server.routing.ClusterObserver} moves the cluster's calls there.
+ * Routing: how a request gets from a connection into a {@linkplain dev.logkv.server.lane.Lane
+ * lane}, and which lanes there are. It is confined to the event loop; {@link
+ * dev.logkv.server.routing.ClusterObserver} moves the cluster's calls there.
  *
  * <p><b>Admission comes before the lane.</b> A request is parsed, looked up, authorized and routed,
  * normally once, by {@link dev.logkv.server.routing.Admission}. A lane receives a command to run or

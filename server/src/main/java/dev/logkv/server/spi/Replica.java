@@ -7,8 +7,8 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's copy of one shard. The server runs commands on it in <i>rounds</i>, batches that
- * commit together.
+ * This node's copy of one shard. The server runs commands on it in rounds (see
+ * docs/reference/glossary.md).
  *
  * <p>A {@link #commit} succeeds only if a majority has fsynced the round's writes, and the round
  * saw all earlier commits. Otherwise it fails with {@link NotCommittedException}. A read-only round

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The interface through which the server helps a leading {@link Replica} to split its shard. The
- * server calls it during a <i>round</i>, a batch of commands that commit together.
+ * server calls it during a round (see docs/reference/glossary.md).
  */
 public interface Splitting {
     /**

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One bucket of an {@link Overlay}: the stored entries, plus the pending writes of the current
- * <i>round</i>, a batch of commands that commit together.
+ * {@linkplain dev.logkv.server.lane.Lane round}.
  *
  * <p>A read checks the pending writes, the pending range deletions, the cached (<i>kept</i>) reads
  * and the store, in that order. Reads are cached only in the <i>reserved</i> buckets, which store

@@ -16,9 +16,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write buffer over the store for one <i>round</i>, a batch of commands that commit together.
- * Reads see the round's pending writes first, and then the committed data. Writes happen inside
- * savepoints, which nest. Not thread-safe.
+ * A write buffer over the store for one {@linkplain dev.logkv.server.lane.Lane round}. Reads see
+ * the round's pending writes first, and then the committed data. Writes happen inside savepoints,
+ * which nest. Not thread-safe.
  *
  * <p>Its {@link Budget} limits each command. A savepoint that writes too much can {@linkplain
  * #spill spill}: a {@link Spiller} then moves its writes to the store.

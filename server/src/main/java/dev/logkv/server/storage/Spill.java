@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * Writes a command's changes to the store early, if they are too large to buffer in an {@link
- * Overlay} until its <i>round</i> (batch of commands) commits.
+ * Overlay} until its {@linkplain dev.logkv.server.lane.Lane round} commits.
  */
 public interface Spill {
 

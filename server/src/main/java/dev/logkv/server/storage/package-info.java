@@ -1,6 +1,6 @@
 /**
- * The uncommitted writes of a <i>round</i> (a batch of commands), as an overlay over the store, and
- * their commit. An overlay belongs to one <i>lane</i>, which runs a store's rounds serially.
+ * The uncommitted writes of a {@linkplain dev.logkv.server.lane.Lane round}, as an overlay over the
+ * store, and their commit. An overlay belongs to one {@linkplain dev.logkv.server.lane.Lane lane}.
  *
  * <p>Commands never write to the store. That makes undoing a command cheap, since a savepoint only
  * reverses changes in memory, and it gives a round one list of effects, which can be written as a

@@ -275,7 +275,7 @@ public final class DeleteHeavyOperations implements OperationStream {
                         random.nextInt(RandomOperations.BOUNDARIES),
                         times(6, ignored -> reading()));
             } else if (dice < 65) {
-                return new StoreOperation.GiveTurns(random.nextInt(1, 12));
+                return new StoreOperation.RunPasses(random.nextInt(1, 12));
             } else if (dice < 90) {
                 return new StoreOperation.Advance(random.nextInt(TTL_MILLIS_MAX / 2));
             } else if (dice < 106) {

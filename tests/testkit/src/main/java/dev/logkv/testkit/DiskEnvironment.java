@@ -64,7 +64,7 @@ public final class DiskEnvironment implements ModelEnvironment {
     }
 
     @Override
-    public void giveTurns(int turns) {}
+    public void runPasses(int passes) {}
 
     @Override
     public void runWith(Runnable work, int boundary, Runnable readings) {

@@ -24,8 +24,8 @@ public interface ModelEnvironment extends AutoCloseable {
     /** Advances time. */
     void advance(long millis);
 
-    /** Runs some turns of the background tasks, if this environment controls their scheduling. */
-    void giveTurns(int turns);
+    /** Runs some passes of the background tasks, if this environment controls their scheduling. */
+    void runPasses(int passes);
 
     /**
      * Runs store work, and performs reads in the middle of it.

@@ -80,7 +80,7 @@ public final class ModelRun {
             case StoreOperation.Run(Work work) -> run(work);
             case StoreOperation.RunWith(Work work, int boundary, List<Reading> readings) ->
                     runWith(work, boundary, readings);
-            case StoreOperation.GiveTurns(int turns) -> home.giveTurns(turns);
+            case StoreOperation.RunPasses(int passes) -> home.runPasses(passes);
             case StoreOperation.ReadStats ignored -> stats.check();
             case StoreOperation.ClockJump(long millis) -> jump(millis);
             case StoreOperation.Advance(long millis) -> home.advance(millis);

@@ -247,7 +247,7 @@ public final class RandomOperations implements OperationStream {
                     random.nextInt(BOUNDARIES),
                     readings);
         } else if (dice < 450) {
-            return new StoreOperation.GiveTurns(random.nextInt(1, 6));
+            return new StoreOperation.RunPasses(random.nextInt(1, 6));
         } else if (dice < 530) {
             return new StoreOperation.Sync();
         } else if (dice < 590) {

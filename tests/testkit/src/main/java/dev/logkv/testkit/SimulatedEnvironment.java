@@ -82,8 +82,8 @@ public final class SimulatedEnvironment implements ModelEnvironment {
     }
 
     @Override
-    public void giveTurns(int turns) {
-        scheduler.giveTurns(turns);
+    public void runPasses(int passes) {
+        scheduler.runPasses(passes);
     }
 
     @Override

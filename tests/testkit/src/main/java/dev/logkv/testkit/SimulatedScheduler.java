@@ -13,15 +13,15 @@ import org.jspecify.annotations.Nullable;
  * A deterministic scheduler that runs all workers on the calling thread, in a seeded order and in
  * virtual time.
  *
- * <p>A <em>turn</em> is one call of a worker's step. Turns run only while the scheduler is pumped:
+ * <p>A <em>pass</em> is one call of a worker's step. Passes run only while the scheduler is pumped:
  * by the test through {@link #runOne}, {@link #runUntilIdle} or {@link #advance}, or by the engine
  * through {@link #await}. The next worker is chosen uniformly from those that are ready. Time does
  * not advance while a worker is ready; when none is, {@code await} advances it, and the clock, to
  * the next due time.
  *
- * <p>A turn may itself await, in which case turns of other workers run nested on the same stack.
- * This has two limits. First, a turn cannot finish before its nested turns do; if they wait for it,
- * the deadlock is reported with a message that distinguishes it from a real one. Second, a lock
+ * <p>A pass may itself await, in which case passes of other workers run nested on the same stack.
+ * This has two limits. First, a pass cannot finish before its nested passes do; if they wait for
+ * it, the deadlock is reported with a message that distinguishes it from a real one. Second, a lock
  * held across an await excludes no other worker, because all run on one thread.
  *
  * <p>A deadlock, a livelock or a step that throws is a bug in the test or the engine, and raises an
@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimulatedScheduler implements Scheduler {
 
-    /** The maximum number of turns without time advancing, beyond which a livelock is reported. */
-    private static final int TURNS_MAX = 1_000_000;
+    /** The maximum number of passes without time advancing, beyond which a livelock is reported. */
+    private static final int PASSES_MAX = 1_000_000;
 
     /** The maximum virtual time of an untimed wait, beyond which it is reported as stuck. */
     private static final long AWAIT_MILLIS_MAX = 3_600_000;
@@ -42,7 +42,7 @@ public final class SimulatedScheduler implements Scheduler {
     private final SplittableRandom random;
     private final VirtualClock clock;
 
-    private int turnsMax = TURNS_MAX;
+    private int passesMax = PASSES_MAX;
     private boolean failsOnThrow = true;
     private long now;
     private @Nullable SimulatedWorker current;
@@ -169,30 +169,30 @@ public final class SimulatedScheduler implements Scheduler {
         return now;
     }
 
-    /** Gives one ready worker a turn, and returns whether there was one. No time passes. */
+    /** Gives one ready worker a pass, and returns whether there was one. No time passes. */
     public boolean runOne() {
         checkHealthy();
         SimulatedWorker worker = chooseReady();
         if (worker == null) {
             return false;
         }
-        turn(worker);
+        pass(worker);
         return true;
     }
 
     /**
-     * Runs up to the given number of turns, stopping early if no worker is ready. No time passes.
+     * Runs up to the given number of passes, stopping early if no worker is ready. No time passes.
      */
-    public void giveTurns(int turns) {
-        for (int i = 0; i < turns && runOne(); i++) {
+    public void runPasses(int passes) {
+        for (int i = 0; i < passes && runOne(); i++) {
             // runOne does the work
         }
     }
 
-    /** Runs turns until no worker is ready. No time passes, so delayed workers keep waiting. */
+    /** Runs passes until no worker is ready. No time passes, so delayed workers keep waiting. */
     public void runUntilIdle() {
-        for (int turns = 1; runOne(); turns++) {
-            checkTurns(turns);
+        for (int passes = 1; runOne(); passes++) {
+            checkPasses(passes);
         }
     }
 
@@ -215,20 +215,20 @@ public final class SimulatedScheduler implements Scheduler {
     }
 
     /**
-     * Runs turns until a future completes.
+     * Runs passes until a future completes.
      *
      * @param end the deadline, or {@link #UNTIL_WOKEN} for none
      * @return whether the future completed
      */
     private boolean pumpUntilDone(CompletableFuture<?> future, long end, Runnable watchdog) {
         long begin = now;
-        int turns = 0;
+        int passes = 0;
         while (!future.isDone()) {
             if (runOne()) {
-                checkTurns(++turns);
+                checkPasses(++passes);
                 continue;
             }
-            turns = 0;
+            passes = 0;
             watchdog.run();
             long due = nextDue();
             if (due == UNTIL_WOKEN && end == UNTIL_WOKEN) {
@@ -251,16 +251,18 @@ public final class SimulatedScheduler implements Scheduler {
         return true;
     }
 
-    /** Reports a livelock after fewer turns, for tests in which each turn may do much work. */
-    public void limitTurns(int turns) {
-        turnsMax = turns;
+    /** Reports a livelock after fewer passes, for tests in which each pass may do much work. */
+    public void limitPasses(int passes) {
+        passesMax = passes;
     }
 
-    private void checkTurns(int turns) {
-        if (turns > turnsMax) {
+    private void checkPasses(int passes) {
+        if (passes > passesMax) {
             throw fail(
                     String.format(
-                            Locale.ROOT, "livelock: %,d turns, and a worker is ready still", turns),
+                            Locale.ROOT,
+                            "livelock: %,d passes, and a worker is ready still",
+                            passes),
                     null);
         }
     }
@@ -282,7 +284,7 @@ public final class SimulatedScheduler implements Scheduler {
         throw new IllegalStateException("counted " + ready + " ready workers and found fewer");
     }
 
-    private void turn(SimulatedWorker worker) {
+    private void pass(SimulatedWorker worker) {
         SimulatedWorker below = current;
         boolean interrupted = Thread.interrupted();
         current = worker;
@@ -310,7 +312,7 @@ public final class SimulatedScheduler implements Scheduler {
         }
     }
 
-    /** Returns the earliest due time of any worker that is not in a turn. */
+    /** Returns the earliest due time of any worker that is not in a pass. */
     private long nextDue() {
         long due = UNTIL_WOKEN;
         for (SimulatedWorker worker : workers) {
@@ -321,7 +323,7 @@ public final class SimulatedScheduler implements Scheduler {
         return due;
     }
 
-    /** Never moves backwards: a turn may already have advanced time past the target. */
+    /** Never moves backwards: a pass may already have advanced time past the target. */
     private void moveTo(long millis) {
         if (millis > now) {
             clock.advance(millis - now);
@@ -374,7 +376,7 @@ public final class SimulatedScheduler implements Scheduler {
         boolean woken;
         boolean running;
 
-        /** The future that its current turn awaits, if any. */
+        /** The future that its current pass awaits, if any. */
         @Nullable CompletableFuture<?> awaited;
 
         SimulatedWorker(String name, Step step, long dueMillis) {
@@ -397,7 +399,7 @@ public final class SimulatedScheduler implements Scheduler {
                         "'" + name + "' cannot wait for its own end: stop it from elsewhere");
             }
             if (running) {
-                throw fail("'" + name + "' is stopped on top of its own turn", null);
+                throw fail("'" + name + "' is stopped on top of its own pass", null);
             }
             workers.remove(this);
         }
@@ -408,10 +410,10 @@ public final class SimulatedScheduler implements Scheduler {
 
         String describe() {
             if (running && awaited != null && awaited.isDone()) {
-                return name + " could go on, but its turn lies below the one that waits";
+                return name + " could go on, but its pass lies below the one that waits";
             }
             if (running) {
-                return name + " is in a turn" + (awaited == null ? "" : ", and waits");
+                return name + " is in a pass" + (awaited == null ? "" : ", and waits");
             }
             if (isReady(now)) {
                 return name + " is ready";

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoreDriver {
 
-    /** The exclusive upper bound on the background turns run during a synced write. */
-    private static final int TURNS_MAX = 5;
+    /** The exclusive upper bound on the background passes run during a synced write. */
+    private static final int PASSES_MAX = 5;
 
     private final StoreLocation location;
     private final History history;
@@ -206,8 +206,8 @@ public final class StoreDriver {
         }
         if (durability == Durability.SYNC) {
             // Background tasks run while a real writer waits for fsync. In the simulation they need
-            // explicit turns.
-            requireNonNull(store).scheduler().giveTurns(point % TURNS_MAX);
+            // explicit passes.
+            requireNonNull(store).scheduler().runPasses(point % PASSES_MAX);
         }
         boundary("returned");
         history.acknowledge(point, durability == Durability.SYNC);

@@ -121,8 +121,8 @@ sealed interface StoreOperation {
      */
     record RunWith(Work work, int boundary, List<Reading> readings) implements StoreOperation {}
 
-    /** Runs some turns of the background tasks, which may leave their work unfinished. */
-    record GiveTurns(int turns) implements StoreOperation {}
+    /** Runs some passes of the background tasks, which may leave their work unfinished. */
+    record RunPasses(int passes) implements StoreOperation {}
 
     record ReadStats() implements StoreOperation {}
 

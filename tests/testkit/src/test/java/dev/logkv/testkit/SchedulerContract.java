@@ -24,52 +24,52 @@ abstract class SchedulerContract {
     abstract Scheduler create();
 
     @Test
-    void start_nobodyWakes_firstTurnComesAtOnce() {
-        CompletableFuture<String> turn = new CompletableFuture<>();
+    void start_nobodyWakes_firstPassComesAtOnce() {
+        CompletableFuture<String> pass = new CompletableFuture<>();
 
-        Scheduler.Worker worker = scheduler.start("worker", completing(turn, "ran"));
+        Scheduler.Worker worker = scheduler.start("worker", completing(pass, "ran"));
 
-        assertThat(scheduler.await(turn)).isEqualTo("ran");
+        assertThat(scheduler.await(pass)).isEqualTo("ran");
         worker.stop();
     }
 
     @Test
-    void wake_duringATurn_runsOnceMore() {
+    void wake_duringAPass_runsOnceMore() {
         AtomicReference<Scheduler.Worker> self = new AtomicReference<>();
         CompletableFuture<Void> started = new CompletableFuture<>();
-        CompletableFuture<Void> secondTurn = new CompletableFuture<>();
-        AtomicInteger turns = new AtomicInteger();
+        CompletableFuture<Void> secondPass = new CompletableFuture<>();
+        AtomicInteger passes = new AtomicInteger();
         Scheduler.Worker worker =
                 scheduler.start(
                         "worker",
                         () -> {
-                            if (turns.incrementAndGet() == 1) {
+                            if (passes.incrementAndGet() == 1) {
                                 scheduler.await(started);
                                 self.get().wake();
                                 self.get().wake();
                             } else {
-                                secondTurn.complete(null);
+                                secondPass.complete(null);
                             }
                             return Scheduler.UNTIL_WOKEN;
                         });
         self.set(worker);
         started.complete(null);
 
-        scheduler.await(secondTurn);
+        scheduler.await(secondPass);
 
         worker.stop();
-        assertThat(turns).hasValue(2);
+        assertThat(passes).hasValue(2);
     }
 
     @Test
     void run_returnsZero_runsAgainAtOnce() {
         CompletableFuture<Void> third = new CompletableFuture<>();
-        AtomicInteger turns = new AtomicInteger();
+        AtomicInteger passes = new AtomicInteger();
         Scheduler.Worker worker =
                 scheduler.start(
                         "worker",
                         () -> {
-                            if (turns.incrementAndGet() < 3) {
+                            if (passes.incrementAndGet() < 3) {
                                 return 0;
                             }
                             third.complete(null);
@@ -79,7 +79,7 @@ abstract class SchedulerContract {
         scheduler.await(third);
 
         worker.stop();
-        assertThat(turns).hasValue(3);
+        assertThat(passes).hasValue(3);
     }
 
     @Test
@@ -105,14 +105,14 @@ abstract class SchedulerContract {
     }
 
     @Test
-    void run_withTheInterruptFlagSet_leavesNothingForTheNextTurn() {
+    void run_withTheInterruptFlagSet_leavesNothingForTheNextPass() {
         CompletableFuture<Boolean> flag = new CompletableFuture<>();
-        AtomicInteger turns = new AtomicInteger();
+        AtomicInteger passes = new AtomicInteger();
         Scheduler.Worker worker =
                 scheduler.start(
                         "worker",
                         () -> {
-                            if (turns.incrementAndGet() == 1) {
+                            if (passes.incrementAndGet() == 1) {
                                 Thread.currentThread().interrupt();
                                 return 0;
                             }
@@ -127,13 +127,13 @@ abstract class SchedulerContract {
 
     @Test
     void stop_thenWake_runsNoMore() {
-        AtomicInteger turns = new AtomicInteger();
+        AtomicInteger passes = new AtomicInteger();
         CompletableFuture<Void> first = new CompletableFuture<>();
         Scheduler.Worker worker =
                 scheduler.start(
                         "stopped",
                         () -> {
-                            turns.incrementAndGet();
+                            passes.incrementAndGet();
                             first.complete(null);
                             return Scheduler.UNTIL_WOKEN;
                         });
@@ -147,7 +147,7 @@ abstract class SchedulerContract {
         Scheduler.Worker witness = scheduler.start("witness", completing(other, "ran"));
         scheduler.await(other);
         witness.stop();
-        assertThat(turns).hasValue(1);
+        assertThat(passes).hasValue(1);
     }
 
     /**
@@ -169,9 +169,9 @@ abstract class SchedulerContract {
     }
 
     @Test
-    void startConfined_everyTurn_isOnOneThread() {
+    void startConfined_everyPass_isOnOneThread() {
         Set<Thread> threads = ConcurrentHashMap.newKeySet();
-        AtomicInteger turns = new AtomicInteger();
+        AtomicInteger passes = new AtomicInteger();
         CompletableFuture<String> done = new CompletableFuture<>();
         Scheduler.Worker other = scheduler.start("other", () -> 1);
         Scheduler.Worker worker =
@@ -179,7 +179,7 @@ abstract class SchedulerContract {
                         "confined",
                         () -> {
                             threads.add(Thread.currentThread());
-                            if (turns.incrementAndGet() == 20) {
+                            if (passes.incrementAndGet() == 20) {
                                 done.complete("done");
                                 return Scheduler.UNTIL_WOKEN;
                             }
@@ -243,11 +243,11 @@ abstract class SchedulerContract {
 
     @Test
     void await_interruptedCaller_waitsAndKeepsTheFlag() {
-        CompletableFuture<String> turn = new CompletableFuture<>();
+        CompletableFuture<String> pass = new CompletableFuture<>();
         Thread.currentThread().interrupt();
-        Scheduler.Worker worker = scheduler.start("worker", completing(turn, "ran"));
+        Scheduler.Worker worker = scheduler.start("worker", completing(pass, "ran"));
 
-        String result = scheduler.await(turn);
+        String result = scheduler.await(pass);
 
         assertThat(Thread.interrupted()).isTrue();
         assertThat(result).isEqualTo("ran");
@@ -274,11 +274,11 @@ abstract class SchedulerContract {
 
     @Test
     void awaitWithLimit_futureDoneInTime_returnsTrueAndKeepsTheFlag() {
-        CompletableFuture<String> turn = new CompletableFuture<>();
+        CompletableFuture<String> pass = new CompletableFuture<>();
         Thread.currentThread().interrupt();
-        Scheduler.Worker worker = scheduler.start("worker", completing(turn, "ran"));
+        Scheduler.Worker worker = scheduler.start("worker", completing(pass, "ran"));
 
-        assertThat(scheduler.await(turn, 3_600_000)).isTrue();
+        assertThat(scheduler.await(pass, 3_600_000)).isTrue();
 
         assertThat(Thread.interrupted()).isTrue();
         assertThat(scheduler.await(CompletableFuture.failedFuture(new IOException()), 0)).isTrue();

@@ -130,7 +130,7 @@ final class SimulatedSchedulerTest {
     }
 
     @Test
-    void await_inATurn_runsOthersAndNeverTheOneThatWaits() {
+    void await_inAPass_runsOthersAndNeverTheOneThatWaits() {
         CompletableFuture<Void> byOther = new CompletableFuture<>();
         AtomicReference<Scheduler.Worker> waiter = new AtomicReference<>();
         waiter.set(
@@ -168,7 +168,7 @@ final class SimulatedSchedulerTest {
                 .hasMessageContaining("deadlock")
                 .hasMessageContaining("seed 7")
                 .hasMessageContaining("flusher sleeps until it is woken")
-                .hasMessageContaining("syncer is in a turn, and waits");
+                .hasMessageContaining("syncer is in a pass, and waits");
     }
 
     @Test
@@ -260,7 +260,7 @@ final class SimulatedSchedulerTest {
     }
 
     @Test
-    void stop_aWorkerWhoseTurnLiesBelow_fails() {
+    void stop_aWorkerWhosePassLiesBelow_fails() {
         AtomicReference<Scheduler.Worker> below = new AtomicReference<>();
         CompletableFuture<Void> never = new CompletableFuture<>();
         below.set(
@@ -274,16 +274,16 @@ final class SimulatedSchedulerTest {
 
         assertThatThrownBy(scheduler::runUntilIdle)
                 .isInstanceOf(AssertionError.class)
-                .hasMessageContaining("'below' is stopped on top of its own turn");
+                .hasMessageContaining("'below' is stopped on top of its own pass");
     }
 
     @Test
-    void advance_inATurn_timeDoesNotGoBackInTheOneBelow() {
-        int[] turns = {0};
+    void advance_inAPass_timeDoesNotGoBackInTheOneBelow() {
+        int[] passes = {0};
         scheduler.start(
                 "slow device",
                 () -> {
-                    if (++turns[0] == 1) {
+                    if (++passes[0] == 1) {
                         scheduler.advance(100);
                     }
                     return Scheduler.UNTIL_WOKEN;
@@ -314,12 +314,12 @@ final class SimulatedSchedulerTest {
         List<String> order = new ArrayList<>();
         SimulatedScheduler seeded = new SimulatedScheduler(seed, new VirtualClock());
         for (String name : List.of("a", "b", "c")) {
-            int[] turns = {0};
+            int[] passes = {0};
             seeded.start(
                     name,
                     () -> {
                         order.add(name);
-                        return ++turns[0] < 10 ? 0 : Scheduler.UNTIL_WOKEN;
+                        return ++passes[0] < 10 ? 0 : Scheduler.UNTIL_WOKEN;
                     });
         }
         seeded.runUntilIdle();

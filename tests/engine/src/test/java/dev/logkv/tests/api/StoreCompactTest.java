@@ -182,9 +182,9 @@ final class StoreCompactTest {
         store.scheduler().advance(MINUTE_MILLIS);
 
         assertThat(runs()).isEqualTo(1);
-        long turns = compactionRuns();
+        long passes = compactionRuns();
         store.scheduler().advance(DAY_MILLIS);
-        assertThat(compactionRuns()).isEqualTo(turns);
+        assertThat(compactionRuns()).isEqualTo(passes);
     }
 
     private int runs() {

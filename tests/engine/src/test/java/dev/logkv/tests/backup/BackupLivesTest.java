@@ -270,7 +270,7 @@ class BackupLivesTest {
     @Test
     void close_thatGivesUp_reportsTheMissingWrites() {
         site.put(STORE, "text");
-        BackgroundBackup backup = backups.unstarted(STORE, POLICY); // its thread never gets a turn
+        BackgroundBackup backup = backups.unstarted(STORE, POLICY); // its thread never gets a pass
 
         backup.close();
 

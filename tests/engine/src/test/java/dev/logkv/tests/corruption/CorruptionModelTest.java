@@ -93,7 +93,7 @@ class CorruptionModelTest {
         int run() throws IOException {
             for (int i = 0; i < STEPS; i++) {
                 step(BUCKETS.get(random.nextInt(BUCKETS.size())));
-                store.scheduler().giveTurns(random.nextInt(6));
+                store.scheduler().runPasses(random.nextInt(6));
             }
             closeSnapshot();
             for (int round = 0; !isCleared(); round++) {

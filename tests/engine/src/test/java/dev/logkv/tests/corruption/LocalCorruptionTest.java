@@ -173,7 +173,7 @@ public class LocalCorruptionTest {
                 db().put(key(i), value("round " + round));
                 db().put(temporary, value(""));
                 db().delete(temporary);
-                store.scheduler().giveTurns(1);
+                store.scheduler().runPasses(1);
             }
             assertThat(db().stats().tree().levels().stream().mapToInt(Stats.LevelStats::runs).sum())
                     .isLessThan(16);
@@ -204,7 +204,7 @@ public class LocalCorruptionTest {
 
         for (int i = 0; i < keys / 10; i++) {
             db().put(key(i * 7_919 % keys), new byte[200]);
-            store.scheduler().giveTurns(1);
+            store.scheduler().runPasses(1);
         }
 
         assertThat(db().stats().corruptFiles()).hasSize(1);

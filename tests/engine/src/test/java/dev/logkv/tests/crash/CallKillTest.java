@@ -62,7 +62,7 @@ class CallKillTest {
     private final Map<String, Integer> kills = new TreeMap<>();
 
     /** A planned kill. */
-    private record Plan(SimulatedRun rehearsal, Call call, int before) {}
+    private record Plan(SimulatedRun reference, Call call, int before) {}
 
     @BeforeEach
     void assumePossible() {
@@ -78,12 +78,12 @@ class CallKillTest {
     }
 
     private void sweep(long seed) throws IOException {
-        SimulatedRun rehearsal = SimulatedRun.of(SelectedWorkloads.oneOf(seed));
-        List<Call> calls = doToTheEnd(rehearsal);
+        SimulatedRun reference = SimulatedRun.of(SelectedWorkloads.oneOf(seed));
+        List<Call> calls = doToTheEnd(reference);
         List<Plan> plans = new ArrayList<>();
         int first = new SplittableRandom(seed).nextInt(Math.min(STRIDE, calls.size()));
         for (int n = first; n < calls.size(); n += STRIDE) {
-            plans.add(new Plan(rehearsal, calls.get(n), n));
+            plans.add(new Plan(reference, calls.get(n), n));
         }
         SeededCases.of(ignored -> plans).run(started -> started >= plans.size(), this::kill);
     }
@@ -92,14 +92,14 @@ class CallKillTest {
     @Test
     @Tag("long")
     void kill_atAWriteCallOfARecord_losesNothingThatWasAcknowledged() throws IOException {
-        SimulatedRun rehearsal =
+        SimulatedRun reference =
                 SimulatedRun.of(CrashWorkloads.named(CrashWorkloads.TRICKLE, SEED));
-        List<Call> calls = doToTheEnd(rehearsal);
+        List<Call> calls = doToTheEnd(reference);
         List<Plan> plans = new ArrayList<>();
         for (int n = 0; n < calls.size(); n++) {
             Call call = calls.get(n);
             if (call.name().equals("write") && !call.text().startsWith("1, ")) {
-                plans.add(new Plan(rehearsal, call, n));
+                plans.add(new Plan(reference, call, n));
             }
         }
         assertThat(plans).hasSizeGreaterThan(KILLED_WRITES);
@@ -111,40 +111,40 @@ class CallKillTest {
     void kill_writerThatDeletesTablesTooEarly_isNoticed() throws IOException {
         SeededBug bug = SeededBugs.named("merged tables are deleted before the edit is durable");
         classPath = PatchedEngine.classPathWith(bug, directory.resolve("patched"));
-        SimulatedRun rehearsal =
+        SimulatedRun reference =
                 SimulatedRun.of(CrashWorkloads.named(SelectedWorkloads.MERGES, SEED));
-        List<Call> calls = doToTheEnd(rehearsal);
+        List<Call> calls = doToTheEnd(reference);
         int deleted = 0;
         while (!calls.get(deleted).name().startsWith("unlink")
                 || !calls.get(deleted).text().contains(".table")) {
             deleted++;
         }
-        Plan plan = new Plan(rehearsal, calls.get(deleted + 1), deleted + 1);
+        Plan plan = new Plan(reference, calls.get(deleted + 1), deleted + 1);
         assertThatThrownBy(() -> kill(plan))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("the file is missing, but the manifest lists it");
     }
 
     /** Runs a workload to completion and returns its system calls. */
-    private List<Call> doToTheEnd(SimulatedRun rehearsal) throws IOException {
+    private List<Call> doToTheEnd(SimulatedRun reference) throws IOException {
         Path log = directory.resolve("calls-" + names.incrementAndGet());
         try (DiskLocation location = newGround()) {
-            List<String> lines = write(rehearsal.workload(), location, CallTrace.counting(log));
-            assertThat(lines).hasSameSizeAs(rehearsal.lines());
-            rehearsal.judgeDeath(lines, location, rehearsal.workload().seed());
+            List<String> lines = write(reference.workload(), location, CallTrace.counting(log));
+            assertThat(lines).hasSameSizeAs(reference.lines());
+            reference.judgeDeath(lines, location, reference.workload().seed());
         }
         List<Call> calls = CallTrace.read(log);
         System.out.printf(
                 Locale.ROOT,
                 "calls of seed %d, %-32s %5d\n",
-                rehearsal.workload().seed(),
-                rehearsal.workload().name(),
+                reference.workload().seed(),
+                reference.workload().name(),
                 calls.size());
         return calls;
     }
 
     private void kill(Plan plan) {
-        CrashWorkload workload = plan.rehearsal().workload();
+        CrashWorkload workload = plan.reference().workload();
         Path log = directory.resolve("calls-" + names.incrementAndGet());
         try (DiskLocation location = newGround()) {
             List<String> lines = write(workload, location, CallTrace.killingAt(plan.call(), log));
@@ -154,7 +154,7 @@ class CallKillTest {
                     .last()
                     .extracting(Call::name)
                     .isEqualTo(plan.call().name());
-            plan.rehearsal().judgeDeath(lines, location, plan.before());
+            plan.reference().judgeDeath(lines, location, plan.before());
             Files.delete(log);
         } catch (RuntimeException | AssertionError | IOException e) {
             throw new AssertionError(

@@ -69,8 +69,8 @@ class PowerLossTest {
                     SEED,
                     Budget.start(1),
                     seed -> {
-                        SimulatedRun rehearsal = SimulatedRun.of(SelectedWorkloads.oneOf(seed));
-                        sweep(device, writer, rehearsal, all, STRIDE);
+                        SimulatedRun reference = SimulatedRun.of(SelectedWorkloads.oneOf(seed));
+                        sweep(device, writer, reference, all, STRIDE);
                     });
         }
         System.out.printf(Locale.ROOT, "real file systems that lost power, by fault: %s\n", faults);
@@ -80,11 +80,11 @@ class PowerLossTest {
     @Test
     @Tag("long")
     void recovery_ofRecordsFromWriteCalls_keepsThePromises() throws IOException {
-        SimulatedRun rehearsal =
+        SimulatedRun reference =
                 SimulatedRun.of(CrashWorkloads.named(CrashWorkloads.TRICKLE, SEED));
         try (LossyDevice device = LossyDevice.mount(directory.resolve("mount"));
                 ChildJvm writer = ChildJvm.start(WorkloadWriter.class, List.of())) {
-            sweep(device, writer, rehearsal, Set.of(LossyDisk.Fault.POWER), Effort.of(8, 1));
+            sweep(device, writer, reference, Set.of(LossyDisk.Fault.POWER), Effort.of(8, 1));
         }
         assertThat(faults).containsKey(LossyDisk.Fault.POWER);
     }
@@ -98,10 +98,10 @@ class PowerLossTest {
     @Tag("long")
     void recovery_fromWhatAWriterWithAMistakeLeaves_isNoticed(String name, LossyDisk.Fault fault)
             throws IOException {
-        SimulatedRun rehearsal = SimulatedRun.of(CrashWorkloads.named("flushes", SEED));
+        SimulatedRun reference = SimulatedRun.of(CrashWorkloads.named("flushes", SEED));
         try (LossyDevice device = LossyDevice.mount(directory.resolve("mount"));
                 ChildJvm writer = startWith(SeededBugs.named(name))) {
-            assertThatThrownBy(() -> sweep(device, writer, rehearsal, Set.of(fault), 1))
+            assertThatThrownBy(() -> sweep(device, writer, reference, Set.of(fault), 1))
                     .isInstanceOf(AssertionError.class)
                     .hasMessageContaining("workload 'flushes'");
         }
@@ -115,17 +115,17 @@ class PowerLossTest {
     private void sweep(
             LossyDevice device,
             ChildJvm writer,
-            SimulatedRun rehearsal,
+            SimulatedRun reference,
             Set<LossyDisk.Fault> kinds,
             int stride)
             throws IOException {
-        long seed = rehearsal.workload().seed();
-        LossyDevice.Counts all = run(device, writer, rehearsal, LossyDisk.Fault.POWER, NEVER, 0);
+        long seed = reference.workload().seed();
+        LossyDevice.Counts all = run(device, writer, reference, LossyDisk.Fault.POWER, NEVER, 0);
         System.out.printf(
                 Locale.ROOT,
                 "power losses, seed %d, %-32s %5d changes, %4d syncs\n",
                 seed,
-                rehearsal.workload().name(),
+                reference.workload().name(),
                 all.changes(),
                 all.syncs());
         for (LossyDisk.Fault fault : kinds) {
@@ -133,7 +133,7 @@ class PowerLossTest {
             int count = fault.isOfSync() ? all.syncs() : all.changes();
             for (int n = random.nextInt(1, 1 + Math.min(stride, count)); n <= count; n += stride) {
                 for (long survivors : List.of(0L, seed + n)) {
-                    LossyDevice.Counts counts = run(device, writer, rehearsal, fault, n, survivors);
+                    LossyDevice.Counts counts = run(device, writer, reference, fault, n, survivors);
                     assertThat(fault.isOfSync() ? counts.syncs() : counts.changes())
                             .as("changes or syncs until the fault")
                             .isGreaterThanOrEqualTo(n);
@@ -146,12 +146,12 @@ class PowerLossTest {
     private LossyDevice.Counts run(
             LossyDevice device,
             ChildJvm writer,
-            SimulatedRun rehearsal,
+            SimulatedRun reference,
             LossyDisk.Fault fault,
             int nth,
             long seed)
             throws IOException {
-        CrashWorkload workload = rehearsal.workload();
+        CrashWorkload workload = reference.workload();
         String name = "disk-" + names++;
         Path left = directory.resolve(name);
         try (StoreLocation location = new DiskLocation(Files.createDirectory(left))) {
@@ -159,9 +159,9 @@ class PowerLossTest {
             List<String> lines = writer.limited(() -> linesOf(writer));
             LossyDevice.Counts counts = device.cut(name, left);
             if (nth == NEVER) {
-                rehearsal.assertRehearsed(lines);
+                reference.assertSameLines(lines);
             }
-            rehearsal.judgePowerLoss(lines, location, nth);
+            reference.judgePowerLoss(lines, location, nth);
             return counts;
         } catch (RuntimeException | AssertionError e) {
             throw new AssertionError(

@@ -54,7 +54,7 @@ record SimulatedRun(CrashWorkload workload, List<String> lines) {
      * @param choice selects which additional checks run, since running all would take too long
      */
     void judgeDeath(List<String> printed, StoreLocation left, long choice) {
-        assertRehearsed(printed);
+        assertSameLines(printed);
         // The clock may have advanced since the last line, at most to the time of the next one.
         String next = lines.get(Math.min(printed.size(), lines.size() - 1));
         History history = HistoryLines.read(workload, withoutEnd(printed));
@@ -69,7 +69,7 @@ record SimulatedRun(CrashWorkload workload, List<String> lines) {
     }
 
     /** Fails if the output of a real run is not a prefix of the simulation's output. */
-    void assertRehearsed(List<String> printed) {
+    void assertSameLines(List<String> printed) {
         assertThat(printed)
                 .as("what another ground makes of the seed")
                 .isEqualTo(lines.subList(0, Math.min(printed.size(), lines.size())));

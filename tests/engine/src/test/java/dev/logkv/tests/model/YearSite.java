@@ -81,7 +81,7 @@ final class YearSite {
 
     /** Abandons the writer in the middle of its background work. Only its locks are released. */
     void kill() throws IOException {
-        writer.scheduler().giveTurns(random.nextInt(4));
+        writer.scheduler().runPasses(random.nextInt(4));
         for (Directory directory : writerDirectories) {
             directory.close();
         }

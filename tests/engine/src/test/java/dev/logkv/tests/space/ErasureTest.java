@@ -127,7 +127,7 @@ class ErasureTest {
             } else if (kind == 175) {
                 db.flush();
             } else {
-                store.scheduler().giveTurns(random.nextInt(8));
+                store.scheduler().runPasses(random.nextInt(8));
             }
         }
 

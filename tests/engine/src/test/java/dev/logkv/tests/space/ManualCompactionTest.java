@@ -206,7 +206,7 @@ class ManualCompactionTest {
         }
     }
 
-    /** Each run is one batch, and no task gets a turn between it and the close. */
+    /** Each run is one batch, and no task gets a pass between it and the close. */
     @Test
     void close_manyShortRuns_keepUpWithCompaction() {
         for (int run = 0; run < 20; run++) {

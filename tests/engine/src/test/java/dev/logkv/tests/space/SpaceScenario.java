@@ -143,7 +143,7 @@ public record SpaceScenario(Sizes sizes, Removal removal, Rate rate, Event event
 
         private SimulatedStore open() {
             SimulatedStore opened = SimulatedStore.open(fs, OPTIONS, scenario.seed, clock);
-            opened.scheduler().limitTurns(5_000); // endless rewriting takes no virtual time
+            opened.scheduler().limitPasses(5_000); // endless rewriting takes no virtual time
             return opened;
         }
 

@@ -56,7 +56,7 @@ final class SlowTransactionTest {
                     } else if (method.getName().equals("pause")) {
                         return null;
                     } else if (Thread.currentThread() instanceof Writer writer
-                            && awaitsTurn()
+                            && awaitsGrant()
                             && arguments.length == 2) {
                         writer.checks.release();
                         return real.scheduler().await((CompletableFuture<?>) arguments[0], 1);
@@ -105,7 +105,7 @@ final class SlowTransactionTest {
     }
 
     @Test
-    void compute_becomesSlowerInItsTurn_commitsInTheNext() {
+    void compute_becomesSlowerInItsGrant_commitsInTheNext() {
         db.compute(
                 KEY,
                 old -> {
@@ -130,7 +130,7 @@ final class SlowTransactionTest {
     }
 
     @Test
-    void poll_decodesSlowly_succeedsInItsTurn() {
+    void poll_decodesSlowly_succeedsInItsGrant() {
         var plain = db.asMap(KeyCodec.ofLong(), Codec.ofLong());
         plain.put(0L, 0L);
         Codec<Long> slow =
@@ -146,7 +146,7 @@ final class SlowTransactionTest {
     }
 
     @Test
-    void transact_waitsForAConflictingWriter_failsAfterThreeTurns() {
+    void transact_waitsForAConflictingWriter_failsAfterThreeGrants() {
         assertThatThrownBy(
                         () ->
                                 db.update(
@@ -182,7 +182,7 @@ final class SlowTransactionTest {
     }
 
     @Test
-    void close_duringATurn_releasesTheWriters() {
+    void close_duringAGrant_releasesTheWriters() {
         withPriority(
                 KEY,
                 0,
@@ -195,7 +195,7 @@ final class SlowTransactionTest {
     }
 
     @Test
-    void transact_starvedOnAnotherKey_doesNotWaitForTheTurn() {
+    void transact_starvedOnAnotherKey_doesNotWaitForTheGrant() {
         withPriority(
                 KEY,
                 0,
@@ -227,9 +227,9 @@ final class SlowTransactionTest {
         assertThat(hasBegun.join()).isTrue();
     }
 
-    /** An insert that waited would hold the lock of the ids, which the turn's owner needs. */
+    /** An insert that waited would hold the lock of the ids, which the grant's owner needs. */
     @Test
-    void insert_duringTheTurnOfAnotherInsert_doesNotWait() {
+    void insert_duringTheGrantOfAnotherInsert_doesNotWait() {
         var orders = db.bucket("orders", KeyCodec.ofLong(), Codec.ofString());
         withPriority(
                 KEY,
@@ -240,10 +240,10 @@ final class SlowTransactionTest {
     }
 
     /**
-     * An open that waited would hold the bucket's metadata lock, which the turn's owner may need.
+     * An open that waited would hold the bucket's metadata lock, which the grant's owner may need.
      */
     @Test
-    void newIndex_duringTheTurnOfATypedWrite_doesNotWait() {
+    void newIndex_duringTheGrantOfATypedWrite_doesNotWait() {
         var orders = db.bucket("orders", KeyCodec.ofLong(), Codec.ofString());
         Index<String, String> index = Index.of("text", KeyCodec.ofString(), text -> text);
         Runnable open =
@@ -255,7 +255,7 @@ final class SlowTransactionTest {
                 transaction -> assertThat(contend(open, 0).result).isCompleted());
     }
 
-    /** On Java 21 the writers occupy all carriers, and the clock never ends the turn. */
+    /** On Java 21 the writers occupy all carriers, and the clock never ends the grant. */
     @Test
     void transact_writersWaitInsideAMonitor_ownerStillRuns() {
         int count = Runtime.getRuntime().availableProcessors() + 1;
@@ -269,7 +269,7 @@ final class SlowTransactionTest {
                     }
                     written.release();
                 };
-        Consumer<Transaction> inTurn =
+        Consumer<Transaction> inGrant =
                 transaction -> {
                     for (int i = 0; i < count; i++) {
                         Thread.startVirtualThread(write);
@@ -277,27 +277,27 @@ final class SlowTransactionTest {
                     started.acquireUninterruptibly(count);
                 };
 
-        CompletableFuture.runAsync(() -> withPriority(KEY, 0, inTurn), Thread::startVirtualThread)
+        CompletableFuture.runAsync(() -> withPriority(KEY, 0, inGrant), Thread::startVirtualThread)
                 .join();
 
         written.acquireUninterruptibly(count);
         assertThat(db.get(KEY)).isEqualTo(RESULT);
     }
 
-    private void withPriority(byte[] key, long millis, Consumer<Transaction> inTurn) {
-        withPriority(key, millis, transaction -> {}, inTurn);
+    private void withPriority(byte[] key, long millis, Consumer<Transaction> inGrant) {
+        withPriority(key, millis, transaction -> {}, inGrant);
     }
 
-    /** Starves a transaction on a key, runs an action in its turn, and rolls it back. */
+    /** Starves a transaction on a key, runs an action in its grant, and rolls it back. */
     private void withPriority(
-            byte[] key, long millis, Consumer<Transaction> always, Consumer<Transaction> inTurn) {
+            byte[] key, long millis, Consumer<Transaction> always, Consumer<Transaction> inGrant) {
         db.update(
                 transaction -> {
                     transaction.get(key);
                     transaction.put(key, key);
                     always.accept(transaction);
                     if (StoreAccess.hasPriority(db)) {
-                        inTurn.accept(transaction);
+                        inGrant.accept(transaction);
                         transaction.close();
                     } else {
                         contend(() -> db.put(key, key), millis);
@@ -317,9 +317,9 @@ final class SlowTransactionTest {
         return writer;
     }
 
-    private static boolean awaitsTurn() {
+    private static boolean awaitsGrant() {
         return StackWalker.getInstance()
-                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().endsWith("$Turn")));
+                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().endsWith("$Grant")));
     }
 
     private static final class Writer extends Thread {

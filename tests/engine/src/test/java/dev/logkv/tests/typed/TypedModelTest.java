@@ -140,7 +140,7 @@ class TypedModelTest {
             case 14 -> compareAll();
             default -> traffic();
         }
-        environment.giveTurns(random.nextInt(3));
+        environment.runPasses(random.nextInt(3));
     }
 
     private void traffic() {

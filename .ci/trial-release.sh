@@ -4,7 +4,7 @@
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 jar=$(sh "$root/launcher/find-jdk25.sh")/bin/jar
-work=$(mktemp -d "${TMPDIR:-/tmp}/logkv-rehearsal.XXXXXX")
+work=$(mktemp -d "${TMPDIR:-/tmp}/logkv-trial.XXXXXX")
 GNUPGHOME=$(mktemp -d /tmp/logkv-key.XXXXXX) # short, because it contains the agent's socket
 export GNUPGHOME
 trap 'gpgconf --kill gpg-agent; rm -rf "$work" "$GNUPGHOME"' EXIT
@@ -16,9 +16,9 @@ cd "$work/target/release"
 sha256sum --check --quiet SHA256SUMS
 tar -tzf logkv-*-site.tar.gz | grep '/javadoc/.*/dev/logkv/LogKV\.html$'
 
-gpg --batch --quiet --passphrase '' --quick-generate-key rehearsal@example.invalid rsa3072 sign 1d
+gpg --batch --quiet --passphrase '' --quick-generate-key trial@example.invalid rsa3072 sign 1d
 gpg --export >"$GNUPGHOME/public.gpg"
-"$work/.ci/central.sh" https://example.invalid rehearsal@example.invalid
+"$work/.ci/central.sh" https://example.invalid trial@example.invalid
 cd "$work/target"
 "$jar" --extract --file logkv-*-central.zip
 # The bundle has exactly the BOM and the libraries that it lists.
