@@ -37,7 +37,7 @@ COPY --from=build /opt/logkv /opt/logkv
 # With a very large heap, the servers' AOT cache would have a layout of objects that smaller heaps do not use.
 # Root needs no caches of its own.
 RUN { XDG_CACHE_HOME=/dev/null LOGKV_JAVA_OPTIONS=-Xmx512m timeout 600 logkv serve --make-cache \
-    || echo 'warning: the training failed, so this image lacks an AOT cache and starts more slowly' >&2; } \
+    || echo 'warning: the training failed, so this image lacks an AOT cache, and its servers or nodes start more slowly' >&2; } \
     && ln -sf /opt/logkv/image/sh.sh /bin/sh \
     && ln -s sh /bin/ash
 

@@ -86,7 +86,7 @@ groups:
 
       # The gauge keeps a wait for a minute, so one wait of under four minutes does not fire this.
       - alert: LogKVRequestsDelayed
-        expr: max by (job, instance) (logkv_server_delay_seconds{job=~".*logkv.*"}) >= 1
+        expr: max by (job, instance) (logkv_server_delay_seconds{job=~".*logkv.*",cause!="pause"}) >= 1
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -196,7 +196,7 @@ public final class CsvRecords implements RecordReader {
         if (codecs == null) {
             check(
                     !needsCodecs,
-                    "this is the table of a typed bucket; first open the bucket with its program, and select it with --bucket. Any other table needs --key");
+                    "this is the table of a typed bucket; --bucket must name one that a program has opened with its codecs. Any other table needs --key");
             return false;
         }
         TypedColumns own = TypedColumns.of(codecs);
@@ -205,10 +205,10 @@ public final class CsvRecords implements RecordReader {
                         needsCodecs
                                 ? own.keyNames()
                                 : IntStream.of(keyColumns).mapToObj(columns::get).toList());
-        isOwnTable = others.equals(own.keyNames());
-        if (!isOwnTable && !TypedRows.splits(codecs, columns)) {
+        if (!needsCodecs && !TypedRows.splits(codecs, columns)) {
             return false;
         }
+        isOwnTable = others.equals(own.keyNames()) && rule.forms().isEmpty();
         check(
                 columns.containsAll(others),
                 "the key of this bucket needs the columns " + Excerpt.list(others));

@@ -6,6 +6,7 @@ import dev.logkv.engine.tool.StoredCodecs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,18 @@ public record KeyRule(List<String> columns, String separator, Map<String, Form> 
     /** Makes a rule that takes the values as they are. */
     public static KeyRule of(List<String> columns) {
         return new KeyRule(columns, SEPARATOR, Map.of());
+    }
+
+    /**
+     * Returns the key columns in the order of a composite key's parts, if they have their names.
+     */
+    public List<String> inOrderOf(StoredCodecs.Type keys) {
+        List<String> named =
+                keys.components().stream()
+                        .map(part -> TypedRows.find(part.name(), columns))
+                        .filter(Objects::nonNull)
+                        .toList();
+        return named.size() == columns.size() && named.containsAll(columns) ? named : columns;
     }
 
     /** Returns the key of a record with these values, one for each column. */

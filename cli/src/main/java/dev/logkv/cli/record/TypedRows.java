@@ -77,10 +77,6 @@ final class TypedRows {
                 || !HOLDS_ROW.matcher(codecs.values().kind()).matches();
     }
 
-    TypedColumns columns() {
-        return columns;
-    }
-
     /** Returns whether an unquoted NULL, which is how MySQL writes null, was taken for a string. */
     boolean hasNullAsText() {
         return hasNullAsText;
@@ -160,7 +156,8 @@ final class TypedRows {
     /** Returns the expiry time of a row, or null if it has none. */
     @Nullable Instant expiry(Map<String, @Nullable Object> row) {
         Cell cell =
-                parser.ignored().contains(columns.expiryName())
+                parser.ignored().stream()
+                                .anyMatch(name -> columns.expiryName().equals(find(name, names)))
                         ? null
                         : (Cell) row.get(columns.expiryName());
         try {
@@ -224,7 +221,8 @@ final class TypedRows {
         Object value = tree.get(columns.valueNames().getFirst());
         if (value == null) {
             throw new IllegalArgumentException(
-                    "the row has no value; write it like " + codecs.values().example());
+                    "the row has no value; write it like "
+                            + (holdsText(codecs.values()) ? "\"\"" : codecs.values().example()));
         }
         return text.merged(key, value, false);
     }
@@ -247,8 +245,13 @@ final class TypedRows {
             throw e;
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    "column '%s': %s"
-                            .formatted(Excerpt.of(column), Excerpt.of("" + e.getMessage(), 400)),
+                    "column '%s': %s%s"
+                            .formatted(
+                                    Excerpt.of(column),
+                                    Excerpt.of("" + e.getMessage(), 400),
+                                    type.scalarKind().matches("instant|date|.*ateTime")
+                                            ? ", or give its --time-format"
+                                            : ""),
                     e);
         }
     }

@@ -32,8 +32,8 @@ final class CacheTraining {
     private static final String FOR_NODES = "logkv.cache.forNodes";
 
     /**
-     * The minimum number of rounds of warm-up requests. They run even past the time limit, so that
-     * a slow machine also records the code of every command.
+     * The minimum number of rounds of warm-up requests. They run for up to {@link #STEP_TIME_MAX},
+     * so that a slow machine also records the code of every command.
      */
     private static final int ROUNDS_MIN = 200;
 

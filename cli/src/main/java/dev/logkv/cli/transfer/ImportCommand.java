@@ -18,6 +18,7 @@ import dev.logkv.cli.option.StoreArguments;
 import dev.logkv.cli.option.SyncArgument;
 import dev.logkv.cli.record.BadRecordException;
 import dev.logkv.cli.record.BucketText;
+import dev.logkv.cli.record.KeyRule;
 import dev.logkv.cli.record.Overwrites;
 import dev.logkv.engine.tool.StoredCodecs;
 import java.io.IOException;
@@ -205,6 +206,7 @@ public final class ImportCommand implements Callable<Integer> {
         }
 
         checkNumbering();
+        checkKeyOrder(key.rule());
         var buckets = new ImportBuckets(db, bucket, bulk, first.content().records());
         var load =
                 new BulkImport(
@@ -275,6 +277,17 @@ public final class ImportCommand implements Callable<Integer> {
             throw CommandFailure.usage(
                     "--on-duplicate cannot append a number to keys of the type %s"
                             .formatted(codecs.keys()));
+        }
+    }
+
+    /** Rejects key columns that would swap the parts of a composite key. */
+    private void checkKeyOrder(KeyRule rule) {
+        StoredCodecs codecs = rule.columns().size() > 1 ? text.codecs() : null;
+        List<String> right = codecs == null ? rule.columns() : rule.inOrderOf(codecs.keys());
+        if (!right.equals(rule.columns())) {
+            throw CommandFailure.usage(
+                    "the parts of this bucket's key have another order; use --key "
+                            + String.join(",", right));
         }
     }
 

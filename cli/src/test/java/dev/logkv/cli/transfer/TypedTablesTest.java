@@ -83,6 +83,9 @@ class TypedTablesTest {
         out("delete --all");
         assertThat(ok("import -", table).err()).isEmpty();
         assertThat(out("export --table")).isEqualTo(table);
+
+        ok("import - --ignore-columns expiry", table);
+        assertThat(out("export --table")).doesNotContain("_expiry");
     }
 
     @Test
@@ -140,6 +143,7 @@ class TypedTablesTest {
     void valueThatIsNoRecord_isTheOtherColumn() {
         create(KeyCodec.ofRecord(LOOKUP, Visit.class), Codec.ofLong());
 
+        assertThat(refused("import - --key at,user", "user,at,pages~")).contains("--key user,at");
         ok("import - --key user,at", "user,at,pages~ada,2026-12-01 10:15:30+01,20.0~");
 
         assertThat(out("export --table"))
@@ -265,7 +269,7 @@ paid||like true
 count|20.5|like 7
 count|1.23457E+11|like 7
 rate|'1,5'|like 1234.5
-at|12/1/2026|like 2026-03-01T14:30:00+01:00
+at|12/1/2026|like 2026-03-01T14:30:00+01:00, or give its --time-format
 at|2026-12-01 10:15|--zone UTC
 local|2026-12-01 10:15+01|like 2026-03-01T14:30:00
 day|2026-12-01 10:15|like 2026-03-01
@@ -308,7 +312,7 @@ PAID,paid|t,f|--ignore-columns 'PAID'
 
     @Test
     void untypedBucket_refusesTheTableAndTheOptionsOfATypedOne() {
-        assertThat(refused("import -", "_key,name~1,Ada~")).contains("open the bucket");
+        assertThat(refused("import -", "_key,name~1,Ada~")).contains("opened with its codecs");
         assertThat(refused("import - --key id --zone UTC", "id,name~1,Ada~")).contains("codecs");
         assertThat(refused("export --table", "")).contains("omit --table");
     }

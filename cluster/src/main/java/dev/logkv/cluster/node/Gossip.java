@@ -101,7 +101,17 @@ final class Gossip {
      * not store the report in it.
      */
     static Encoder strangersRequest(UUID cluster, long placementVersion) {
-        return new Report("", 0, 0, Encoder.FORMAT, placementVersion, 0, 0, false, List.of())
+        return new Report(
+                        "",
+                        0,
+                        0,
+                        Encoder.FORMAT,
+                        placementVersion,
+                        0,
+                        0,
+                        false,
+                        List.of(),
+                        Report.Details.NONE)
                 .writeTo(new Encoder().putUuid(cluster));
     }
 

@@ -32,29 +32,6 @@ public record Report(
         boolean mayLead,
         List<Copy> copies,
         Details details) {
-    /** Creates a report in format version 1, which has no {@link Details}. */
-    public Report(
-            String id,
-            long run,
-            long serial,
-            int formatMax,
-            long placementVersion,
-            long clockMillis,
-            long headroomBytes,
-            boolean mayLead,
-            List<Copy> copies) {
-        this(
-                id,
-                run,
-                serial,
-                formatMax,
-                placementVersion,
-                clockMillis,
-                headroomBytes,
-                mayLead,
-                copies,
-                Details.NONE);
-    }
 
     /**
      * The fields that format version 2 adds to a report. They are encoded at the end of a message,
@@ -77,7 +54,7 @@ public record Report(
             Map<Integer, Long> logStarts,
             List<Split> splits,
             Map<Integer, BackupState> backups) {
-        static final Details NONE =
+        public static final Details NONE =
                 new Details("", false, 0, List.of(), List.of(), Map.of(), List.of(), Map.of());
 
         public Encoder writeTo(Encoder out) {
@@ -285,6 +262,7 @@ public record Report(
                                                 in.getAll(in::getString)),
                                         in.getMap(in::getLong),
                                         in.getLong(),
-                                        in.getLong())));
+                                        in.getLong())),
+                Report.Details.NONE);
     }
 }

@@ -227,7 +227,7 @@ class FormatTest {
                         7);
 
         assertRecord(
-                new Report("a", 8, 9, 1, 10, 11, 12, true, List.of(copy)),
+                new Report("a", 8, 9, 1, 10, 11, 12, true, List.of(copy), Report.Details.NONE),
                 report -> report.writeTo(new Encoder()).toBytes(),
                 bytes -> Report.readFrom(new Decoder(bytes, "a report")),
                 """
@@ -251,7 +251,7 @@ class FormatTest {
                         Map.of(5, 6L),
                         List.of(new Report.Split(7, 8, 9, 10)),
                         Map.of(11, BackupState.OFF));
-        var plain = new Report("a", 8, 9, 2, 10, 11, 12, true, List.of());
+        var plain = new Report("a", 8, 9, 2, 10, 11, 12, true, List.of(), Report.Details.NONE);
         String released =
                 """
                 01 00000001 7a 01 0000000000000003 00000001 00000001 62 00000001 00000004

@@ -134,7 +134,8 @@ class SingleNodeTest {
                                     0,
                                     ShardReplica.RESERVE_BYTES,
                                     true,
-                                    List.of()));
+                                    List.of(),
+                                    Report.Details.NONE));
 
             assertThat(node.replica(0).hasRoomFor(1)).isFalse();
         }

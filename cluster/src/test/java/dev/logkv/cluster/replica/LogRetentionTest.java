@@ -47,7 +47,18 @@ class LogRetentionTest {
                         0, false, false, 1, applied, Report.Configuration.UNKNOWN, Map.of(), 0, 0);
         node.view()
                 .reports()
-                .add(new Report("other", applied, 0, 1, 1, 0, Long.MAX_VALUE, true, List.of(copy)));
+                .add(
+                        new Report(
+                                "other",
+                                applied,
+                                0,
+                                1,
+                                1,
+                                0,
+                                Long.MAX_VALUE,
+                                true,
+                                List.of(copy),
+                                Report.Details.NONE));
         var clock = new NodeClock(InstantSource.system(), node::nanos);
         new LogRetention(replica, node.files(0).raft(), 32 << 20, node.view(), clock)
                 .purge(0, false);

@@ -46,6 +46,6 @@ class SlowFoundingTest {
     private void report(String id, long applied) {
         var configuration = new Report.Configuration(0, true, VOTERS);
         var copy = new Report.Copy(0, true, false, 1, applied, configuration, Map.of(), 0, 0);
-        reports.add(new Report(id, 0, 1, 2, 1, 0, 0, true, List.of(copy)));
+        reports.add(new Report(id, 0, 1, 2, 1, 0, 0, true, List.of(copy), Report.Details.NONE));
     }
 }

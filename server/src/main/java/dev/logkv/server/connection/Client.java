@@ -9,6 +9,7 @@ import dev.logkv.server.measure.Delay;
 import dev.logkv.server.measure.Delays;
 import dev.logkv.server.resp.ReplyBuffer;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -409,7 +410,11 @@ public final class Client implements Transport.Receiver {
         } else if (waitedNanos == null) {
             waitedNanos = new EnumMap<>(Delay.class);
         } else {
-            delays.record(cause, waitedNanos.merge(cause, elapsedNanos, Long::sum));
+            // The cause can change during one wait, so the main cause gets the total.
+            waitedNanos.merge(cause, elapsedNanos, Long::sum);
+            delays.record(
+                    Collections.max(waitedNanos.entrySet(), Map.Entry.comparingByValue()).getKey(),
+                    waitedNanos.values().stream().mapToLong(nanos -> nanos).sum());
         }
     }
 

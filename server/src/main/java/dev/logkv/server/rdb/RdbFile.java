@@ -107,12 +107,16 @@ public final class RdbFile {
         return checksum != 0;
     }
 
-    /** Checks the file's last bytes, for when its records cannot be read to their end. */
+    /**
+     * Checks the file's last bytes, for when its records cannot be read to their end. An
+     * append-only file ends with the CRLF of a command instead of a checksum.
+     */
     private boolean endsWithWrongChecksum() {
         long end = content.byteSize() - Long.BYTES;
         long checksum = new RdbInput(content.asSlice(end), guard).signed(Long.BYTES);
         return version >= FIRST_VERSION_WITH_CHECKSUM
                 && checksum != 0
+                && checksum >>> 48 != ('\n' << 8 | '\r')
                 && checksum != Crc64.of(content.asSlice(0, end), guard);
     }
 

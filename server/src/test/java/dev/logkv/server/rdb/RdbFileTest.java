@@ -56,7 +56,8 @@ class RdbFileTest {
         byte[] records = Text.bytes(header + (char) code + "\1k\1v\377");
         long checksum = Crc64.update(0, records);
 
-        for (long intactOrNone : new long[] {checksum, 0}) {
+        long endOfCommand = 0x0a0d_7878_7878_7878L; // as in an append-only file
+        for (long intactOrNone : new long[] {checksum, 0, endOfCommand}) {
             assertThatThrownBy(file(records, intactOrNone)::next)
                     .hasMessageContaining("newer Redis")
                     .hasMessageNotContaining("corrupt");

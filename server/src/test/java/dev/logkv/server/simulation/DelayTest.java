@@ -118,6 +118,20 @@ class DelayTest {
     }
 
     @Test
+    void wait_withSeveralShortCauses_isReportedUnderTheMainOne() {
+        server.setStalled(true);
+        server.call("PING");
+        server.setCommitMillis(900);
+        Peer writer = send(List.of("INCR n"));
+        server.runFor(600);
+        server.setStalled(false);
+
+        server.runWhile(writer::awaitsReplies, 2_000);
+
+        assertThat(reported()).containsExactly(Delay.COMMIT);
+    }
+
+    @Test
     void pause_isReported() {
         server.call("CLIENT PAUSE 5000 WRITE");
         send(List.of("INCR n"));
