@@ -39,9 +39,7 @@ public final class BadRecordException extends Exception {
     /** Returns the failure for a value that does not fit. An ambiguous one cannot be skipped. */
     static BadRecordException of(String place, IllegalArgumentException cause) {
         String problem = String.valueOf(cause.getMessage());
-        return cause instanceof KeyRule.AmbiguousValue
-                ? finalAt(place, problem)
-                : at(place, problem);
+        return cause instanceof AmbiguousValue ? finalAt(place, problem) : at(place, problem);
     }
 
     /** Returns a skippable failure whose message already names an option that may fix it. */

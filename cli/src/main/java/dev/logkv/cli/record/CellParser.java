@@ -1,6 +1,6 @@
 package dev.logkv.cli.record;
 
-import dev.logkv.engine.tool.StoredCodecs.Type;
+import dev.logkv.engine.tool.StoredCodecs;
 import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -42,7 +42,7 @@ public record CellParser(
             Pattern.compile("(?:(-?\\d+) days? ?)?(?:([+-]?)(\\d+):(\\d\\d):([\\d.]+))?");
 
     /** Returns a cell as a node of a tree for the type's codec. */
-    Object parse(Type type, String text) {
+    Object parse(StoredCodecs.Type type, String text) {
         if (!type.scalarKind().isEmpty()) {
             return type.parse(normalize(type, text));
         }
@@ -55,7 +55,7 @@ public record CellParser(
     }
 
     /** Rewrites a scalar in the form that its type parses. Text in no known form stays as it is. */
-    String normalize(Type type, String cell) {
+    String normalize(StoredCodecs.Type type, String cell) {
         String text = cell.strip();
         return switch (type.scalarKind()) {
             case "string" -> type.constants().isEmpty() ? cell : constant(text, type.constants());
@@ -159,7 +159,7 @@ public record CellParser(
     private ZonedDateTime zoned(LocalDateTime local, @Nullable ZoneId own, String text) {
         ZoneId known = own == null ? zone : own;
         if (known == null) {
-            throw new KeyRule.AmbiguousValue(
+            throw new AmbiguousValue(
                     "'%s' has no time zone; give the zone of such times, like --zone UTC or --zone Europe/Berlin"
                             .formatted(text));
         }

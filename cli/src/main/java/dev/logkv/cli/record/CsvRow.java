@@ -111,7 +111,8 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
         int fields = 0;
         for (String field : raw) {
             fields++;
-            for (char c : field.toCharArray()) {
+            for (int i = 0; i < field.length(); i++) {
+                char c = field.charAt(i);
                 if (c == '\n' || c == '\r') {
                     lines += fits.test(fields) ? 1 : 0;
                     fields = 1;

@@ -43,22 +43,6 @@ public record KeyRule(List<String> columns, String separator, Map<String, Form> 
         }
     }
 
-    /**
-     * Thrown for a value with two valid readings. It is not malformed, so it ends the import
-     * instead of being skipped.
-     */
-    public static final class AmbiguousValue extends IllegalArgumentException {
-
-        private static final long serialVersionUID = 1L;
-
-        /**
-         * Creates the exception. The message should name the option that resolves the ambiguity.
-         */
-        public AmbiguousValue(String message) {
-            super(message);
-        }
-    }
-
     /** The default separator. */
     public static final String SEPARATOR = KeyColumns.SEPARATOR;
 

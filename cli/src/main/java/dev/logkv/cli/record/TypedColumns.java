@@ -1,7 +1,6 @@
 package dev.logkv.cli.record;
 
 import dev.logkv.engine.tool.StoredCodecs;
-import dev.logkv.engine.tool.StoredCodecs.Type;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record TypedColumns(
         StoredCodecs codecs,
-        List<Type> keyParts,
+        List<StoredCodecs.Type> keyParts,
         List<String> keyNames,
         List<String> valueNames,
         String expiryName) {
@@ -27,15 +26,17 @@ public record TypedColumns(
 
     public static TypedColumns of(StoredCodecs codecs) {
         boolean isRecord = codecs.values().isRecord();
-        List<String> names = codecs.values().components().stream().map(Type::name).toList();
+        List<String> names =
+                codecs.values().components().stream().map(StoredCodecs.Type::name).toList();
         String prefix = "_";
         while (isRecord && isTaken(prefix, names)) {
             prefix += "_";
         }
         boolean isComposite = codecs.keys().isCompositeKey();
-        List<Type> keyParts = isComposite ? codecs.keys().components() : List.of(codecs.keys());
+        List<StoredCodecs.Type> keyParts =
+                isComposite ? codecs.keys().components() : List.of(codecs.keys());
         var keyNames = new ArrayList<String>();
-        for (Type part : keyParts) {
+        for (StoredCodecs.Type part : keyParts) {
             String name = part.name().isEmpty() ? "" + (keyNames.size() + 1) : part.name();
             keyNames.add(prefix + (isComposite ? "key_" + name : "key"));
         }

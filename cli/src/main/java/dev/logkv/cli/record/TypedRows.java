@@ -3,7 +3,6 @@ package dev.logkv.cli.record;
 import static java.util.Objects.requireNonNull;
 
 import dev.logkv.engine.tool.StoredCodecs;
-import dev.logkv.engine.tool.StoredCodecs.Type;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -45,7 +44,7 @@ final class TypedRows {
     private final StoredCodecs codecs;
     private final CellParser parser;
     private final TypedColumns columns;
-    private final Map<String, Type> types = new HashMap<>();
+    private final Map<String, StoredCodecs.Type> types = new HashMap<>();
 
     /** The names of the last row's columns, and the component that each one sets. */
     private List<String> names = List.of();
@@ -62,8 +61,8 @@ final class TypedRows {
         this.codecs = codecs;
         this.parser = parser;
         columns = TypedColumns.of(codecs);
-        Type values = codecs.values();
-        for (Type type : values.isRecord() ? values.components() : List.of(values)) {
+        StoredCodecs.Type values = codecs.values();
+        for (StoredCodecs.Type type : values.isRecord() ? values.components() : List.of(values)) {
             types.put(columns.valueNames().get(types.size()), type);
         }
     }
@@ -138,7 +137,7 @@ final class TypedRows {
     /** Encodes the key in the columns of {@link TypedColumns#keyNames}. */
     byte[] key(Map<String, @Nullable Object> row) {
         var parts = new ArrayList<@Nullable Object>();
-        for (Type type : columns.keyParts()) {
+        for (StoredCodecs.Type type : columns.keyParts()) {
             String name = columns.keyNames().get(parts.size());
             Cell cell = row.get(name) instanceof Cell given ? given : new Cell("", false);
             if (cell.text().isEmpty() && !cell.isQuoted()) {
@@ -228,7 +227,10 @@ final class TypedRows {
     }
 
     private @Nullable Object parse(
-            String column, Type type, @Nullable Object given, @Nullable Object stored) {
+            String column,
+            StoredCodecs.Type type,
+            @Nullable Object given,
+            @Nullable Object stored) {
         try {
             Object value =
                     switch (given) {
@@ -241,7 +243,7 @@ final class TypedRows {
                 throw new IllegalArgumentException("it must have a value, like " + type.example());
             }
             return value;
-        } catch (KeyRule.AmbiguousValue e) {
+        } catch (AmbiguousValue e) {
             throw e;
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
@@ -256,7 +258,7 @@ final class TypedRows {
         }
     }
 
-    private @Nullable Object parse(Type type, Cell cell, @Nullable Object stored) {
+    private @Nullable Object parse(StoredCodecs.Type type, Cell cell, @Nullable Object stored) {
         // A spreadsheet saves empty text like null.
         if (stored != null && cell.text().equals(TreeText.cell(stored))) {
             return stored;
@@ -286,7 +288,7 @@ final class TypedRows {
     }
 
     /** Returns whether a type takes any text or bytes, and so has an empty value. */
-    static boolean holdsText(Type type) {
+    static boolean holdsText(StoredCodecs.Type type) {
         String kind = type.scalarKind();
         return type.constants().isEmpty()
                 && (List.of("string", "bytes", "uri").contains(kind) || kind.startsWith("custom"));

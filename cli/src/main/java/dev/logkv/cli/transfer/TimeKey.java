@@ -1,6 +1,7 @@
 package dev.logkv.cli.transfer;
 
 import dev.logkv.cli.option.TimeConverter;
+import dev.logkv.cli.record.AmbiguousValue;
 import dev.logkv.cli.record.Excerpt;
 import dev.logkv.cli.record.KeyRule;
 import dev.logkv.cli.transfer.TimeFormat.Epoch;
@@ -113,7 +114,7 @@ final class TimeKey implements KeyRule.Form {
         Instant time = unit.parse(text);
         if (remark == null) {
             if (COMPACT_DATE.matcher(text).matches()) {
-                throw new KeyRule.AmbiguousValue(
+                throw new AmbiguousValue(
                         "'%s' could be a date, or %s since 1970 (%s); use --time-format %s or --time-format %s"
                                 .formatted(text, unit, time, compactPattern(text), unit));
             }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.logkv.cli.record.KeyRule;
+import dev.logkv.cli.record.AmbiguousValue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,8 +76,7 @@ class TimeKeyTest {
     void countThatIsAlsoADate_isAcceptedOnlyAfterOneThatIsNot() {
         TimeKey form = new TimeKey(null);
 
-        assertThatThrownBy(() -> form.apply("2024010122"))
-                .isInstanceOf(KeyRule.AmbiguousValue.class);
+        assertThatThrownBy(() -> form.apply("2024010122")).isInstanceOf(AmbiguousValue.class);
         form.apply("2024010099");
         assertThat(form.apply("2024010122")).startsWith("2034-");
     }

@@ -1,0 +1,14 @@
+package dev.logkv.cli.record;
+
+/**
+ * Thrown for a value with two valid readings. It is not malformed, so it ends the import instead of
+ * being skipped.
+ */
+public final class AmbiguousValue extends IllegalArgumentException {
+    private static final long serialVersionUID = 1L;
+
+    /** Creates the exception. The message should name the option that resolves the ambiguity. */
+    public AmbiguousValue(String message) {
+        super(message);
+    }
+}
