@@ -1,5 +1,7 @@
 package dev.logkv.cli.record;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -49,6 +51,25 @@ record Columns(List<String> names, List<String> values) {
         } catch (IllegalArgumentException e) {
             return null;
         }
-        return Arrays.equals(encode(row.names, row.values), bytes) ? row : null;
+        return row.isPlain(new String(bytes, UTF_8))
+                        || Arrays.equals(encode(row.names, row.values), bytes)
+                ? row
+                : null;
+    }
+
+    /**
+     * Returns whether the JSON that this row was parsed from has only strings, without escapes or
+     * white space. That saves encoding the row again to compare it.
+     */
+    private boolean isPlain(String json) {
+        int length = 1;
+        for (int i = 0; i < names.size(); i++) {
+            length += names.get(i).length() + values.get(i).length() + "\"\":\"\",".length();
+        }
+        int quotes = 0;
+        for (int i = 0; i < json.length(); i++) {
+            quotes += json.charAt(i) == '"' ? 1 : 0;
+        }
+        return json.length() == length && quotes == 4 * names.size() && json.indexOf('\\') < 0;
     }
 }

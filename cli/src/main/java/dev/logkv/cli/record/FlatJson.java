@@ -35,9 +35,11 @@ final class FlatJson {
                     throw new IllegalArgumentException(
                             "its member '%s' is an object or an array".formatted(Excerpt.of(name)));
                 }
-                members.put(
-                        checked(name),
-                        type == JsonToken.VALUE_NULL ? null : checked(json.getString()));
+                members.put(name, type == JsonToken.VALUE_NULL ? null : json.getString());
+            }
+            // Valid UTF-8 can have an unpaired surrogate only as an escape.
+            if (text.contains("\\u") && KeyText.bytes(members.toString()) == null) {
+                throw new IllegalArgumentException("it has an unpaired surrogate");
             }
             if (json.nextToken() != null) {
                 throw new IllegalArgumentException("it has more than one JSON value");
@@ -46,12 +48,5 @@ final class FlatJson {
         } catch (JacksonException e) {
             throw new IllegalArgumentException("it is " + Json.problem(e), e);
         }
-    }
-
-    private static String checked(String text) {
-        if (text.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
-            throw new IllegalArgumentException("it has an unpaired surrogate");
-        }
-        return text;
     }
 }
