@@ -8,7 +8,10 @@ import dev.logkv.server.storage.BucketView;
 import dev.logkv.server.storage.Bytes;
 import dev.logkv.server.storage.Cell;
 import dev.logkv.server.storage.Scan;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
@@ -28,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * deadline.
  */
 public final class Database {
+    private static final VarHandle LONG =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     /**
      * The numbers of all keys, of keys with a deadline, and of hashes with field deadlines. Expired
@@ -527,10 +532,11 @@ public final class Database {
     }
 
     private byte[] entryKey(long position, byte[] storedName) {
-        return ByteBuffer.allocate(KEY_PREFIX_BYTES + storedName.length)
-                .putLong((long) keyspace.partition(index) << 56 | position)
-                .put(storedName)
-                .array();
+        // This runs twice for each request, and only optimized code would elide a ByteBuffer.
+        byte[] key = new byte[KEY_PREFIX_BYTES + storedName.length];
+        LONG.set(key, 0, (long) keyspace.partition(index) << 56 | position);
+        System.arraycopy(storedName, 0, key, KEY_PREFIX_BYTES, storedName.length);
+        return key;
     }
 
     private static byte[] storedName(byte[] entryKey) {
