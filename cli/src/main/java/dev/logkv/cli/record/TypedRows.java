@@ -137,6 +137,7 @@ final class TypedRows {
     /** Encodes the key in the columns of {@link TypedColumns#keyNames}. */
     byte[] key(Map<String, @Nullable Object> row) {
         var parts = new ArrayList<@Nullable Object>();
+        var literal = new ArrayList<@Nullable Object>();
         for (StoredCodecs.Type type : columns.keyParts()) {
             String name = columns.keyNames().get(parts.size());
             Cell cell = row.get(name) instanceof Cell given ? given : new Cell("", false);
@@ -146,7 +147,19 @@ final class TypedRows {
                                 .formatted(name, type.example()));
             }
             parts.add(cell.is(Columns.ABSENT) ? null : parse(name, type, cell, null));
+            boolean isString = type.scalarKind().equals("string") && holdsText(type);
+            literal.add(isString && parts.getLast() != null ? cell.text() : parts.getLast());
         }
+        // A spreadsheet saves the key ="007" just as an export protects the key 007.
+        if (!literal.equals(parts) && text.storedRecord(encodeKey(literal)) != null) {
+            throw new AmbiguousValue(
+                    "the key %s is also the spreadsheet form of another key; change this record with 'logkv put'"
+                            .formatted(Excerpt.of(literal.toString())));
+        }
+        return encodeKey(parts);
+    }
+
+    private byte[] encodeKey(List<@Nullable Object> parts) {
         Object only = parts.getFirst();
         return codecs.keys()
                 .encode(only == null || codecs.keys().isCompositeKey() ? parts : only, true);

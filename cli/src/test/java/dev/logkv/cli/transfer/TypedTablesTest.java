@@ -118,6 +118,17 @@ class TypedTablesTest {
     }
 
     @Test
+    void keyThatLooksProtected_neverOverwritesTheKeyThatItWouldProtect() {
+        create(KeyCodec.ofString(), Codec.ofString());
+        out("put 007 a");
+        out("put =\"007\" b");
+
+        assertThat(refused("import -", "_key,_value~'=''007''',b~")).contains("another key");
+
+        assertThat(out("get 007")).isEqualTo("a~");
+    }
+
+    @Test
     void spreadsheetExport_ofAnUntypedBucket_importsWithItsKeys() {
         out("put 007 =1+1");
         String file = out("export --spreadsheet");
