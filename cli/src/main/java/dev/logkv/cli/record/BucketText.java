@@ -295,7 +295,8 @@ public final class BucketText {
                         .contains(requireNonNull(codecs).values().kind());
     }
 
-    private byte @Nullable [] stored(byte[] key) {
+    /** Returns the value that the bucket has for a key, or null. */
+    byte @Nullable [] stored(byte[] key) {
         return db == null ? null : db.bucket(bucket).get(key);
     }
 

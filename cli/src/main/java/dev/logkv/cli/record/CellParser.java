@@ -35,6 +35,9 @@ public record CellParser(
     /** The parser without options. */
     public static final CellParser DEFAULT = new CellParser(null, null, null, List.of());
 
+    /** Part of the message for a local time that no format can make unambiguous. */
+    static final String CLOCK_CHANGE = "is skipped or repeated by a clock change";
+
     private static final Pattern TIME =
             Pattern.compile(
                     "(\\d{4}-\\d\\d-\\d\\d)(?:[ T](\\d\\d?:[\\d:.]+) ?(Z|UTC|[+-][\\d:]+)?)?");
@@ -165,8 +168,13 @@ public record CellParser(
         }
         if (known.getRules().getValidOffsets(local).size() != 1) {
             throw new IllegalArgumentException(
-                    "'%s' is skipped or repeated by a clock change in %s; add its offset, like %s%s"
-                            .formatted(text, known, local, known.getRules().getOffset(local)));
+                    "'%s' %s in %s; add its offset, like %s%s"
+                            .formatted(
+                                    text,
+                                    CLOCK_CHANGE,
+                                    known,
+                                    local,
+                                    known.getRules().getOffset(local)));
         }
         return local.atZone(known);
     }

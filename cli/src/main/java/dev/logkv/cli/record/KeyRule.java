@@ -55,12 +55,17 @@ public record KeyRule(List<String> columns, String separator, Map<String, Form> 
      * Returns the key columns in the order of a composite key's parts, if they have their names.
      */
     public List<String> inOrderOf(StoredCodecs.Type keys) {
-        List<String> named =
-                keys.components().stream()
-                        .map(part -> TypedRows.find(part.name(), columns))
-                        .filter(Objects::nonNull)
-                        .toList();
-        return named.size() == columns.size() && named.containsAll(columns) ? named : columns;
+        for (String prefix : List.of("", "_key_")) {
+            List<String> named =
+                    keys.components().stream()
+                            .map(part -> TypedRows.find(prefix + part.name(), columns))
+                            .filter(Objects::nonNull)
+                            .toList();
+            if (named.size() == columns.size() && named.containsAll(columns)) {
+                return named;
+            }
+        }
+        return columns;
     }
 
     /** Returns the key of a record with these values, one for each column. */

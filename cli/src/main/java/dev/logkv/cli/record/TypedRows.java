@@ -151,7 +151,7 @@ final class TypedRows {
             literal.add(isString && parts.getLast() != null ? cell.text() : parts.getLast());
         }
         // A spreadsheet saves the key ="007" just as an export protects the key 007.
-        if (!literal.equals(parts) && text.storedRecord(encodeKey(literal)) != null) {
+        if (!literal.equals(parts) && text.stored(encodeKey(literal)) != null) {
             throw new AmbiguousValue(
                     "the key %s is also the spreadsheet form of another key; change this record with 'logkv put'"
                             .formatted(Excerpt.of(literal.toString())));
@@ -259,14 +259,16 @@ final class TypedRows {
         } catch (AmbiguousValue e) {
             throw e;
         } catch (IllegalArgumentException e) {
+            boolean lacksFormat =
+                    parser.timeFormat() == null
+                            && !String.valueOf(e.getMessage()).contains(CellParser.CLOCK_CHANGE)
+                            && type.scalarKind().matches("instant|date|.*ateTime");
             throw new IllegalArgumentException(
                     "column '%s': %s%s"
                             .formatted(
                                     Excerpt.of(column),
                                     Excerpt.of("" + e.getMessage(), 400),
-                                    type.scalarKind().matches("instant|date|.*ateTime")
-                                            ? ", or give its --time-format"
-                                            : ""),
+                                    lacksFormat ? ", or give its --time-format" : ""),
                     e);
         }
     }

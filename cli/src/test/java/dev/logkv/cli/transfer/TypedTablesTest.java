@@ -123,7 +123,9 @@ class TypedTablesTest {
         out("put 007 a");
         out("put =\"007\" b");
 
-        assertThat(refused("import -", "_key,_value~'=''007''',b~")).contains("another key");
+        for (String command : List.of("import -", "import - --no-merge")) {
+            assertThat(refused(command, "_key,_value~'=''007''',b~")).contains("another key");
+        }
 
         assertThat(out("get 007")).isEqualTo("a~");
     }
@@ -155,6 +157,8 @@ class TypedTablesTest {
         create(KeyCodec.ofRecord(LOOKUP, Visit.class), Codec.ofLong());
 
         assertThat(refused("import - --key at,user", "user,at,pages~")).contains("--key user,at");
+        assertThat(refused("import - --key _key_at,_key_user", "_key_user,_key_at,_value~"))
+                .contains("--key _key_user,_key_at");
         ok("import - --key user,at", "user,at,pages~ada,2026-12-01 10:15:30+01,20.0~");
 
         assertThat(out("export --table"))
@@ -258,7 +262,7 @@ ids|'[1, 2]'|[1,2]
                         line -> {
                             String format =
                                     line[1].startsWith("01.")
-                                            ? " --time-format dd.MM.yyyy_HH:mm"
+                                            ? " --time-format dd.MM.yyyy^HH:mm"
                                             : "";
                             ok(
                                     "import - --key id --no-merge --zone Europe/Berlin" + format,
@@ -304,7 +308,11 @@ PAID,paid|t,f|--ignore-columns 'PAID'
                 .contains("like 7")
                 .doesNotContain("--raw");
         assertThat(refused("import - --key id --zone Europe/Berlin", "id,at~1,2026-10-25 02:30~"))
-                .contains("like 2026-10-25T02:30+02:00");
+                .contains("like 2026-10-25T02:30+02:00")
+                .doesNotContain("--time-format");
+        assertThat(refused("import - --key id --time-format dd.MM.yyyy", "id,day~1,12/1/2026~"))
+                .contains("dd.MM.yyyy")
+                .doesNotContain("give its --time-format");
         assertThat(refused("import - --key id --skip-bad", "id,at~1,2026-10-25 02:30~"))
                 .contains("--zone");
         assertThat(refused("import - --key id --raw", "id,count~1,1~")).contains("cannot read");
@@ -363,11 +371,11 @@ PAID,paid|t,f|--ignore-columns 'PAID'
         return result.err();
     }
 
-    /** Runs a command on the bucket. In an argument, _ stands for a space. */
+    /** Runs a command on the bucket. In an argument, ^ stands for a space. */
     private Cli.Result run(String command, String input) {
         var words =
                 new ArrayList<Object>(
-                        Stream.of(command.split(" ")).map(word -> word.replace('_', ' ')).toList());
+                        Stream.of(command.split(" ")).map(word -> word.replace('^', ' ')).toList());
         words.addAll(1, List.of(store, "-b", "b"));
         byte[] file = input.replace('\'', '"').replace('~', '\n').getBytes(UTF_8);
         return Cli.runWithInput(file, words.toArray());
