@@ -29,9 +29,9 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -49,6 +49,7 @@ final class FewCarriersTest {
 
     private static final int THREADS = 10_000;
     private static final int KINDS = 10;
+    private static final int TASKS_PER_REPORT = 100;
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
@@ -59,6 +60,11 @@ final class FewCarriersTest {
                         "-Djdk.virtualThreadScheduler.parallelism=" + carriers,
                         "-Djdk.virtualThreadScheduler.maxPoolSize=" + carriers);
         try (var child = ChildJvm.start(Program.class, options, temp.toString())) {
+            // Each progress report has its own timeout, so that a busy disk is not taken for a
+            // hang.
+            for (int done = TASKS_PER_REPORT; done <= THREADS; done += TASKS_PER_REPORT) {
+                assertThat(child.limited(child::line)).isEqualTo("done " + done);
+            }
             assertThat(child.limited(child::lines))
                     .containsExactly(
                             "plain 4000", "sum 1000", "typed 2000", "indexed 2000", "ids 1000");
@@ -90,8 +96,13 @@ final class FewCarriersTest {
                     tasks.add(() -> program.run(number, Path.of(arguments[0])));
                 }
                 Collections.shuffle(tasks, new Random(Effort.seed(1)));
-                for (Future<Object> task : threads.invokeAll(tasks)) {
-                    task.get();
+                var completed = new ExecutorCompletionService<Object>(threads);
+                tasks.forEach(completed::submit);
+                for (int done = 1; done <= THREADS; done++) {
+                    completed.take().get();
+                    if (done % TASKS_PER_REPORT == 0) {
+                        System.out.println("done " + done);
+                    }
                 }
                 program.report();
             }
