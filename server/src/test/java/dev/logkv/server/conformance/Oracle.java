@@ -57,6 +57,8 @@ final class Oracle {
 
             // Redis adds the time to live without checking for overflow.
             case "RESTORE" -> request.integer(2) < Long.MAX_VALUE / 2;
+            // LogKV aborts the next transaction after a refused WATCH in a pipeline.
+            case "WATCH" -> request.words().size() > 1;
             case "BLMPOP", "BZMPOP" -> isPlainTimeout(request.word(1));
             case "BLPOP", "BRPOP", "BLMOVE", "BRPOPLPUSH", "BZPOPMIN", "BZPOPMAX" ->
                     isPlainTimeout(request.words().getLast());

@@ -263,6 +263,20 @@ public class FeedContinuityTest {
     }
 
     @Test
+    public void positionAtTheEnd_survivesTheDeletionOfLaterEmptySegments() {
+        put("a");
+        FeedPosition position = end();
+        db.flush();
+        clock.advance(Duration.ofDays(60).toMillis());
+        db.compact();
+        restart();
+        db.compact();
+        put("b");
+
+        assertThat(after(position)).containsExactly("put  b=");
+    }
+
+    @Test
     void acknowledgedPosition_staysValid_whileTheFeedPassesBucketCreations() {
         FeedPosition saved;
         try (ChangeFeed feed = db.changes("f", FeedStart.now())) {

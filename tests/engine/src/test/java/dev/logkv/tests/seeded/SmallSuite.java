@@ -114,11 +114,14 @@ final class SmallSuite implements Function<String, List<Callable<?>>> {
                                             .next_whileOthersWrite_givesEveryDurableBatchOnce(
                                                     SEED));
             case "feeds" ->
-                    one(
-                            () ->
-                                    new FeedContinuityTest()
-                                            .hardLinkedCopy_isNeverFollowedInPlaceOfTheOriginal(
-                                                    false));
+                    SmallSuite.<Consumer<FeedContinuityTest>>each(
+                            List.of(
+                                    test ->
+                                            test.hardLinkedCopy_isNeverFollowedInPlaceOfTheOriginal(
+                                                    false),
+                                    FeedContinuityTest
+                                            ::positionAtTheEnd_survivesTheDeletionOfLaterEmptySegments),
+                            check -> check.accept(new FeedContinuityTest()));
             case "backups" -> one(() -> backups(rest));
             case "year" -> one(() -> OperatorYear.run(Long.parseLong(rest)));
             case "space" -> each(spaceScenarios(), SpaceScenario::run);

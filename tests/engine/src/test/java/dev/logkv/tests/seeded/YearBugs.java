@@ -86,9 +86,7 @@ final class YearBugs {
                         "log/retention/LogGap.java",
                         "header.firstSequence() > wanted.nextSequence()",
                         "!continues(header, wanted)",
-                        "year 2",
-                        "year 1",
-                        "year 3"));
+                        "feeds#1"));
     }
 
     private static SeededBug bug(String name, String source, String correct, String wrong) {

@@ -59,6 +59,11 @@ final class DirectMemoryTest {
                 db.put(Codec.ofLong().encode(i), new byte[0]);
             }
             db.sync();
+            // Closing the backup waits only ten seconds for the rest of the log.
+            while (backup.status().sequence() < db.stats().sequence()) {
+                assertThat(backup.status().problem()).isEmpty();
+                Thread.yield();
+            }
         }
         Path restored = temp.resolve("restored");
         backups.restore(restored);
