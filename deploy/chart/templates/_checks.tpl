@@ -33,11 +33,13 @@
   {{- range $ordinal := until (int $running.spec.replicas) }}
     {{- $pod := printf "%s-%d" $name $ordinal }}
     {{- $isReady := false }}
-    {{- range lookup "v1" "Pod" $.Release.Namespace $pod | dig "status" "conditions" list }}
+    {{- $found := lookup "v1" "Pod" $.Release.Namespace $pod }}
+    {{- range dig "status" "conditions" list $found }}
       {{- if and (eq .type "Ready") (eq .status "True") }}{{ $isReady = true }}{{ end }}
     {{- end }}
     {{- $stays := lt $ordinal (int (include "logkv.replicas" $)) }}
-    {{- if and $stays (not $isReady) }}
+    {{- /* A terminating pod keeps its Ready condition until its probe fails. */}}
+    {{- if and $stays (or (not $isReady) (dig "metadata" "deletionTimestamp" "" $found)) }}
       {{- fail (printf "%s is not ready, so restarting another pod could stop the cluster; %s" $pod $override) }}
     {{- else if and $isReady (not $stays) }}
       {{- fail (printf "%s is still a member: run 'logkv cluster remove' first; %s" $pod $override) }}
