@@ -23,7 +23,7 @@ EVIDENCE = ("cluster-failures", "fuzz")
 class Attempt:
     command: list[str]
     directory: str
-    """The name of the directory that has its log and its outputs."""
+    """The directory that has its log and its outputs, relative to that of the record."""
     problem: str = processes.INTERRUPTED
     """Why it has failed, or empty if it has passed."""
     seconds: float = 0

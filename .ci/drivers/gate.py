@@ -17,10 +17,13 @@ import skips
 import suites
 from attempts import Attempt
 from processes import output_of
-from record import FAILED, INCOMPLETE, PASSED, Record
+from record import FAILED, FILE, INCOMPLETE, PASSED, SEED, Record
 from suites import Suite, UsageError
 
 EXIT_CODES = {PASSED: 0, FAILED: 1, INCOMPLETE: 3}
+RECORDS = "target/gate"
+CODE = (":(exclude)docs/", ":(exclude,glob)*.md")
+"""Git's pathspecs for all files except the documents."""
 TIMEOUT_FACTOR = 3
 TIMEOUT_EXTRA_SECONDS = 600
 """A part may be the first to download and compile what it needs."""
@@ -80,7 +83,7 @@ class Gate:
         timeout = TIMEOUT_FACTOR * part.takes_seconds + TIMEOUT_EXTRA_SECONDS
         # The watchdog comes first, so that a test that hangs leaves a thread dump.
         watchdog = f"-Dlogkv.test.timeoutSeconds={timeout * 2 // 3}"
-        command = part.command(self._record.seed, [*part.gate_arguments, watchdog])
+        command = part.command(SEED, [*part.gate_arguments, watchdog])
         directory = self._record.directory / f"{part.name}-{len(history) + 1}"
         with self._lock:
             history.append(Attempt(command, directory.name))  # remains if the gate is killed
@@ -109,7 +112,7 @@ def run(checkout: Path, names: Sequence[str], stop: threading.Event) -> int:
     commit = output_of(checkout, "git", "rev-parse", "HEAD")
     table = suites.parse(output_of(checkout, "git", "show", f"{commit}:{suites.TABLE}"))
     excuses = skips.parse(output_of(checkout, "git", "show", f"{commit}:{skips.LIST}"))
-    directory = checkout / "target/gate" / commit[:8]
+    directory = checkout / RECORDS / commit[:8]
     directory.mkdir(parents=True, exist_ok=True)
     with (directory / "lock").open("w") as lock:
         try:
@@ -117,15 +120,26 @@ def run(checkout: Path, names: Sequence[str], stop: threading.Event) -> int:
         except BlockingIOError:
             raise UsageError(f"the gate of {commit[:8]} is already running") from None
         record = Record(commit, directory, table, excuses)
+        if earlier := _same_code(checkout, commit):
+            record.inherit(Record(earlier, directory.parent / earlier[:8], table, excuses))
+            print(f"gate: only documents have changed since {earlier[:8]}, so its other results count")
         parts = suites.select(record.parts, names) if names else record.unfinished()
         suites.require(parts)
-        print(f"gate: commit {commit[:8]}, seed {record.seed}, parts: {' '.join(part.name for part in parts)}")
+        print(f"gate: commit {commit[:8]}, seed {SEED}, parts: {' '.join(part.name for part in parts)}")
         if output_of(checkout, "git", "status", "--porcelain"):
             print("gate: the uncommitted changes are not tested")
         if parts:
             _run_in_clones(checkout, record, parts, stop)
         _print_verdict(record)
         return EXIT_CODES[record.verdict()]
+
+
+def _same_code(checkout: Path, commit: str) -> str | None:
+    """Returns the nearest ancestor that has a record, if it differs from the commit only in documents."""
+    for ancestor in output_of(checkout, "git", "rev-list", "--skip=1", commit).split():
+        if (checkout / RECORDS / ancestor[:8] / FILE).exists():
+            return None if output_of(checkout, "git", "diff", "--name-only", ancestor, commit, "--", *CODE) else ancestor
+    return None
 
 
 def _run_in_clones(checkout: Path, record: Record, parts: Sequence[Suite], stop: threading.Event) -> None:

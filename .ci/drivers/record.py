@@ -2,17 +2,21 @@
 
 import dataclasses
 import json
+import os
 from collections.abc import Sequence
 from pathlib import Path
 
 import processes
 import skips
 from attempts import Attempt
-from suites import SEEDS, Suite
+from suites import Suite
 
 PASSED = "passed"
 FAILED = "failed"
 INCOMPLETE = "incomplete"
+FILE = "record.json"
+SEED = 1
+"""The same for every commit, so that the gate does not fail by chance. The soak varies the seed."""
 
 
 class Record:
@@ -20,18 +24,28 @@ class Record:
 
     def __init__(self, commit: str, directory: Path, suites: Sequence[Suite], excuses: dict[str, str]) -> None:
         self.commit = commit
-        self.seed = int(commit[:8], 16) % SEEDS
         self.directory = directory
         self.suites = suites
         self.parts = [suite for suite in suites if not suite.omitted]
         self._excuses = excuses
-        self._file = directory / "record.json"
+        self._file = directory / FILE
         saved = json.loads(self._file.read_text(encoding="utf-8")) if self._file.exists() else {}
         self.run_seconds: list[float] = saved.get("run_seconds", [])
         self.attempts = {
             part.name: [Attempt(**fields) for fields in saved.get("attempts", {}).get(part.name, [])]
             for part in self.parts
         }
+
+    def inherit(self, earlier: "Record") -> None:
+        """Takes over the attempts on a commit that differs only in documents, for the parts that read none."""
+        for part in self.parts:
+            if not part.reads_documents and not self.attempts[part.name]:
+                self.attempts[part.name] = [
+                    dataclasses.replace(
+                        attempt, directory=os.path.relpath(earlier.directory / attempt.directory, self.directory)
+                    )
+                    for attempt in earlier.attempts[part.name]
+                ]
 
     def save(self) -> None:
         content = {"run_seconds": self.run_seconds, "attempts": self.attempts}

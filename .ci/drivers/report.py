@@ -6,7 +6,7 @@ import shlex
 from collections.abc import Sequence
 
 from attempts import LOG, Attempt
-from record import INCOMPLETE, Record
+from record import INCOMPLETE, SEED, Record
 
 
 def render(record: Record) -> str:
@@ -22,7 +22,7 @@ def render(record: Record) -> str:
         [
             f"# Gate of {record.commit[:8]}: {record.verdict()}\n",
             f"* Commit: {record.commit}",
-            f"* Seed: {record.seed}",
+            f"* Seed: {SEED}",
             f"* Time: {' + '.join(map(clock, record.run_seconds))}, on {os.cpu_count()} cores ({platform.platform()})",
             f"* Logs: {record.directory}",
             *_section("Parts", columns, parts),

@@ -25,6 +25,7 @@ class Suite:
     """Why the gate does not run it, or empty if it does."""
     is_alone: bool
     has_clusters: bool
+    reads_documents: bool
     takes_seconds: int
     gate_arguments: tuple[str, ...]
     soak: str
@@ -53,6 +54,7 @@ def _suite(row: configparser.SectionProxy) -> Suite:
         omitted=row.get("omitted", ""),
         is_alone=row.getboolean("alone", False),
         has_clusters=row.getboolean("clusters", False),
+        reads_documents=row.getboolean("documents", False),
         takes_seconds=row.getint("takes", 0),
         gate_arguments=tuple(row.get("gate", "").split()),
         soak=row.get("soak", ""),

@@ -4,6 +4,7 @@ import contextlib
 import io
 import itertools
 import os
+import re
 import select
 import signal
 import subprocess
@@ -97,14 +98,13 @@ class DriverTest(unittest.TestCase):
         self.assertTrue(select.select([pipe], [], [], 30)[0], "a process still holds the pipe")
         return os.read(pipe, 1)
 
-    def test_gate_runs_the_commit_with_its_seed_and_reports(self) -> None:
+    def test_gate_runs_the_commit_with_a_constant_seed_and_reports(self) -> None:
         keys = {"ci": "takes = 0\nscript = x", "a": "takes = 0\ngate = A#b* -Dx=1", "b": "omitted = too long"}
         self.commit(keys, ci="echo '7 passed, 0 failed'", a=PASSES, b="false")
         (self.checkout / "a.sh").write_text("false")
-        seed = int(output_of(self.checkout, "git", "rev-parse", "HEAD")[:8], 16) % 2**31
 
         self.assertEqual(self.gate(), 0)
-        options = f"-Dx=1 -Dlogkv.test.timeoutSeconds=400 -Dlogkv.seed={seed}"
+        options = "-Dx=1 -Dlogkv.test.timeoutSeconds=400 -Dlogkv.seed=1"
         self.assertCountEqual(self.calls(), ["suite ci", f"suite a A#b* {options}"])
         self.assertIn("uncommitted", self.printed)
         for text in [": passed", "| 7 |", f"'A#b*' {options}`", "| b | too long |"]:
@@ -133,6 +133,26 @@ class DriverTest(unittest.TestCase):
 
         self.commit(a=PASSES, b="ran B m")
         self.assertEqual(self.gate("b"), 3)
+
+    def test_gate_after_a_change_of_documents_repeats_only_their_readers_and_failures(self) -> None:
+        def change(name: str) -> None:
+            (self.checkout / name).parent.mkdir(exist_ok=True)
+            (self.checkout / name).write_text("new")
+            self.commit({"a": "takes = 0\ndocuments = yes"}, a=PASSES, b=PASSES, c='ran C m; [ -e "$SHARED/fixed" ]')
+            (self.shared / "calls").write_text("")
+
+        change("code")
+        self.assertEqual(self.gate(), 1)
+        (self.shared / "fixed").touch()
+        for name, parts in [("docs/chart.svg", "ac"), ("README.md", "a"), ("m/README.md", "abc")]:
+            change(name)
+
+            self.assertEqual(self.gate(), 0)
+            self.assertCountEqual(self.called(), parts)
+            self.assertEqual("exited with 1" in self.report(), "b" not in parts)
+            directory = self.checkout / "target/gate" / output_of(self.checkout, "git", "rev-parse", "HEAD")[:8]
+            for log in re.findall(r"]\((.*?log.txt)\)", self.report()):
+                self.assertTrue((directory / log).exists(), log)
 
     def test_gate_fails_a_part_without_a_sound_report(self) -> None:
         self.commit(

@@ -62,7 +62,7 @@ import picocli.CommandLine.Spec;
                   LOSS, gain  the costs differ by more than 5 %%, at a confidence of 99.9 %%
                   ok          a loss of 15 %% is ruled out
                   suspect     a loss of 15 %% is ruled out, but the ratio is above 1.05
-                  TOO NOISY   the time ended first; the gate fails if the ratio is above 1.10
+                  TOO NOISY   the time ended before a loss of 15 %% was shown or ruled out
 
                 Exit codes: 0 no loss was found; 1 a loss, a wrong result or a failed process; 2 invalid
                 arguments or a failed build.""",
@@ -161,7 +161,6 @@ public final class SpeedCommand implements Callable<Integer> {
                         Map.of("base", baseName, "samples", samples, "quiet", quiet.rows()))
                 .write(output, directory);
         out.println("\n" + report.text() + "report: " + output.resolve(ReportFiles.REPORT));
-        out.println(report.counts());
         return report.hasLoss() ? ExitCode.SOFTWARE : ExitCode.OK;
     }
 

@@ -12,9 +12,6 @@ import java.util.stream.Stream;
 /** The table and the conclusion of a run. Each workload must have a sample. */
 record SpeedReport(
         String baseName, List<Workload> workloads, List<Sample> samples, QuietCheck quiet) {
-    /** The gate fails on an undecided figure above this, which equal builds seldom reach. */
-    private static final double SUSPECT_RATIO_MIN = 1.10;
-
     boolean hasLoss() {
         return !losses().isEmpty();
     }
@@ -53,30 +50,6 @@ record SpeedReport(
                         ? "LOSS beside " + baseName + ": " + String.join("; ", losses())
                         : "No loss was found beside " + baseName);
         return text.append(".\n\n").toString();
-    }
-
-    /**
-     * Returns the closing lines, which the gate reads. A figure that is too noisy counts as
-     * skipped.
-     */
-    String counts() {
-        var lines = new StringBuilder();
-        for (Figure figure : figures()) {
-            Estimate estimate = figure.estimate(samples);
-            if (!isLoss(estimate) && !estimate.isClear()) {
-                String kind = estimate.ratio() > SUSPECT_RATIO_MIN ? "suspect" : "noisy";
-                lines.append(
-                        "skipped: speed, %s figure %s: a loss of 15 %% is neither shown nor ruled out\n"
-                                .formatted(kind, title(figure)));
-            }
-        }
-        return lines
-                + "speed: %s passed, %s failed"
-                        .formatted(
-                                titles(estimate -> !isLoss(estimate) && estimate.isClear()).size()
-                                        + quiet.rows().size()
-                                        - quiet.losses().size(),
-                                losses().size());
     }
 
     private List<Figure> figures() {

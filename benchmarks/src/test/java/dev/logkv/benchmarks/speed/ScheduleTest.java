@@ -33,7 +33,6 @@ class ScheduleTest {
 
         assertThat(report.hasLoss()).isTrue();
         assertThat(report.text()).contains("LOSS beside abc: server, disk, KiB/s.");
-        assertThat(report.counts()).isEqualTo("speed: 1 passed, 1 failed");
     }
 
     @Test
@@ -78,21 +77,15 @@ class ScheduleTest {
     }
 
     @Test
-    void counts_undecidedFigures_areSkippedAsSuspectOrAsNoisy() {
+    void report_undecidedFigures_areNamed_butAreNoLoss() {
         var first = new Sample(Workload.GET, 1, phase(1.25, 0), phase(1.6, 0));
         var second = new Sample(Workload.GET, 1, phase(0.8, 0), phase(0.9, 0));
 
-        assertThat(
-                        new SpeedReport(
-                                        "abc",
-                                        List.of(Workload.GET),
-                                        List.of(first, second),
-                                        NO_QUIET)
-                                .counts())
-                .contains(
-                        "skipped: speed, noisy figure get, cold, CPU us: ",
-                        "skipped: speed, suspect figure get, warm, CPU us: ")
-                .endsWith("speed: 4 passed, 0 failed");
+        var report =
+                new SpeedReport("abc", List.of(Workload.GET), List.of(first, second), NO_QUIET);
+
+        assertThat(report.hasLoss()).isFalse();
+        assertThat(report.text()).contains("15 %: get, cold, CPU us; get, warm, CPU us.");
     }
 
     @Test

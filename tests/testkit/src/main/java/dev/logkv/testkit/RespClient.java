@@ -23,7 +23,8 @@ import java.util.stream.Stream;
  * timeout is an {@link UncheckedIOException}. Not thread-safe.
  */
 public final class RespClient implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    /** Long enough for a large command on a busy machine. The watchdog catches hangs. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private final Socket socket;
     private final InputStream in;
