@@ -106,8 +106,7 @@ final class Families {
     private static Family hashes() {
         // An inline member has a byte for the length of its name, and one for that of its value.
         int unorderedMax = INLINE_BYTES / (2 + NUMBER_BYTES + ORDERED_BYTES + 1);
-        // The first changed value converts this hash, which the counter of the other shapes has
-        // done already.
+        // This hash exceeds the limit of bytes, and has no counter, so no value has changed yet.
         Shape unchanged =
                 shape(
                         "120 unchanged fields of 15 digits",

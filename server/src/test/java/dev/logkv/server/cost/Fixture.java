@@ -1,6 +1,7 @@
 package dev.logkv.server.cost;
 
 import dev.logkv.server.cost.CountedServer.Result;
+import dev.logkv.server.cost.RevertibleStore.Stored;
 import dev.logkv.testkit.Reply;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +51,16 @@ final class Fixture implements AutoCloseable {
             Result result = server.count(pipeline);
             result.replies().forEach(reply -> check(request, reply));
             return result;
+        } finally {
+            store.revert();
+        }
+    }
+
+    /** Returns what the store holds after the requests of these templates. */
+    Stored storedAfter(List<String> templates) {
+        try (var server = new CountedServer(store, memoryBytes)) {
+            templates.forEach(template -> server.prepare(repeat(template, 1)));
+            return store.stored();
         } finally {
             store.revert();
         }

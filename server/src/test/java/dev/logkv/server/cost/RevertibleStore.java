@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * reverted, which is much faster than filling a new store. It never stalls a writer.
  */
 final class RevertibleStore implements Committer, AutoCloseable {
+    /** The live entries of a store, and the size of their keys and values. */
+    record Stored(long entries, long bytes) {}
+
     /** The marker of docs/format/server.md, with a fixed hash seed instead of a random one. */
     private static final byte[] LAYOUT = Text.bytes("LKVREDIS\0\0\0\1" + "0123456789abcdef");
 
@@ -60,6 +63,19 @@ final class RevertibleStore implements Committer, AutoCloseable {
         Stats stats = store.stats();
         long segments = Long.parseLong(stats.segments().getLast().file().replace(".log", ""));
         return stats.tree().appendedBytes() - segments * SEGMENT_HEADER_BYTES;
+    }
+
+    Stored stored() {
+        long entries = 0;
+        long bytes = 0;
+        for (String name : store.bucketNames()) {
+            try (Cursor cursor = store.bucket(name).scan(Range.all())) {
+                for (; cursor.next(); entries++) {
+                    bytes += cursor.key().length + cursor.value().length;
+                }
+            }
+        }
+        return new Stored(entries, bytes);
     }
 
     void mark() {

@@ -9,6 +9,7 @@ import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.FlushLog;
 import dev.logkv.server.cost.CountedServer.Result;
 import dev.logkv.server.cost.Family.Pipelined;
+import dev.logkv.server.cost.RevertibleStore.Stored;
 import dev.logkv.server.resp.Text;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,13 +31,27 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Counts the bytes that each command on data appends to the log, the entries that it reads from the
  * store, and the threads that it starts. {@value Request#FILE} has the requests, and {@link
- * Families} the values on which they run. A pipeline's counts are those of all its requests.
+ * Families} the values on which they run. A pipeline's counts are those of all its requests. It
+ * also counts what each type stores before and after an overwrite.
  */
 @Tag("slow")
 @Tag("core")
 class ServerCostTest {
     private static final int SHORT = 8;
     private static final Map<String, List<Request>> REQUESTS = Request.bySection();
+
+    /** For each type, the requests that replace a part of a value by one of the same size. */
+    private static final Map<String, List<String>> OVERWRITES =
+            Map.of(
+                    "strings", List.of("SETRANGE key 0 x"),
+                    "hyperloglogs", List.of("PFADD key new"),
+                    "hashes", List.of("HINCRBY key middle 1"),
+                    "lists", List.of("LSET key 0 new"),
+                    "sets", List.of("SREM key member", "SADD key new"),
+                    "sorted sets", List.of("ZINCRBY key 5 member"),
+                    "places", List.of("GEOADD key 1 1 member"),
+                    "streams", List.of("XCLAIM key busy alice 0 member"),
+                    "buckets", List.of("KV.PUT key member value"));
 
     /** It would log each {@code FLUSHDB} and {@code FLUSHALL} of a pipeline. */
     private static final Logger FLUSH_LOG = Logger.getLogger(FlushLog.class.getName());
@@ -76,6 +91,7 @@ class ServerCostTest {
     @Test
     void requests_eachSection_hasAFamily() {
         assertThat(Families.all()).map(Family::name).containsExactlyElementsOf(REQUESTS.keySet());
+        assertThat(REQUESTS).containsKeys(OVERWRITES.keySet().toArray(String[]::new));
     }
 
     @ParameterizedTest
@@ -95,6 +111,9 @@ class ServerCostTest {
                             alone.entriesRead(),
                             alone.threads());
                 }
+            }
+            if (OVERWRITES.containsKey(family.name())) {
+                checkStored(family, fixtures);
             }
         } finally {
             fixtures.forEach(Fixture::close);
@@ -124,6 +143,24 @@ class ServerCostTest {
                     }
                 }
             }
+        }
+        costs.check();
+    }
+
+    private static void checkStored(Family family, List<Fixture> fixtures) {
+        List<String> overwrite = Objects.requireNonNull(OVERWRITES.get(family.name()));
+        var costs =
+                new Costs(
+                        "server: stored " + family.name() + ", " + String.join("; ", overwrite),
+                        "entries before",
+                        "bytes before",
+                        "entries after",
+                        "bytes after");
+        for (int i = 0; i < fixtures.size(); i++) {
+            Stored before = fixtures.get(i).storedAfter(List.of());
+            Stored after = fixtures.get(i).storedAfter(overwrite);
+            String name = family.alone().get(i).name();
+            costs.add(name, before.entries(), before.bytes(), after.entries(), after.bytes());
         }
         costs.check();
     }

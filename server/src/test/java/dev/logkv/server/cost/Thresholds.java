@@ -14,7 +14,7 @@ final class Thresholds {
     static final int SHORTENED_BYTES = Names.SHORTENED_BYTES;
     static final int INLINE_MEMBERS = read("type.member.MemberTable", "INLINE_MEMBERS_MAX");
     static final int INLINE_BYTES = read("type.member.MemberTable", "INLINE_BYTES_MAX");
-    static final int ORDERED_BYTES = read("type.member.FieldOrder", "BYTES_MAX");
+    static final int ORDERED_BYTES = read("type.member.MemberTable", "ORDERED_BYTES_MAX");
     static final int SORTED_INTEGERS = read("type.set.SetValue", "SORTED_INTEGERS_MAX");
     static final int TREELESS_STEPS = read("rank.KeyRanks", "TREELESS_STEPS_MAX");
     static final int DIVISION_KEYS = read("rank.Division", "STEP_KEYS");

@@ -4,7 +4,6 @@ import dev.logkv.server.keyspace.FieldDeadlines;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Names;
 import dev.logkv.server.keyspace.Type;
-import dev.logkv.server.type.member.FieldOrder;
 import dev.logkv.server.type.member.InlineMembers;
 import dev.logkv.server.type.member.MemberTable;
 import java.util.function.BooleanSupplier;
@@ -118,14 +117,15 @@ public final class HashValue extends MemberTable {
     boolean putKeepingDeadline(byte[] field, byte[] value) {
         if (isHidden(field)) {
             setDeadline(field, Item.NO_DEADLINE);
-            FieldOrder.beforePut(item, -1, value);
             link(Names.stored(field), value);
             expiredCount = UNCOUNTED;
             item.notifyFieldsExpired(1);
             return true;
         }
         long oldLength = super.valueLength(field);
-        FieldOrder.beforePut(item, oldLength, value);
+        if (oldLength <= ORDERED_BYTES_MAX) {
+            moveInlineIfOrdered();
+        }
         if (oldLength < 0) {
             insert(field, value);
         } else if (staysInline(0, value.length - oldLength, field, value)) {

@@ -3,6 +3,7 @@ package dev.logkv.server.type.member;
 import dev.logkv.server.keyspace.Varints;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * A cursor over the body of an inline {@link MemberTable}: a sequence of members and values, each
@@ -25,6 +26,17 @@ public final class InlineMembers {
     /** Returns the encoded length of an entry. */
     public static long length(byte[] member, byte[] value) {
         return (long) Varints.prefixedLength(member) + Varints.prefixedLength(value);
+    }
+
+    /** Returns a body with the given entries, in their order. */
+    static byte[] encode(List<MemberTable.Entry> entries) {
+        long bytes = entries.stream().mapToLong(each -> length(each.member(), each.value())).sum();
+        ByteBuffer body = ByteBuffer.allocate((int) bytes);
+        for (MemberTable.Entry entry : entries) {
+            Varints.putPrefixed(body, entry.member());
+            Varints.putPrefixed(body, entry.value());
+        }
+        return body.array();
     }
 
     /**

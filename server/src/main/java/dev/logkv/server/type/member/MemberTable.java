@@ -4,6 +4,7 @@ import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Names;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.storage.Bytes;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -46,12 +47,18 @@ public abstract class MemberTable {
 
     // The limits of an inline table. They are low because every change rewrites the table, and
     // every lookup searches it linearly.
-    private static final int INLINE_MEMBERS_MAX = 128;
+    static final int INLINE_MEMBERS_MAX = 128;
     private static final int INLINE_BYTES_MAX = 2 << 10;
+
+    /** Redis keeps a hash's insertion order while no field or value exceeds this size. */
+    protected static final int ORDERED_BYTES_MAX = 64;
 
     protected final Item item;
     private final Type type;
     private final MemberElements.LastKey lastKey = new MemberElements.LastKey();
+
+    /** Whether {@link #moveInlineIfOrdered} has looked for a stored order. */
+    private boolean isOrderChecked;
 
     protected MemberTable(Item item, Type type) {
         this.item = item;
@@ -172,7 +179,6 @@ public abstract class MemberTable {
             int offset = inlineOffset(member, value);
             item.setBody(InlineMembers.splice(item.body(), offset, offset, member, value));
         } else {
-            FieldOrder.update(item, member, true);
             link(members().register(member), value);
         }
         item.setSize(item.size() + 1);
@@ -182,11 +188,22 @@ public abstract class MemberTable {
      * Removes a member from a large table, after the caller has removed it from the type's index.
      */
     protected final void removeUnlinked(byte[] name) {
-        FieldOrder.update(item, name, false);
         members().delete(name);
         item.setSize(item.size() - 1);
+        moveInlineIfOrdered();
         if (item.size() == 0) {
             item.dropEmptyElements();
+        }
+    }
+
+    /**
+     * Makes a hash that has a {@link FieldOrder} inline, unless its fields have deadlines. Call it
+     * only for a write, which saves the key.
+     */
+    protected final void moveInlineIfOrdered() {
+        if (!isOrderChecked && FieldOrder.mayExist(item) && !item.hasFieldDeadlines()) {
+            isOrderChecked = true;
+            FieldOrder.moveInline(item);
         }
     }
 
@@ -194,21 +211,15 @@ public abstract class MemberTable {
      * Prepares for adding or changing a member: converts an inline table to separate elements if it
      * would exceed the inline limits. Returns whether the table is still inline.
      *
-     * <p>A hash of short fields keeps its order. It stays inline beyond the byte limit while fields
-     * are only added, because reading all of it is then fastest. Its first changed value converts
-     * it, with a {@link FieldOrder}.
+     * <p>A hash of short fields stays inline beyond the byte limit, which keeps its order.
      */
     protected final boolean staysInline(
             int moreMembers, long moreBytes, byte[] member, byte[] value) {
-        if (item.isInline() && item.size() + moreMembers > INLINE_MEMBERS_MAX) {
+        if (item.isInline()
+                && (item.size() + moreMembers > INLINE_MEMBERS_MAX
+                        || (item.body().length + moreBytes > INLINE_BYTES_MAX
+                                && !keepsOrderWith(member, value)))) {
             moveToElements();
-        } else if (item.isInline() && item.body().length + moreBytes > INLINE_BYTES_MAX) {
-            if (!keepsOrderWith(member, value)) {
-                moveToElements();
-            } else if (moreMembers == 0) {
-                FieldOrder.create(item, inline());
-                moveToElements();
-            }
         }
         return item.isInline();
     }
@@ -218,7 +229,7 @@ public abstract class MemberTable {
         for (InlineMembers inline = inline(); type == Type.HASH && inline.next(); ) {
             longest = Math.max(longest, Math.max(inline.memberLength(), inline.valueLength()));
         }
-        return type == Type.HASH && longest <= FieldOrder.BYTES_MAX;
+        return type == Type.HASH && longest <= ORDERED_BYTES_MAX;
     }
 
     /** Moves the members of an inline table to elements. */
@@ -241,9 +252,12 @@ public abstract class MemberTable {
 
     protected long visit(long cursor, long count, Predicate<Entry> visitor) {
         if (!item.isInline()) {
-            return cursor == 0 && FieldOrder.visit(item, members(), visitor)
-                    ? 0
-                    : members().scan(cursor, count, visitor);
+            List<Entry> ordered = cursor == 0 ? FieldOrder.entries(item) : null;
+            if (ordered == null) {
+                return members().scan(cursor, count, visitor);
+            }
+            var _ = ordered.stream().allMatch(visitor);
+            return 0;
         }
         InlineMembers inline = inline();
         Supplier<byte[]> value = inline::value;

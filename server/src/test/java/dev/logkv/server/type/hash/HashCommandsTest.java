@@ -28,12 +28,12 @@ class HashCommandsTest {
     }
 
     @Test
-    void hash_whoseValuesAreStoredApart_keepsItsOrderThroughChanges() {
+    void hash_ofShortFields_staysOneEntry_andKeepsItsOrderThroughChanges() {
         List<String> fields =
                 new ArrayList<>(IntStream.range(0, 100).mapToObj(i -> "f".repeat(30) + i).toList());
         Transcript.fill(server, "HSET user", 100, i -> fields.get(i) + " 1");
         server.expect("HINCRBY user " + fields.get(50) + " 1", ":2");
-        assertThat(server.elements()).as("the fields and their order").isEqualTo(101);
+        assertThat(server.elements()).isZero();
 
         server.expect("HDEL user " + fields.get(3) + " " + fields.remove(9), ":2");
         fields.add(fields.remove(3));
