@@ -361,8 +361,8 @@ class FairnessTest {
         run();
         assertThat(worker.output).startsWith(":1\r\n").endsWith("v\r\n:3\r\n");
         assertThat(node.statistics().get(Counter.TOTAL_INTERRUPTED_PIPELINES))
-                .as("before and after the large reply")
-                .isEqualTo(2);
+                .as("before the large reply, and not after it")
+                .isEqualTo(1);
     }
 
     @Test

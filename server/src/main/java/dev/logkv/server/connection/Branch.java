@@ -36,9 +36,14 @@ public final class Branch implements Transport {
         return Math.max(0, fanout.branchBytesMax() - unsentBytes);
     }
 
-    /** Returns the size limit of the next reply; unlimited if the reply can be sent at once. */
+    /**
+     * Returns the size limit of the next reply; unlimited if the reply can be sent at once. A tiny
+     * reply does not interrupt a turn.
+     */
     public long nextReplyBytesMax() {
-        return unsentReplies == 0 && fanout.awaits(this) ? Long.MAX_VALUE : roomBytes();
+        return unsentReplies == 0 && fanout.awaits(this)
+                ? Long.MAX_VALUE
+                : Math.max(roomBytes(), runner.isMidTurn() ? OutputRule.TINY_BYTES : 0);
     }
 
     /**

@@ -278,11 +278,7 @@ public final class Client implements Transport.Receiver {
      * Queues this client in a lane if it can run and may have a request. Extra calls are harmless.
      */
     public void wake() {
-        if (input.hasEnded() && waitsFor(Reason.KEYS)) {
-            // Disconnect, because the peer has probably gone. Otherwise its blocked command could
-            // pop an element that no client receives.
-            disconnect(null);
-        }
+        dropIfAbandoned();
         if (fanout != null) {
             fanout.resumePostponed();
         } else if (state == Plain.IDLE && !hasBacklog()) {
@@ -460,7 +456,10 @@ public final class Client implements Transport.Receiver {
         }
     }
 
-    /** Makes the current request wait. If the client has ended, the wait is released at once. */
+    /**
+     * Makes the current request wait. The wait is released at once if the client has ended, or if
+     * the wait {@linkplain Reason#endsWithInput ends with its input}, which has ended.
+     */
     public void beginWait(Waiting waiting) {
         if (hasEnded()) {
             waiting.release().run();
@@ -477,6 +476,7 @@ public final class Client implements Transport.Receiver {
         }
         state = waiting;
         countWaiting(waiting.reason(), 1);
+        (branch == null ? this : branch.fanout().client()).dropIfAbandoned();
     }
 
     /** Ends the current wait, if any. The caller then replies, or calls {@link #wake}. */
@@ -548,6 +548,24 @@ public final class Client implements Transport.Receiver {
         clients.countInput(this);
     }
 
+    /** Disconnects a client that has closed its side while its request waits. */
+    private void dropIfAbandoned() {
+        if (input.hasEnded() && (fanout == null ? mayDropRequest() : fanout.mayDropRequests())) {
+            disconnect(null);
+        }
+    }
+
+    /**
+     * Returns whether the current request waits for a reason that {@linkplain Reason#endsWithInput
+     * ends with the input}, and has not run on any shard yet.
+     */
+    boolean mayDropRequest() {
+        Gather gather = input.gather();
+        return state instanceof Waiting waiting
+                && waiting.reason().endsWithInput()
+                && (gather == null || !gather.hasBegun());
+    }
+
     private void countWaiting(Reason reason, int difference) {
         if (reason == Reason.FANOUT) {
             return;
@@ -559,7 +577,7 @@ public final class Client implements Transport.Receiver {
         }
     }
 
-    boolean waitsFor(Reason reason) {
+    private boolean waitsFor(Reason reason) {
         return state instanceof Waiting waiting && waiting.reason() == reason;
     }
 

@@ -284,7 +284,8 @@ public final class ClientInput {
                 + (gather == null ? 0 : gather.bytes());
     }
 
-    private @Nullable Gather gather() {
+    /** Returns the progress of the held request, if it runs on several shards. */
+    @Nullable Gather gather() {
         return switch (pending == null ? null : pending.request()) {
             case Run run -> run.gather();
             case Request.Gathered(Gather gather) -> gather;

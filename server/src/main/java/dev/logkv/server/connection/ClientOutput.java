@@ -35,6 +35,11 @@ public final class ClientOutput {
     /** The size of the replies of the client's current turn, or else of its last turn. */
     private long turnBytes;
 
+    /** The part of {@link #turnBytes} that is in {@linkplain ReplyLimit#isLate late} replies. */
+    private long lateBytes;
+
+    private boolean isLate;
+
     /** The last tick of the {@link OutputQueue} at which the transport had no output. */
     private long emptyTick;
 
@@ -92,6 +97,15 @@ public final class ClientOutput {
         return turnBytes;
     }
 
+    long lateBytes() {
+        return lateBytes;
+    }
+
+    /** Sets whether the following replies are late. */
+    void setLate(boolean late) {
+        isLate = late;
+    }
+
     /**
      * Returns whether the transport has sent nothing for {@link #PAUSED_TICKS} longer than it had
      * been sending before. A client that has read slowly thus gets more time, because TCP's bursts
@@ -110,6 +124,7 @@ public final class ClientOutput {
 
     void countReply(long bytes, boolean isMidTurn) {
         turnBytes = bytes + (isMidTurn ? turnBytes : 0);
+        lateBytes = isMidTurn && isLate ? lateBytes + bytes : 0;
     }
 
     void setOutbox(@Nullable Outbox outbox) {

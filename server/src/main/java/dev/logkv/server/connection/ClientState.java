@@ -64,7 +64,7 @@ public sealed interface ClientState {
         /** The end of a large command that the read had overtaken. Such a read has no turn. */
         LARGE_COMMAND,
         /** Room for its reply, in the {@link OutputQueue}. This wait ends the turn. */
-        OUTPUT,
+        REPLY_MEMORY,
         /** The writes that a follower must apply before it runs a read. Such a read has no turn. */
         CATCH_UP,
         /** The other parts of a {@link Fanout}. This wait ends the turn. */
@@ -87,6 +87,16 @@ public sealed interface ClientState {
         }
 
         /**
+         * Returns whether the request is dropped if its client closes its side of the connection.
+         * These waits can outlast a client's timeout, after which the request could pop an element
+         * that no client receives. The other waits are for the server's own work, during which a
+         * client such as {@code nc} closes its side and still reads the replies.
+         */
+        public boolean endsWithInput() {
+            return this == KEYS || this == PAUSE || this == LEADER || this == REPLY_MEMORY;
+        }
+
+        /**
          * Returns how the wait is reported, or null if the client has asked for it. The parts of a
          * fanout report their own waits.
          */
@@ -99,7 +109,7 @@ public sealed interface ClientState {
                 case RANK_TREE -> Delay.RANK_TREE;
                 case STALL -> Delay.STALL;
                 case LARGE_COMMAND -> Delay.COMMAND;
-                case OUTPUT -> Delay.MEMORY;
+                case REPLY_MEMORY -> Delay.MEMORY;
             };
         }
     }

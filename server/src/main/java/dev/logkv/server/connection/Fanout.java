@@ -4,6 +4,7 @@ import dev.logkv.server.connection.ClientState.Reason;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -124,6 +125,16 @@ public final class Fanout {
 
     Iterable<Branch> branches() {
         return byShard.values();
+    }
+
+    /**
+     * Returns whether a branch {@linkplain Client#mayDropRequest may drop its request}, and no
+     * other branch is in the middle of a turn.
+     */
+    boolean mayDropRequests() {
+        List<Client> runners = byShard.values().stream().map(Branch::runner).toList();
+        return runners.stream().anyMatch(Client::mayDropRequest)
+                && runners.stream().allMatch(each -> each.mayDropRequest() || !each.isMidTurn());
     }
 
     void resumePostponed() {

@@ -45,7 +45,7 @@ public record Limits(
         return Math.min(1 << 20, commandBytesMax);
     }
 
-    /** Returns the size of the replies after which a turn ends even if memory is plentiful. */
+    /** Returns the size of the replies after which a turn gets no further large reply. */
     public long turnBytesMax() {
         return Math.max(commandBytesMax / 4, contiguousBytes());
     }

@@ -3,6 +3,9 @@ package dev.logkv.server.connection;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.connection.ClientState.Reason;
 import dev.logkv.server.connection.ClientState.Waiting;
+import dev.logkv.server.connection.OutputRule.Kind;
+import dev.logkv.server.connection.OutputRule.Memory;
+import dev.logkv.server.connection.OutputRule.Reader;
 import dev.logkv.server.connection.Request.Run;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -13,27 +16,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Shares the memory for unread output among the clients, without ever making a lane wait for one.
  *
- * <p>The size of a reply is known only once its command runs. So while the largest possible reply
- * would not fit, each request gets a {@linkplain #replyBytesMax limit}. A request that exceeds it
- * is undone, and its client waits in this queue. As output drains, the clients are woken one at a
- * time, in order, each with room for the largest reply.
- *
- * <p>A client waits only between its <i>turns</i> (short pipelines). A turn of several requests
- * begins only if there is room for {@link Limits#contiguousBytes} of replies. A turn with more
- * replies is {@linkplain #interrupts interrupted} as soon as they do not fit.
+ * <p>The {@link OutputRule} gives each request a limit for its reply. A request that exceeds the
+ * free memory is undone, and its client waits in this queue. As output drains, the clients are
+ * woken one at a time, in order, each with room for the largest reply.
  *
  * <p>Clients that read slowly or not at all can fill the memory only up to the room for the largest
- * reply. {@linkplain #isLight Light} clients, which hold memory only for a moment, may borrow that
- * room. While any client waits, those that keep the memory from draining are {@linkplain #isOverdue
- * overdue}, and are closed. Timeouts count calls of {@link #tick}, ten per second.
+ * reply. While any client waits, those that keep the memory from draining are {@linkplain
+ * #isOverdue overdue}, and are closed. Timeouts count calls of {@link #tick}, ten per second.
  */
 public final class OutputQueue {
     // How long the queue may stall before clients with excess, and then any clients, are overdue.
     private static final int TIMEOUT_TICKS = 50;
     private static final int LONG_TIMEOUT_TICKS = 600;
-
-    /** The most input that the turn of a light client has after its first request. */
-    private static final int LIGHT_TURN_BYTES = 2 << 10;
 
     /**
      * The order in which clients are closed: the largest first, and those with {@code CLIENT
@@ -45,6 +39,7 @@ public final class OutputQueue {
 
     private final Clients clients;
     private final Limits limits;
+    private final OutputRule rule;
     private final long largestBytes;
     private final long contiguousBytes;
 
@@ -78,42 +73,35 @@ public final class OutputQueue {
     OutputQueue(Clients clients, Limits limits) {
         this.clients = clients;
         this.limits = limits;
+        rule = new OutputRule(limits);
         largestBytes = limits.commandBytesMax();
         contiguousBytes = limits.contiguousBytes();
         ordinaryBytes = limits.turnBytesMax() + contiguousBytes;
     }
 
     /**
-     * Returns the reply size above which a request that is about to run must be undone and {@link
-     * #await wait}. The result is 0 if the request must wait without running.
+     * Admits a request that is about to run, and returns the limit for its reply. A woken client
+     * uses up the room that was set aside for it.
      */
-    public long replyBytesMax(Client client, Run request) {
-        long bytes = client.equals(woken) ? Long.MAX_VALUE : roomFor(client);
+    public ReplyLimit admit(Client client, Run request) {
+        ClientOutput output = client.output();
+        // The rule sets no limit in the usual case, which therefore skips collecting its facts.
+        boolean isUsual =
+                woken == null
+                        && freeBytes() >= largestBytes
+                        && output.turnBytes() <= contiguousBytes;
+        // A closed connection's replies are discarded, so its turn can finish in any case.
+        ReplyLimit limit =
+                isUsual || output.isClosing()
+                        ? ReplyLimit.NONE
+                        : rule.decide(
+                                memory(),
+                                reader(client),
+                                kindOf(client, request),
+                                request.beginsTurn());
         woken = client.equals(woken) ? null : woken;
-        // Never delay a blocking command: its client could disconnect meanwhile, and the retry
-        // would pop an element that no client receives.
-        if (bytes == Long.MAX_VALUE
-                || request.gather() != null
-                || request.command().has(Flag.BLOCKING)
-                || request.place() == Retry.Place.THREAD) {
-            return Long.MAX_VALUE;
-        }
-        if (client.isMidTurn()) {
-            bytes = Math.max(bytes, contiguousBytes - client.output().turnBytes());
-        } else if (bytes < contiguousBytes && request.beginsTurn() && !mayBegin(client)) {
-            return 0;
-        }
-        boolean isFinal =
-                request.runs(
-                        client.session(), each -> !each.usesOnlyItsCall() && !each.isShardLocal());
-        return isFinal ? Long.MAX_VALUE : Math.max(bytes, Clients.SMALL_BYTES);
-    }
-
-    /** Returns whether a client's turn must end here, because of the size of its replies. */
-    public boolean interrupts(Client client) {
-        boolean isPlentiful = unreadBytes <= limits.totalBytesMax() / 4;
-        long bytesMax = isPlentiful ? limits.turnBytesMax() : contiguousBytes;
-        return client.waitsFor(Reason.OUTPUT) || client.output().turnBytes() > bytesMax;
+        output.setLate(limit.isLate());
+        return limit;
     }
 
     /**
@@ -122,7 +110,7 @@ public final class OutputQueue {
      */
     public void await(Client client) {
         waiting.put(client, roomFor(client) < contiguousBytes);
-        client.beginWait(new Waiting(Reason.OUTPUT, 0, () -> waiting.remove(client)));
+        client.beginWait(new Waiting(Reason.REPLY_MEMORY, 0, () -> waiting.remove(client)));
     }
 
     long unreadBytes() {
@@ -157,7 +145,11 @@ public final class OutputQueue {
             prefersLight = !prefersLight;
             Client next = waiting.firstEntry().getKey();
             if (prefersLight) {
-                next = waiting.keySet().stream().filter(this::isLight).findFirst().orElse(next);
+                next =
+                        waiting.keySet().stream()
+                                .filter(each -> reader(each).isLight())
+                                .findFirst()
+                                .orElse(next);
             }
             // Set no room aside for a client that must first read its own earlier replies.
             woken = next.hasBacklog() ? null : next;
@@ -191,35 +183,37 @@ public final class OutputQueue {
         return limits.totalBytesMax() - unreadBytes - reservedBytes;
     }
 
-    /**
-     * Returns the memory that a client's next reply may take. If only some clients' excess makes
-     * memory scarce, as that of a paused subscriber does, the others may use half of the rest. They
-     * get no more than a turn needs while a client waits, so that they add no excess and cannot
-     * starve that client.
-     */
     private long roomFor(Client client) {
-        long free = freeBytes() - (woken == null || woken.hasEnded() ? 0 : largestBytes);
-        if (free >= largestBytes) {
-            return Long.MAX_VALUE;
+        return rule.roomFor(memory(), reader(client));
+    }
+
+    private Memory memory() {
+        boolean isSetAside = woken != null && !woken.hasEnded();
+        return new Memory(unreadBytes, excessBytes, reservedBytes, isSetAside, !waiting.isEmpty());
+    }
+
+    private Reader reader(Client client) {
+        ClientOutput output = client.output();
+        boolean isMidTurn = client.isMidTurn();
+        return new Reader(
+                client.equals(woken),
+                output.isPrompt(),
+                isMidTurn,
+                client.input().turn().bytesLeft(),
+                isMidTurn ? output.turnBytes() : 0,
+                isMidTurn ? output.lateBytes() : 0);
+    }
+
+    private static Kind kindOf(Client client, Run request) {
+        if (request.gather() != null || request.place() == Retry.Place.THREAD) {
+            return Kind.BEGUN;
+        } else if (request.command().has(Flag.BLOCKING)) {
+            return Kind.BLOCKING;
+        } else if (!request.runs(
+                client.session(), each -> !each.usesOnlyItsCall() && !each.isShardLocal())) {
+            return Kind.ORDINARY;
         }
-        long bytes = free + excessBytes >= largestBytes ? free / 2 : 0;
-        long borrowed = isLight(client) && freeBytes() >= 2 * contiguousBytes ? contiguousBytes : 0;
-        return Math.max(borrowed, waiting.isEmpty() ? bytes : Math.min(bytes, contiguousBytes));
-    }
-
-    /**
-     * Returns whether a turn may begin without its room, provided that its first reply is small: if
-     * it has no further request, or if its client reads promptly and leaves half of the room for
-     * the largest reply to the light clients.
-     */
-    private boolean mayBegin(Client client) {
-        boolean leavesRoom = freeBytes() >= largestBytes / 2 + 2 * contiguousBytes;
-        return client.input().turn().bytesLeft() <= 0 || (client.output().isPrompt() && leavesRoom);
-    }
-
-    /** Returns whether a client reads promptly, and its turn has few requests. */
-    private boolean isLight(Client client) {
-        return client.output().isPrompt() && client.input().turn().bytesLeft() <= LIGHT_TURN_BYTES;
+        return request.command().has(Flag.FAST) ? Kind.BRIEF : Kind.FINAL;
     }
 
     /**

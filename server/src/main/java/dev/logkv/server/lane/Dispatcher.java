@@ -12,6 +12,7 @@ import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.connection.Outbox.Dependence;
 import dev.logkv.server.connection.OutputQueue;
 import dev.logkv.server.connection.Pending;
+import dev.logkv.server.connection.ReplyLimit;
 import dev.logkv.server.connection.Request;
 import dev.logkv.server.connection.Request.Answer;
 import dev.logkv.server.connection.Request.Refusal;
@@ -145,10 +146,16 @@ final class Dispatcher {
         OutputQueue queue = work.clients().outputQueue();
         // Do not postpone a blocked command that has just been woken (readyKey is set). While it
         // waited for reply memory, another command could take the element that woke it.
-        long roomBytes = readyKey == null ? queue.replyBytesMax(client, request) : Long.MAX_VALUE;
-        Reason limit = branchBytes == Long.MAX_VALUE ? Reason.REPLY_MEMORY : Reason.FANOUT;
+        ReplyLimit limit = readyKey == null ? queue.admit(client, request) : ReplyLimit.NONE;
+        Reason reason = limit.isLate() ? Reason.LATE_REPLY : Reason.REPLY_MEMORY;
         return conclude(
-                attempt(client, null, request, readyKey, Math.min(branchBytes, roomBytes), limit));
+                attempt(
+                        client,
+                        null,
+                        request,
+                        readyKey,
+                        Math.min(branchBytes, limit.bytes()),
+                        branchBytes == Long.MAX_VALUE ? reason : Reason.FANOUT));
     }
 
     /**

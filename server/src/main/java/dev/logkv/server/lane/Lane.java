@@ -120,6 +120,11 @@ public final class Lane implements Scheduler {
     }
 
     @Override
+    public void interruptTurn(Client client) {
+        turns.interrupt(client);
+    }
+
+    @Override
     public boolean isFollower() {
         return work.backend().isFollower();
     }

@@ -109,7 +109,7 @@ final class Offload {
         long replyBytesMax =
                 Math.min(
                         branch == null ? Long.MAX_VALUE : branch.roomBytes(),
-                        work.clients().outputQueue().replyBytesMax(client, first));
+                        work.clients().outputQueue().admit(client, first).bytes());
         var requests = new ArrayList<>(List.of(first));
         boolean isWhole =
                 client.input()

@@ -1,5 +1,6 @@
 package dev.logkv.server.lane;
 
+import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.Owner;
 
 /**
@@ -24,4 +25,7 @@ interface Scheduler extends Owner {
      * in use by a shard thread, so these tasks leave its state alone.
      */
     void interrupt(Runnable tasks);
+
+    /** See {@link Turns#interrupt}. */
+    void interruptTurn(Client client);
 }

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * it is the lane's one {@linkplain #open open} turn, and no other turn runs until it has ended. It
  * stays open across the end of a round, and across each wait that {@linkplain
  * dev.logkv.server.connection.ClientState.Reason#keepsTurn keeps the turn}. The lane never waits
- * for a client: a turn whose replies take too much memory is {@linkplain
- * dev.logkv.server.connection.OutputQueue#interrupts interrupted}, and its rest becomes a new turn.
+ * for a client: a turn is {@linkplain #interrupt interrupted} before a reply that takes too much
+ * memory, and its rest becomes a new turn.
  */
 final class Turns {
     // The target for the commands in a round. A further turn begins only if a turn as long as the
@@ -117,6 +117,21 @@ final class Turns {
     /** Returns whether a client's turn has begun and not ended. */
     boolean isOpen(Client client) {
         return open != null && open.client().equals(client);
+    }
+
+    /**
+     * Ends a client's turn before its held request, whose reply is too large for now. Does nothing
+     * unless the turn has begun.
+     */
+    void interrupt(Client client) {
+        if (isOpen(client)) {
+            closeTurn();
+            hadLongTurn = true;
+            work.statistics().add(Counter.TOTAL_INTERRUPTED_PIPELINES, 1);
+            if (work.lookups().turnMayWrite(client)) {
+                work.failures().logInterruptedWrite(client);
+            }
+        }
     }
 
     /** Returns what the queued turns wait for between two rounds. */
@@ -309,11 +324,7 @@ final class Turns {
     }
 
     private boolean mayContinue(Turn turn) {
-        return turn.client().isRunning()
-                && turn.continuesIn(lane)
-                && !work.clients().outputQueue().interrupts(turn.client())
-                && !isStopped
-                && hasRoom();
+        return turn.client().isRunning() && turn.continuesIn(lane) && !isStopped && hasRoom();
     }
 
     /** Runs a turn's next request. Returns false if it has none for the event loop now. */
@@ -373,16 +384,8 @@ final class Turns {
      */
     private void suspend(Turn turn, boolean mayHaveMore) {
         Client client = turn.client();
-        if (isOpen(client)) {
-            boolean continues = turn.continuesIn(lane);
-            boolean isInterrupted =
-                    work.clients().outputQueue().interrupts(client)
-                            && (continues || client.input().hasPending());
-            work.statistics().add(Counter.TOTAL_INTERRUPTED_PIPELINES, isInterrupted ? 1 : 0);
-            hadLongTurn |= isInterrupted;
-            if (isInterrupted || !continues || isStopped) {
-                closeTurn();
-            }
+        if (isOpen(client) && (isStopped || !turn.continuesIn(lane))) {
+            closeTurn();
         }
         boolean moves = client.isRunning() && client.input().hasPending();
         if (moves && client.output().outbox() != null) {

@@ -27,8 +27,9 @@ record Waits(Workspace work) {
 
     /**
      * Keeps a request that runs again, with the same random seed. Either the request moves between
-     * the event loop and a shard thread, which keeps its turn, or its client waits. Then the {@link
-     * Reason} says whether it keeps its turn, and the request is routed again afterwards.
+     * the event loop and a shard thread, which keeps its turn, or it begins the next turn, or its
+     * client waits. Then the {@link Reason} says whether it keeps its turn, and the request is
+     * routed again afterwards.
      */
     void postpone(Attempt attempt, Postponed why) {
         Execution execution = attempt.execution();
@@ -47,8 +48,15 @@ record Waits(Workspace work) {
                             retry,
                             (Division.Pending) Objects.requireNonNull(why.getCause()));
             case LARGE_COMMAND -> parking.awaitWriter((EarlierState) work.backend(), client);
-            case REPLY_MEMORY -> work.clients().outputQueue().await(client);
-            case FANOUT -> Objects.requireNonNull(client.branch()).awaitRoom();
+            case LATE_REPLY -> work.lane().interruptTurn(client);
+            case REPLY_MEMORY -> {
+                work.lane().interruptTurn(client);
+                work.clients().outputQueue().await(client);
+            }
+            case FANOUT -> {
+                work.lane().interruptTurn(client);
+                Objects.requireNonNull(client.branch()).awaitRoom();
+            }
             case SPILL -> move(client, next, Place.LOOP_IF_SMALL);
             case THREAD -> move(client, next, Place.THREAD);
             case LOOP -> move(client, next, Place.LOOP);

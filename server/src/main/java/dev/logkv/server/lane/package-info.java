@@ -50,6 +50,7 @@
  * <tr><td>the event loop, because a shard thread cannot run it<td>{@code Offload}<td>yes
  * <tr><td>memory for the replies of its turn<td>{@code connection.OutputQueue}<td>no turn has begun
  * <tr><td>memory for its own reply<td>{@code connection.OutputQueue}<td>no
+ * <tr><td>the next turn, after too many large replies<td>{@code connection.OutputRule}<td>no
  * <tr><td>its client to read earlier replies<td>{@code connection.Client}<td>no turn has begun
  * <tr><td>memory for the rest of its bytes<td>{@code connection.InputQueue}<td>it is in no turn yet
  * <tr><td>its client's replies from other shards<td>{@code connection.Fanout}<td>no
@@ -62,7 +63,8 @@
  * <tr><td>the end of a large command that it has overtaken<td>{@code EarlierState}<td>it is a single read
  * </table>
  *
- * <p>{@code measure.Delays} reports the long waits, except those that a client has chosen.
+ * <p>{@code measure.Delays} reports the long waits, except those that a client has chosen. A
+ * request that waits for keys, a pause, a leader or reply memory is dropped if its client closes.
  *
  * <p><b>Shard threads.</b> With several shards, the first step passes the {@linkplain
  * dev.logkv.server.command.Command#isShardLocal local} requests to a shard thread, as one {@code

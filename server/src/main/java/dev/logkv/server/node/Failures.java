@@ -4,6 +4,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Text;
+import dev.logkv.server.spi.Postponed;
 import dev.logkv.server.spi.ScriptException;
 import dev.logkv.server.spi.Shortage;
 import java.util.HashMap;
@@ -63,7 +64,7 @@ public final class Failures {
 
     /** Logs a script that has exceeded a limit, because it has probably delayed all clients. */
     public void logAbort(String sha, Client client, ScriptException cause) {
-        if (isDue(cause)) {
+        if (isDue(cause.getClass())) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "aborted script "
@@ -72,6 +73,17 @@ public final class Failures {
                             + client.transport().remoteAddress()
                             + ": "
                             + cause.getMessage());
+        }
+    }
+
+    /** Logs a pipeline that was interrupted before a write, which its program may not expect. */
+    public void logInterruptedWrite(Client client) {
+        if (isDue(Postponed.class)) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "a pipeline of client "
+                            + client.transport().remoteAddress()
+                            + " was interrupted because its replies take too much memory, so other clients can run before its remaining writes. If its commands must run together, put them between MULTI and EXEC");
         }
     }
 
@@ -84,7 +96,7 @@ public final class Failures {
 
     private String describe(Throwable failure) {
         String reply = reply(failure);
-        if (isDue(failure)) {
+        if (isDue(failure.getClass())) {
             LOG.log(
                     System.Logger.Level.ERROR,
                     reply,
@@ -97,12 +109,12 @@ public final class Failures {
      * Returns whether the rate limit for this class of failure allows a log message now. If so,
      * starts a new interval.
      */
-    private synchronized boolean isDue(Throwable failure) {
+    private synchronized boolean isDue(Class<?> kind) {
         long now = System.nanoTime();
-        Long last = loggedNanos.get(failure.getClass());
+        Long last = loggedNanos.get(kind);
         boolean isDue = last == null || now - last >= LOG_INTERVAL_NANOS;
         if (isDue) {
-            loggedNanos.put(failure.getClass(), now);
+            loggedNanos.put(kind, now);
         }
         return isDue;
     }

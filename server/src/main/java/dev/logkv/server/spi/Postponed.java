@@ -41,7 +41,9 @@ public final class Postponed extends RuntimeException {
          * The request must run on the event loop, because it needs the node's shared state, or more
          * memory than a shard thread has.
          */
-        LOOP
+        LOOP,
+        /** Its reply is large, and the earlier replies of its pipeline have passed their bound. */
+        LATE_REPLY
     }
 
     private final Reason reason;

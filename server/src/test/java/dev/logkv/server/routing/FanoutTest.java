@@ -151,6 +151,16 @@ class FanoutTest {
     }
 
     @Test
+    void smallReply_afterOneThatFillsItsBranch_doesNotInterruptTheTurn() {
+        node.run("SETRANGE b 2000000 x");
+
+        RespClient client = node.send("GET b", "DEL b", "GET c");
+
+        assertThat(client.read(3)).endsWith(":1", "nil");
+        assertThat(node.run("INFO stats")).contains("total_interrupted_pipelines:0");
+    }
+
+    @Test
     void largeReplies_waitForTheirTurn_andRunOnce() throws Exception {
         node.restart(3, options -> options.memoryBytes(16 << 20));
         String value = "v".repeat(1 << 20);

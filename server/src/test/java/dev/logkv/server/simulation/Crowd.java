@@ -29,6 +29,7 @@ final class Crowd {
     private final SplittableRandom random;
     private boolean isStopped;
     private long counted;
+    private int batches;
     private int evicted;
 
     Crowd(SimulatedServer server, SplittableRandom random) {
@@ -42,6 +43,11 @@ final class Crowd {
     /** Returns how often the workers have incremented their shared counter. */
     long counted() {
         return counted;
+    }
+
+    /** Returns how many pipelines the batch workers have completed. */
+    int batches() {
+        return batches;
     }
 
     int evicted() {
@@ -92,6 +98,52 @@ final class Crowd {
                                 next.run();
                             });
                 });
+    }
+
+    /**
+     * Adds a client that reads batches larger than the bound of a turn, and writes after each, as a
+     * worker does with {@code LRANGE} and {@code LTRIM}. Its read leaves a mark, which the write
+     * must still find. The pipeline may be interrupted only before a read.
+     */
+    void batchWorker() {
+        Peer peer = server.connect(Peer.PROMPT);
+        List<String> batch =
+                List.of(
+                        "MULTI",
+                        "GETEX " + LARGE_BYTES,
+                        "INCR busy",
+                        "EXEC",
+                        "GET 3000",
+                        "PING",
+                        "DECR busy");
+        repeat(
+                1500,
+                next ->
+                        peer.send(
+                                Collections.nCopies(random.nextInt(1, 3), batch).stream()
+                                        .flatMap(List::stream)
+                                        .toList(),
+                                replies -> {
+                                    assertThat(replies)
+                                            .filteredOn(reply -> reply.startsWith(":"))
+                                            .containsOnly(":0");
+                                    batches++;
+                                    next.run();
+                                }));
+    }
+
+    /** Adds a client that fails if it ever runs between a batch worker's read and its write. */
+    void batchObserver() {
+        Peer peer = server.connect(Peer.PROMPT);
+        repeat(
+                3,
+                next ->
+                        peer.send(
+                                List.of("INCRBY busy 0"),
+                                replies -> {
+                                    assertThat(replies).containsExactly(":0");
+                                    next.run();
+                                }));
     }
 
     /**

@@ -40,6 +40,7 @@ final class Peer implements Transport {
     private long bytesPerSecond;
     private boolean isServerReading = true;
     private boolean isReadDue;
+    private boolean isClosing;
     private boolean isClosed;
 
     // Offsets in the output: what the server has written, the socket has taken, and the client has
@@ -82,6 +83,12 @@ final class Peer implements Transport {
             isClosed = true;
             loop.after(0, server::closed);
         }
+    }
+
+    /** Closes this side of the connection after the input sent so far, and keeps reading. */
+    void endInput() {
+        onEviction = () -> {};
+        loop.after(0, server::inputEnded);
     }
 
     boolean isClosed() {
@@ -136,7 +143,9 @@ final class Peer implements Transport {
 
     @Override
     public void close() {
-        abort();
+        // A socket still delivers the output that it has been given.
+        isClosing = true;
+        closeIfRead();
     }
 
     @Override
@@ -199,6 +208,13 @@ final class Peer implements Transport {
         }
         flush();
         scheduleRead();
+        closeIfRead();
+    }
+
+    private void closeIfRead() {
+        if (isClosing && read == written) {
+            abort();
+        }
     }
 
     /** Adds a reply to its pipeline. A message to a subscriber has none, and is dropped. */

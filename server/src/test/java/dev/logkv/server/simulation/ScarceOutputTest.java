@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.measure.Statistics.Counter;
 import dev.logkv.server.measure.Statistics.Gauge;
+import dev.logkv.server.node.Failures;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -145,6 +148,91 @@ class ScarceOutputTest {
         Peer paused = send(Peer.PAUSED, "GETEX 5MB", "GETEX 5MB");
 
         assertThat(paused.unsentBytes()).isBetween(1L, 5_000_000L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "GETEX 2MB; LPOP jobs",
+                "INCR n; GETEX 2MB; INCR n",
+                "GETEX 2MB; SELECT 1; INFO; MULTI; SET k v; EXEC; PUBLISH c m",
+                "GETEX 2MB; GETRANGE 1MB 0 9999; DEL k",
+                "GETRANGE 2MB 0 1199999; GETRANGE 1MB 0 99999; DEL k"
+            })
+    void pipeline_besideAPausedSubscriber_isNotInterrupted(String pipeline) {
+        pausedSubscriber();
+
+        assertThat(send(Peer.PROMPT, pipeline.split("; ")).awaitsReplies()).isFalse();
+
+        assertThat(server.statistics().get(Counter.TOTAL_INTERRUPTED_PIPELINES)).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"GETRANGE 1MB 0 15999", "XREAD STREAMS s 0", "COMMAND DOCS"})
+    void pipeline_ofAPausedClient_takesLittleMoreThanItsBound(String read) {
+        server.call("XADD s * f " + "v".repeat(15_000));
+
+        Peer paused = send(Peer.PAUSED, Collections.nCopies(700, read).toArray(String[]::new));
+
+        assertThat(paused.unsentBytes()).isBetween(900_000L, 1_800_000L);
+    }
+
+    @Test
+    void interruption_isLogged_onlyBeforeAWrite_andOnlyOnce() {
+        var lines = new ArrayList<String>();
+        Logger logger = Logger.getLogger(Failures.class.getName());
+        logger.setFilter(line -> !lines.add(line.getMessage()));
+        try {
+            server.call("SET k v", "GETEX 2MB", "GET 1MB", "GET k");
+            assertThat(lines).isEmpty();
+
+            server.call("GETEX 2MB", "GET 1MB", "DEL k");
+            server.call("GETEX 2MB", "GET 1MB", "DEL k");
+
+            assertThat(server.statistics().get(Counter.TOTAL_INTERRUPTED_PIPELINES)).isEqualTo(3);
+            assertThat(lines).singleElement().asString().contains("peer:0", "MULTI");
+        } finally {
+            logger.setFilter(null);
+        }
+    }
+
+    @Test
+    void turn_ofAClientThatDisconnects_finishesWhateverItsReplies() {
+        Peer peer = server.connect(Peer.PAUSED);
+        server.onCommit(peer::disconnect);
+
+        peer.send(List.of("INCR n", "GETEX 2MB", "GETEX 2MB", "GETEX 2MB", "INCR n"), _ -> {});
+        server.runFor(20);
+
+        assertThat(server.call("INCR n")).containsExactly(":3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 100})
+    void request_thatWaitsForMemory_isDroppedWhenItsClientCloses(int millis) {
+        crowdOfPausedClients(20);
+        Peer gone = server.connect(Peer.PROMPT);
+        gone.send(List.of("GETDEL 2MB"), _ -> {});
+        server.runFor(millis);
+
+        gone.endInput();
+        server.runFor(20);
+
+        assertThat(gone.isClosed()).isTrue();
+        server.runFor(16_000);
+        assertThat(server.call("EXISTS 2MB")).containsExactly(":1");
+    }
+
+    @Test
+    void client_thatClosesItsSide_getsAllRepliesOfAnInterruptedPipeline() {
+        var replies = new ArrayList<String>();
+        Peer peer = server.connect(500_000);
+        peer.send(List.of("GETEX 2MB", "GETEX 2MB", "GETEX 2MB", "INCR n"), replies::addAll);
+
+        peer.endInput();
+        server.runWhile(() -> !peer.isClosed(), 40_000);
+
+        assertThat(replies).containsExactly("$2000000", "$2000000", "$2000000", ":1");
     }
 
     /** Returns a subscriber with almost as much unread output as one client may have. */

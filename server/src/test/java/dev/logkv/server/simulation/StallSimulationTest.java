@@ -67,6 +67,32 @@ class StallSimulationTest {
                 });
     }
 
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void smallReplies_afterALargeOne_areNeverInterrupted(long seed) {
+        var random = new SplittableRandom(seed);
+        try (var server =
+                new SimulatedServer(MEMORY_BYTES, seed % 2 == 0 ? 0 : 0.01, random.split())) {
+            var crowd = new Crowd(server, random);
+            crowd.batchObserver();
+            for (int i = 0; i < 4; i++) {
+                crowd.batchWorker();
+            }
+            server.runFor(2_000);
+            crowd.subscriber(Peer.PAUSED);
+            for (int i = 0; i < 8; i++) {
+                crowd.paused(500 * i);
+            }
+            server.runFor(8_000);
+            crowd.stop();
+            server.runWhile(() -> server.peers().stream().anyMatch(Peer::awaitsReplies), 5_000);
+
+            assertThat(crowd.batches()).isGreaterThan(4);
+            assertThat(server.statistics().get(Counter.TOTAL_INTERRUPTED_PIPELINES)).isPositive();
+            server.checkReleased();
+        }
+    }
+
     private static void simulate(long seed, Consumer<Crowd> furtherClients) {
         var random = new SplittableRandom(seed);
         try (var server =
