@@ -69,8 +69,8 @@ final class RedisConf {
     }
 
     /**
-     * Returns the directives by name. If a name is repeated, the last directive wins. Each {@code
-     * user} directive has its own key, {@code "user NAME"}.
+     * Returns the directives by name. If a name is repeated, the last directive wins. Each user and
+     * each module has its own key, such as {@code "user NAME"}.
      */
     Map<String, Directive> directives() {
         return directives;
@@ -135,8 +135,8 @@ final class RedisConf {
                         Schema.name(words.getFirst()), words.subList(1, words.size()), origin);
         if (directive.name().equals("include")) {
             addFile(directive.value(), true);
-        } else if (directive.name().equals("user") && words.size() > 1) {
-            directives.put("user " + words.get(1), directive);
+        } else if (directive.name().matches("user|loadmodule") && words.size() > 1) {
+            directives.put(directive.name() + " " + words.get(1), directive);
         } else {
             directives.put(directive.name(), directive);
             if (directive.name().equals("dir")) {

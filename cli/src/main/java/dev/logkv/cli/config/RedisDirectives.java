@@ -34,14 +34,29 @@ final class RedisDirectives {
                             + "|protected-mode|always-show-logo|proc-title-template|locale-collate|loadmodule|include"
                             + "|stop-writes-on-bgsave-error|no-appendfsync-on-rewrite|disable-thp|jemalloc-bg-thread"
                             + "|io-threads-do-reads|.*-cpulist|ignore-warnings|sanitize-dump-payload|lookahead|prefetch-batch-max-size"
-                            + "|extended-redis-compatibility|dual-channel-replication-enabled|hide-user-data-from-log");
+                            + "|extended-redis-compatibility|dual-channel-replication-enabled|hide-user-data-from-log"
+                            + "|backupdirname|backup-sealed-ttl|key-memory-histograms|availability-zone|mptcp"
+                            + "|lua-replicate-commands|events-per-io-thread");
+
+    /** The file names of the modules that Redis 8 includes. Its stock files load all of them. */
+    private static final Pattern BUNDLED_MODULE =
+            Pattern.compile("(lib)?(redisbloom|redisearch|rejson|redistimeseries)\\.(so|dylib)");
 
     /**
-     * The directives that matter only with Redis's replication or cluster mode. They can be
-     * ignored, because {@link #refusal} rejects the directives that enable those modes.
+     * The settings of the bundled modules. They need no {@code loadmodule}, because Redis's image
+     * adds that. The prefix {@code ts-} is not enough, because it is also a typo of {@code tls-}.
+     */
+    private static final Pattern OF_MODULES =
+            Pattern.compile(
+                    "(bf|cf|json|search)-.*|ts-(chunk|compaction|duplicate|encoding|ignore|libmr|num|retention|topology).*");
+
+    /**
+     * The directives that matter only with Redis's replication, cluster mode, RDMA or TLS port.
+     * They can be ignored, because {@link #refusal} rejects the directives that enable those modes.
      */
     private static final Pattern DEPENDENT =
-            Pattern.compile("(master|primary)(auth|user)|cluster-.*");
+            Pattern.compile(
+                    "(master|primary)(auth|user)|(cluster|slot-migration|rdma|tls-session-cache)-.*|bind-source-addr|propagation-error-behavior");
 
     private RedisDirectives() {}
 
@@ -68,6 +83,10 @@ final class RedisDirectives {
                             "cluster-enabled",
                             "cluster-config-file" ->
                             "replicate with 'cluster-peers'";
+                    case "min-replicas-to-write", "min-slaves-to-write" ->
+                            "use a cluster ('cluster-peers'), which commits every write on a majority of the replicas";
+                    case "preload-file" ->
+                            "locate the files to load with 'dir', and 'dbfilename' or 'appenddirname'";
                     case "cluster-announce-ip", "cluster-announce-hostname" -> "use 'advertise'";
                     case "cluster-port" -> "use 'raft-port'";
                     case "cluster-node-timeout" -> "use 'election-timeout'";
@@ -86,8 +105,13 @@ final class RedisDirectives {
     static boolean isUnnecessary(String name) {
         return isWithoutSetting(name)
                 || DEPENDENT.matcher(name).matches()
-                || name.matches(
-                        "logfile|replicaof|slaveof|acl-pubsub-default|tls-(port|auth-clients)");
+                || OF_MODULES.matcher(name).matches()
+                || neutralValue(name) != null
+                || name.equals("logfile");
+    }
+
+    static boolean isBundledModule(String fileName) {
+        return BUNDLED_MODULE.matcher(fileName).matches();
     }
 
     /**
@@ -95,26 +119,52 @@ final class RedisDirectives {
      * otherwise. Both arguments must be in lower case.
      */
     static @Nullable String refusal(String name, String value) {
-        String advice = advice(name).orElse(null);
+        String advice = advice(name).orElse("remove it if you can do without its effect");
+        String neutral = neutralValue(name);
+        if (neutral != null) {
+            return value.equals(neutral) ? null : advice;
+        }
         return switch (name) {
             case "rename-command" -> advice;
-            case "acl-pubsub-default" -> value.equals("resetchannels") ? null : advice;
-            case "replicaof", "slaveof" -> value.equals("no one") ? null : advice;
-            case "cluster-enabled" -> value.equals(Schema.NO) ? null : advice;
-            case "tls-port" -> value.equals("0") ? null : advice;
-            case "tls-auth-clients" -> value.equals(Schema.NO) ? null : advice;
             case "appendonly", "protected-mode" ->
                     value.matches("yes|no") ? null : "give yes or no";
             case "appendfsync" -> value.matches("always|everysec|no") ? null : advice;
-            case "min-replicas-to-write", "min-slaves-to-write" ->
-                    value.equals("0")
-                            ? null
-                            : "use a cluster ('cluster-peers'), which commits every write on a majority of the replicas";
             case "port" -> value.matches("0+") ? "LogKV always listens on TCP; give a port" : null;
             case "databases" -> value.matches("[1-9]|1[0-6]") ? null : "LogKV has 16 databases";
-            case "loadmodule" -> "LogKV has no modules";
             case "sentinel" -> "a cluster serves Sentinel's clients with 'sentinel-name'";
             default -> null;
+        };
+    }
+
+    /**
+     * Returns the only accepted value of a directive that LogKV cannot apply, or null for other
+     * directives. Ignoring any other value could lose data, weaken security or strand clients.
+     */
+    private static @Nullable String neutralValue(String name) {
+        return switch (name) {
+            case "acl-pubsub-default" -> "resetchannels";
+            case "replicaof", "slaveof" -> "no one";
+            case "tls-auth-clients-user" -> "off";
+            case "tls-session-caching" -> Schema.YES;
+            case "cluster-enabled",
+                    "import-mode",
+                    "tls-auth-clients",
+                    "tls-cluster",
+                    "tls-replication",
+                    "tls-prefer-server-ciphers" ->
+                    Schema.NO;
+            case "min-replicas-to-write",
+                    "min-slaves-to-write",
+                    "rdma-port",
+                    "socket-mark-id",
+                    "tls-port",
+                    "tls-auto-reload-interval" ->
+                    "0";
+            default ->
+                    name.matches(
+                                    "preload-file|unixsocketgroup|tls-(.*-file(-pass)?|ca-cert-dir|ciphers|ciphersuites|protocols|expected-peer-name)")
+                            ? ""
+                            : null;
         };
     }
 }

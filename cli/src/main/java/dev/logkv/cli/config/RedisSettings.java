@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import picocli.CommandLine.TypeConversionException;
@@ -39,6 +40,7 @@ public final class RedisSettings {
     private final Map<String, String> parameters = new LinkedHashMap<>();
     private final List<Directive> users = new ArrayList<>();
     private final List<String> unnecessary = new ArrayList<>();
+    private final List<String> modules = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
 
     RedisSettings(List<String> arguments, Schema schema, Streams streams) throws IOException {
@@ -132,6 +134,15 @@ public final class RedisSettings {
         return lines;
     }
 
+    /** Returns a warning about the modules that Redis would have loaded, if any. */
+    public Optional<String> moduleWarning() {
+        return modules.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "LogKV has no modules, so it refuses the commands and data of "
+                                + String.join(", ", modules));
+    }
+
     /** Returns the settings that the directives give, by name. */
     Map<String, Setting> settings() {
         return settings;
@@ -219,6 +230,7 @@ public final class RedisSettings {
                 }
                 users.add(directive);
             }
+            case "loadmodule" -> addModule(directive);
             case "unixsocketperm" ->
                     setIf(
                             directives.containsKey("unixsocket") && !value.equals("0"),
@@ -247,6 +259,22 @@ public final class RedisSettings {
             case "maxmemory" -> {} // handled in complete(), once all settings are known
             default -> addOther(directive);
         }
+    }
+
+    /**
+     * Skips a module that Redis bundles, because a stock file loads it even if no application uses
+     * it. Any other module was chosen by the user, and may be what authenticates the clients.
+     */
+    private void addModule(Directive directive) {
+        if (directive.values().isEmpty()) {
+            throw new IllegalArgumentException("'loadmodule' needs a value");
+        }
+        String file = directive.values().getFirst().replaceFirst(".*/", "");
+        if (!RedisDirectives.isBundledModule(file)) {
+            throw new IllegalArgumentException(
+                    "LogKV cannot apply 'loadmodule " + file + "'; LogKV has no modules");
+        }
+        modules.add(file);
     }
 
     private void addOther(Directive directive) {

@@ -83,6 +83,7 @@ record ServerSettings(
             Streams streams,
             Consumer<String> warnings)
             throws IOException {
+        given.redis().flatMap(RedisSettings::moduleWarning).ifPresent(warnings);
         List<InetAddress> binds =
                 given.has(BIND) ? BindAddresses.parse(given.get(BIND, String.class)) : List.of();
         InetAddress bind = binds.isEmpty() ? null : binds.getFirst();

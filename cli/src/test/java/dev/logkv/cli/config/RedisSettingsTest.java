@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.logkv.cli.Cli;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.option.PathConverter;
@@ -80,6 +81,16 @@ class RedisSettingsTest {
                 "--min-replicas-to-write 1    | majority",
                 "--appendfsync alway          | sync yes",
                 "--loadmodule search.so       | no modules",
+                "--loadmodule ldap.so hunter2 --loadmodule rejson.so | ldap.so",
+                "--loadmodule rejson.so/my.so | no modules",
+                "--loadmodule                 | needs a value",
+                "--preload-file rdb:/old.rdb  | dbfilename",
+                "--import-mode yes            | cannot apply",
+                "--unixsocketgroup web        | cannot apply",
+                "--tls-protocols TLSv1.3      | cannot apply",
+                "--tls-key-file-pass hunter2  | cannot apply",
+                "--ts-cert server.pem         | did you mean",
+                "--backup-sealed 1            | unknown setting",
                 "--databases 17               | 16 databases",
                 "--port 0                     | listens on TCP",
                 "--requirepass                | may read its file",
@@ -129,6 +140,53 @@ class RedisSettingsTest {
         assertThat(redis.parameters()).isEqualTo(Map.of("timeout", "60"));
         assertThat(String.join("\n", redis.notes())).contains("a restart keeps all data", ": hz");
         assertThat(messages.toString(StandardCharsets.UTF_8)).isEmpty();
+    }
+
+    @Test
+    void file_withTheDefaultsAndModulesOfRedis8_isAccepted_andWarnsOfEachModule()
+            throws IOException {
+        Files.writeString(
+                temp.resolve("core.conf"),
+                """
+                backupdirname "backupdir"
+                backup-sealed-ttl 0
+                preload-file ""
+                tls-cert-file ""
+                """);
+        Path file =
+                Files.writeString(
+                        temp.resolve("full.conf"),
+                        """
+                        include core.conf
+                        loadmodule ./modules/redisbloom/redisbloom.so
+                        loadmodule /usr/lib/redis/modules/redisearch.so OSS_GLOBAL_PASSWORD hunter2
+                        loadmodule "/opt/my modules/rejson.so"
+                        search-_numeric-compress no
+                        ts-compaction-policy ""
+                        bf-error-rate 0.01
+                        cf-bucket-size 2
+                        json-auto-create-deep-paths no
+                        """);
+
+        Cli.Result result =
+                Cli.run(
+                        "serve",
+                        "--check",
+                        "--as-redis-server",
+                        "--dir",
+                        temp,
+                        "--include",
+                        file,
+                        "--loadmodule",
+                        "/usr/local/lib/redis/modules//redistimeseries.so");
+
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.err())
+                .contains(
+                        "data of redisbloom.so, redisearch.so, rejson.so, redistimeseries.so\n",
+                        "no effect: backupdirname, backup-sealed-ttl,",
+                        "cf-bucket-size")
+                .doesNotContain("hunter2");
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -137,6 +138,21 @@ class RedisImportTest {
     }
 
     @Test
+    void snapshot_withDataOfABundledModule_isRefusedByName() throws IOException {
+        String[] modules = {"--loadmodule", "rejson.so", "--loadmodule", "redisearch.so"};
+        // A module's value is its type id and tagged fields. The tag 2 is a number, and 5 a string.
+        writeSnapshot("\7\3doc" + moduleId("ReJSON-RL") + "\5\2{}\0");
+        assertThatThrownBy(() -> start(modules)).hasMessageContainingAll("'doc'", "ReJSON-RL");
+        writeSnapshot("\u00f7" + moduleId("ft_index0") + "\2\2\5\3idx\0");
+        assertThatThrownBy(() -> start(modules)).hasMessageContaining("the module ft_index0");
+        assertThat(volume).isDirectoryNotContaining("glob:**/store*");
+
+        writeSnapshot("\u00f7" + moduleId("ft_index0") + "\2\2\2\0\0" + "\0\1k\1v");
+        assertThat(start(modules)).as("an unused module saves only counters").isTrue();
+        assertThat(existing("k")).containsExactly("k");
+    }
+
+    @Test
     void load_thatIsInterrupted_leavesNoStore_andIsRepeated() throws IOException {
         Files.copy(SNAPSHOT, volume.resolve("dump.rdb"));
         streams.interrupt();
@@ -208,6 +224,20 @@ class RedisImportTest {
                     .filter(key -> server.execute("EXISTS", key).equals(new Reply.Int(1)))
                     .toList();
         }
+    }
+
+    /** Writes a snapshot without a checksum. Each character of its content is one byte. */
+    private void writeSnapshot(String content) throws IOException {
+        Files.writeString(
+                volume.resolve("dump.rdb"),
+                "REDIS0012" + content + "\u00ff" + "\0".repeat(Long.BYTES),
+                StandardCharsets.ISO_8859_1);
+    }
+
+    /** Returns a module's type id as a 64-bit length: the name in Base64, and the version 0. */
+    private static String moduleId(String type) {
+        byte[] id = Base64.getUrlDecoder().decode(type + "AA");
+        return "\u0081" + new String(id, StandardCharsets.ISO_8859_1);
     }
 
     private static String log(String... commands) {
