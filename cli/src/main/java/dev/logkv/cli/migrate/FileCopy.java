@@ -38,6 +38,8 @@ final class FileCopy {
         boolean isOccupied = migration.checkContent(() -> snapshot.keyCount() == 0, List.of());
         Destination target = migration.destination(null);
         migration.progress.say("copying " + Report.count(snapshot.keyCount(), "key", "keys"));
+        migration.progress.say(
+                "a file does not show the application's commands, so any that the target lacks are not named");
         migration.beginWriting(isOccupied, List.of());
         snapshot.copyTo(target, new Libraries(target, migration.replaces));
         var to = new Inventory(target.deployment);

@@ -43,6 +43,7 @@ final class Follower {
     private final Libraries libraries;
     private final Cutover cutover;
     private final RefusedCommands refused;
+    private final MissingCommands missing;
     private boolean isOccupied;
 
     /** Connects to the source and the target, and checks that both suit a live migration. */
@@ -61,9 +62,11 @@ final class Follower {
         libraries = new Libraries(target, migration.replaces);
         cutover = new Cutover(source, target, options, migration.timeout);
         refused = new RefusedCommands(source, target, options.acceptedRefusals());
+        missing = new MissingCommands(source, migration);
     }
 
     void run() throws IOException {
+        missing.check();
         for (int snapshots = 1; ; snapshots++) {
             try (var link = new ReplicaLink(login, migration.timeout, progress);
                     var probe =
@@ -125,18 +128,20 @@ final class Follower {
                         () -> {
                             watch.check();
                             refused.checkScripts();
+                            missing.check();
                         },
                         () -> libraries.copy(progress.retry(() -> Libraries.of(source))));
         Supplier<String> status =
                 () ->
-                        "following: lag %s and %s; %s to verify%s"
+                        "following: lag %s and %s; %s to verify%s%s"
                                 .formatted(
                                         Humanize.time(replayer.lagNanos()),
                                         Humanize.bytes(
                                                 link.receivedOffset() - link.appliedOffset()),
                                         Report.count(
                                                 changed.count(), "changed key", "changed keys"),
-                                        refused.status());
+                                        refused.status(),
+                                        target.report.missingStatus());
         progress.describe(status);
         reconciler.pass();
         progress.say(status.get());

@@ -16,6 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Queries a server or cluster for its version, capabilities, databases and key counts. */
 final class Inventory {
@@ -83,6 +84,15 @@ final class Inventory {
     boolean knows(Request request) {
         Refusal refusal = deployment.call(request).refusal();
         return refusal == null || !refusal.isUnknownCommand();
+    }
+
+    /**
+     * Returns why the server refuses scripts, or null if it runs them. {@code NOPERM} does not
+     * count, because the migration's user may lack a permission that the application has.
+     */
+    @Nullable Refusal scriptRefusal() {
+        Refusal refusal = deployment.call(Request.keyless("EVAL", "return 1", 0)).refusal();
+        return refusal == null || refusal.reason().contains("NOPERM") ? null : refusal;
     }
 
     /**

@@ -6,6 +6,7 @@ import dev.logkv.cli.migrate.Report.Tally;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -66,12 +67,10 @@ final class RefusedCommands {
         long before = scriptCount;
         scriptCount = target.progress.retry(this::countScripts);
         if (scriptCount > before) {
-            Request script = Request.keyless("EVAL", "return 1", 0);
-            Refusal refusal = target.progress.retry(() -> target.deployment.call(script)).refusal();
-            // Ignore NOPERM: the migration's user may lack a permission that the application has.
-            if (refusal != null && !refusal.reason().contains("NOPERM")) {
-                add("EVAL", scriptCount - before, refusal);
-            }
+            var inventory = new Inventory(target.deployment);
+            target.progress
+                    .retry(() -> Optional.ofNullable(inventory.scriptRefusal()))
+                    .ifPresent(refusal -> add("EVAL", scriptCount - before, refusal));
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,13 @@ final class Report {
      * @param isAccepted whether the user tolerates this with {@code --accept-refused}
      */
     record Tally(String command, long count, String reason, boolean isAccepted) {}
+
+    /**
+     * A command that the source has served and the target cannot run.
+     *
+     * @param command its name, in a form that is safe for a terminal
+     */
+    record Missing(String command, long count, String reason) {}
 
     /** The kinds of problems. Their names are in the JSON output. */
     enum Kind {
@@ -86,6 +94,7 @@ final class Report {
     private final long startNanos = System.nanoTime();
     private final List<Problem> listed = new ArrayList<>();
     private final Set<Mark> reported = new HashSet<>();
+    private final Map<String, Missing> missing = new TreeMap<>();
     private long problemCount;
     long copiedKeys;
     long verifiedKeys;
@@ -97,6 +106,9 @@ final class Report {
 
     /** Whether only the keys of a {@link Match} are copied. */
     boolean isPartial;
+
+    /** Whether {@link MissingCommands} has run, and has met no failure. */
+    boolean areCommandsChecked;
 
     Report(ProgressReporter progress) {
         this.progress = progress;
@@ -121,6 +133,23 @@ final class Report {
                             show(subject.key()),
                             reason));
         }
+    }
+
+    /** Warns of a missing command, or updates its count if it is known. It is not a problem. */
+    void add(Missing command) {
+        if (missing.put(command.command(), command) == null) {
+            progress.warn(
+                    "the source has served %s of %s, which would fail after the switch: %s"
+                            .formatted(
+                                    count(command.count(), "call", "calls"),
+                                    command.command(),
+                                    command.reason()));
+        }
+    }
+
+    /** Returns the names of the missing commands as an addition to a status line. */
+    String missingStatus() {
+        return missing.isEmpty() ? "" : "; the target lacks " + String.join(", ", missing.keySet());
     }
 
     /**
@@ -167,11 +196,12 @@ final class Report {
     }
 
     String summary() {
-        return "copied %s and verified %s in %s; %s%s"
+        return "copied %s and verified %s in %s%s; %s%s"
                 .formatted(
                         amount(copiedKeys, copiedEntries),
                         amount(verifiedKeys, verifiedEntries),
                         Humanize.time(System.nanoTime() - startNanos),
+                        missingStatus(),
                         following == null
                                 ? ""
                                 : "followed %s; the cutover took %s%s; "
@@ -242,6 +272,10 @@ final class Report {
                 following.refused().forEach(tally -> write(json, tally));
                 json.writeEndArray();
             }
+            json.writeBooleanProperty("commandsChecked", areCommandsChecked);
+            json.writeArrayPropertyStart("missingCommands");
+            missing.values().forEach(command -> write(json, command));
+            json.writeEndArray();
             json.writeNumberProperty("problemCount", problemCount);
             json.writeArrayPropertyStart("problems");
             listed.forEach(problem -> write(json, problem));
@@ -257,6 +291,14 @@ final class Report {
         json.writeNumberProperty("count", tally.count());
         json.writeBooleanProperty("accepted", tally.isAccepted());
         json.writeStringProperty("reason", tally.reason());
+        json.writeEndObject();
+    }
+
+    private static void write(JsonGenerator json, Missing command) {
+        json.writeStartObject();
+        json.writeStringProperty("command", command.command());
+        json.writeNumberProperty("count", command.count());
+        json.writeStringProperty("reason", command.reason());
         json.writeEndObject();
     }
 

@@ -32,6 +32,7 @@ final class ScanCopy {
     private final Report report;
     private final SourceWrites writes;
     private final SourceLosses losses;
+    private final MissingCommands missing;
 
     /** The key of {@code --health-counter}, which is copied but not compared. */
     private final byte @Nullable [] counter;
@@ -49,6 +50,7 @@ final class ScanCopy {
         progress.measure(source::receivedBytes);
         writes = new SourceWrites(source, counter);
         losses = new SourceLosses(from);
+        missing = new MissingCommands(source, migration);
     }
 
     /**
@@ -67,6 +69,7 @@ final class ScanCopy {
                 migration.checkContent(
                         () -> !hasKeys && Migration.filledCount(source, buckets) == 0, replaced);
         announce(keyCount, buckets.size());
+        missing.check();
         var link = new MasterLink(source, progress, report);
         Destination copy = migration.destination(source);
         List<byte[]> libraries = libraries();
@@ -128,6 +131,7 @@ final class ScanCopy {
         report.addWrites(calls, counter == null && calls.containsKey("incr") ? hint : "");
         progress.retry(losses::since)
                 .ifPresent(keys -> report.add(Kind.NOT_COPIED, Subject.SOURCE, keys));
+        missing.check();
     }
 
     private void announce(long keyCount, int bucketCount) {

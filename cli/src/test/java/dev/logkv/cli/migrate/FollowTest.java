@@ -96,6 +96,27 @@ class FollowTest {
     }
 
     @Test
+    void follow_missingCommands_areNamedBeforeTheCopyAndBeforeTheSwitch() throws IOException {
+        master.showCalls(1, "early");
+
+        Cli.Result result =
+                cutOverAtOnce(
+                        servers.intercept(
+                                master.address(), "60000", () -> master.showCalls(2, "late")));
+
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.err())
+                .containsOnlyOnce("call of EARLY")
+                .containsSubsequence(
+                        "1 call of EARLY",
+                        "copying a snapshot",
+                        "to verify; the target lacks EARLY",
+                        "cutting over",
+                        "2 calls of LATE",
+                        "point the application");
+    }
+
+    @Test
     void cutover_withAReplicaThatCouldBePromoted_needsFailoverDisabled() throws IOException {
         Cli.Result late =
                 cutOverAtOnce(servers.intercept(master.address(), "PSYNC", master::attachReplica));

@@ -126,7 +126,8 @@ class MigrateTest {
                 .isEqualTo(
                         """
                         {"complete":true,"copiedKeys":0,"verifiedKeys":0,"copiedBucketEntries":302,\
-                        "verifiedBucketEntries":302,"clockShiftMillis":0,"problemCount":0,"problems":[]}
+                        "verifiedBucketEntries":302,"clockShiftMillis":0,"commandsChecked":true,\
+                        "missingCommands":[],"problemCount":0,"problems":[]}
                         """);
         assertThat(target.text("KV.BUCKETS")).isEqualTo("[, b, empty]");
         assertThat(target.text("KV.SCAN b WITHEXPIRY"))

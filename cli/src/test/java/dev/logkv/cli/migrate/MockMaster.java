@@ -20,6 +20,7 @@ final class MockMaster implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
     private final Server data;
     private final StringBuilder stream = new StringBuilder();
+    private final StringBuilder statistics = new StringBuilder();
     private String history = "first";
     private Socket replica;
     private int sent;
@@ -43,6 +44,13 @@ final class MockMaster implements AutoCloseable {
     synchronized void writeAs(String command, String replicated) {
         data.run(command);
         stream.append(encode(List.of(replicated.split(" "))));
+    }
+
+    /** Adds commands to {@code INFO commandstats}, without running them. */
+    synchronized void showCalls(long count, String... names) {
+        for (String name : names) {
+            statistics.append("cmdstat_" + name + ":calls=" + count + ",rejected_calls=1\r\n");
+        }
     }
 
     /** Breaks the replication link, and continues with a replication id. */
@@ -125,7 +133,7 @@ final class MockMaster implements AutoCloseable {
         }
         return switch (text) {
             case "[INFO, server]" -> "redis_version:7.4.0";
-
+            case "[INFO, commandstats]" -> data.text("INFO commandstats") + statistics;
             case "[INFO, replication]" ->
                     "role:master\nslave0:ip=127.0.0.1,port=0,state=online\nconnected_slaves:"
                             + (1 + replicaCount)

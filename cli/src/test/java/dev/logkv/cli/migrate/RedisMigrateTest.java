@@ -96,6 +96,34 @@ class RedisMigrateTest {
     }
 
     @Test
+    void migrate_fromACluster_namesTheMissingCommandsOfAllNodes() throws Exception {
+        List<Server> masters = servers.redisCluster(temp);
+        Server replica = servers.redisClusterReplica(temp, masters.getFirst());
+        masters.getFirst().run("SET a 1", "SET b 2", "OBJECT IDLETIME a", "OBJECT IDLETIME b");
+        replica.run("PFSELFTEST");
+
+        Cli.Result all = Servers.migrate(masters.getFirst(), servers.logkv());
+        replica.run("ACL SETUSER default -info");
+        Cli.Result denied = Servers.migrate(masters.getFirst(), servers.logkv(), "--json");
+
+        assertThat(List.of(all, denied)).map(Cli.Result::exitCode).containsOnly(0);
+        assertThat(all.out()).contains("; the target lacks OBJECT IDLETIME, PFSELFTEST; no diff");
+        assertThat(all.err()).contains("2 calls of OBJECT IDLETIME");
+        assertThat(denied.out()).contains("\"commandsChecked\":false", "OBJECT IDLETIME");
+        assertThat(denied.err()).containsOnlyOnce("may go unnoticed");
+    }
+
+    @Test
+    void migrate_fromAMasterWithAReplicaAndSentinel_namesNoCommand() throws Exception {
+        Server master = servers.redis(temp).run("SET k v", "REPLICAOF NO ONE");
+        servers.redisReplica(temp, master);
+        servers.sentinel(temp, master);
+
+        assertThat(Servers.migrate(master, servers.logkv(), "--json").out())
+                .contains("\"commandsChecked\":true,\"missingCommands\":[]");
+    }
+
+    @Test
     void migrate_aHashWithExpiringFields_keepsTheirDeadlines() throws Exception {
         Server source = servers.redis(temp).run("HSET expiring a 1 b 2", "HSET plain a 1");
         assumeTrue(source.text("HEXPIRE expiring 600 FIELDS 1 b").equals("[1]"), "needs Redis 7.4");

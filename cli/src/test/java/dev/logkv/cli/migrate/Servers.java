@@ -131,8 +131,7 @@ final class Servers implements AfterEachCallback {
     List<Server> redisCluster(Path directory) throws Exception {
         String bus = "" + Ports.free();
         Server first = redis(directory, "--cluster-enabled", "yes", "--cluster-port", bus);
-        Server second =
-                redis(directory, "--cluster-enabled", "yes", "--cluster-port", "" + Ports.free());
+        Server second = redisNode(directory);
         first.run("CLUSTER ADDSLOTSRANGE 0 8000");
         second.run(
                 "CLUSTER ADDSLOTSRANGE 8001 16383",
@@ -141,6 +140,22 @@ final class Servers implements AfterEachCallback {
             await(() -> node.text("CLUSTER INFO").contains("cluster_state:ok"));
         }
         return List.of(first, second);
+    }
+
+    /** Adds a replica to a Redis Cluster, and waits until its master announces it. */
+    Server redisClusterReplica(Path directory, Server master) throws Exception {
+        Server replica = redisNode(directory);
+        Object bus = Server.pairs(master.call("CONFIG", "GET", "cluster-port")).get("cluster-port");
+        master.run(
+                "CONFIG SET repl-diskless-sync-delay 0", "CONFIG SET repl-ping-replica-period 1");
+        replica.run("CLUSTER MEET 127.0.0.1 " + master.port + " " + bus);
+        await(() -> replica.text("CLUSTER REPLICATE " + master.text("CLUSTER MYID")).equals("OK"));
+        await(() -> master.text("CLUSTER SLOTS").contains(replica.text("CLUSTER MYID")));
+        return replica;
+    }
+
+    private Server redisNode(Path directory) throws Exception {
+        return redis(directory, "--cluster-enabled", "yes", "--cluster-port", "" + Ports.free());
     }
 
     /** Returns a server behind a proxy, which runs an action before it first forwards a text. */

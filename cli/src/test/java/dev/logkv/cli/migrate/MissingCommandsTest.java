@@ -1,0 +1,99 @@
+package dev.logkv.cli.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.cli.Cli;
+import java.io.IOException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests which commands of an idle source {@code migrate} names as missing from the target. */
+class MissingCommandsTest {
+    @RegisterExtension final Servers servers = new Servers();
+    private MockMaster source;
+
+    @BeforeEach
+    void start() throws IOException {
+        source = servers.keep(new MockMaster(servers.logkvWithScripts().run("SET k v")));
+    }
+
+    @Test
+    void commandsAndSubcommands_areNamedOnce_andTheMigrationSucceeds() {
+        source.showCalls(3, "increx", "JSON.GET", "object|novel", "object|encoding", "hget");
+
+        Cli.Result result = migrateTo(servers.logkv());
+
+        assertThat(result.err()).containsOnlyOnce("3 calls of INCREX, which would fail");
+        assertThat(result.out())
+                .endsWith("; the target lacks INCREX, JSON.GET, OBJECT NOVEL; no differences\n");
+    }
+
+    @Test
+    void command_thatIsFirstUsedDuringTheCopy_isNamed_alsoWithQuiet() throws IOException {
+        Server busy =
+                servers.intercept(source.address(), "SCAN", () -> source.showCalls(1, "arget"));
+
+        assertThat(Servers.migrate(busy, servers.logkv(), "--quiet").err()).contains("ARGET");
+    }
+
+    @Test
+    void commands_ofReplicasAndMonitoring_orOnlyRejected_areNotNamed() {
+        source.showCalls(5, "psync", "replconf", "slaveof", "script|kill", "cluster|setslot");
+        source.showCalls(5, "commandlog|get", "hotkeys|get", "FT._LIST", "_FT.SEARCH");
+        source.showCalls(0, "increx");
+
+        assertThat(migrateTo(servers.logkv(), "--json").out())
+                .contains("\"commandsChecked\":true,\"missingCommands\":[]");
+    }
+
+    @Test
+    void scripts_areNamedOnlyIfTheTargetHasThemDisabled() {
+        source.showCalls(2, "evalsha", "script|load");
+
+        assertThat(migrateTo(servers.logkv(), "--json").out())
+                .contains("{\"command\":\"EVALSHA\",\"count\":2,", "SCRIPT LOAD", "--scripts");
+        assertThat(migrateTo(servers.logkvWithScripts()).out()).doesNotContain("lacks");
+    }
+
+    @Test
+    void name_withControlCharacters_isEscaped() {
+        source.showCalls(1, "a\033[2j\u00e2\u0080\u00ae");
+
+        Cli.Result result = migrateTo(servers.logkv());
+
+        assertThat(result.out()).contains("lacks A\\x1b[2J\\xe2\\x80\\xae;");
+        assertThat(result.err()).doesNotContain("\033", "\u202e");
+    }
+
+    @Test
+    void target_thatListsNoSubcommands_isAskedForTheirParents() throws IOException {
+        source.showCalls(1, "client|setname", "novel|get");
+        Proxy old = servers.keep(new Proxy(servers.logkv().port, "", () -> {}, false));
+        old.hide("|");
+
+        assertThat(migrateTo(new Server(old.port())).out()).contains("lacks NOVEL GET;");
+    }
+
+    @Test
+    void check_thatIsImpossible_saysSo_andTheMigrationSucceeds() throws IOException {
+        Server denying =
+                servers.logkv().run("ACL SETUSER mover on nopass ~* +@all -command").as("mover");
+        Proxy silent = servers.keep(new Proxy(source.address().port, "", () -> {}, false));
+        silent.hide("commandstats");
+
+        Cli.Result denied = migrateTo(denying, "--json");
+        Cli.Result hidden = Servers.migrate(new Server(silent.port()), servers.logkv(), "--json");
+
+        assertThat(denied.err()).containsOnlyOnce("lacks may go unnoticed").contains("NOPERM");
+        assertThat(hidden.err()).contains("unnoticed: the source has no INFO commandstats");
+        assertThat(new String[] {denied.out(), hidden.out()})
+                .allMatch(json -> json.matches("(?s).\"complete\":true.*Checked\":false.*"));
+    }
+
+    private Cli.Result migrateTo(Server target, Object... options) {
+        Cli.Result result = Servers.migrate(source.address(), target, options);
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        return result;
+    }
+}
