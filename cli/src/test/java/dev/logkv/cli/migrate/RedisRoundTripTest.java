@@ -4,19 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.build.Effort;
 import dev.logkv.build.InSuite;
+import dev.logkv.cli.Cli;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Moves a random keyspace from Redis 8.8 to LogKV, and back to Redis and to Valkey. */
+/** Moves data and settings from Redis 8.8 and Valkey to LogKV, and the data back. */
 @InSuite("redis")
 class RedisRoundTripTest {
     private static final String REDIS = "redis-server-8";
@@ -79,6 +85,43 @@ class RedisRoundTripTest {
             Contents.of(target, 1).assertEqualTo(expected, "replaced with -Dlogkv.seed=" + seed);
             Servers.assertMigrates(source, node, "--match=*", "--compare");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {REDIS, VALKEY})
+    void serve_withEveryDefaultSettingOfAServer_starts(String program) throws Exception {
+        Server origin = servers.program(program, temp).run("SET k v", "SAVE");
+        Map<Object, Object> settings = Server.pairs(origin.call("CONFIG", "GET", "*"));
+        // A file cannot have an empty master. Client certificates are required by default, which
+        // LogKV refuses to ignore.
+        settings.keySet().removeAll(Set.of("replicaof", "slaveof", "tls-auth-clients"));
+        List<String> lines = new ArrayList<>();
+        settings.forEach((name, value) -> lines.add(name + " \"" + value + "\""));
+        ((List<?>) origin.call("ACL", "LIST")).forEach(user -> lines.add(user.toString()));
+        String file = Files.write(temp.resolve("all.conf"), lines).toString();
+
+        Cli.Result check = Cli.run("serve", "--check", "--as-redis-server", file);
+
+        assertThat(check.exitCode()).as(check.err()).isZero();
+        assertThat(servers.logkvProcess(temp, List.of("--as-redis-server", file)).text("GET k"))
+                .isEqualTo("v");
+    }
+
+    @Test
+    void follow_aMissingCommandThatIsReplicatedAsAnother_isNamed() throws Exception {
+        Server source = servers.program(REDIS, temp, "--repl-diskless-sync-delay", "0");
+        Server target = servers.logkv();
+        source.run("SET copied v", "VADD vectors VALUES 1 1 a", "DEL vectors");
+        var run = new FollowRun(temp, source, target);
+        run.await(() -> target.text("GET copied").equals("v"));
+
+        source.run("INCREX requests EX 600", "INCREX requests EX 600");
+
+        assertThat(run.assertCutsOver().out())
+                .contains(
+                        "\"missingCommands\":[{\"command\":\"INCREX\",\"count\":2,",
+                        "{\"command\":\"VADD\",\"count\":1,")
+                .doesNotContain("SYNC", "REPLCONF");
     }
 
     private void roundTrip(List<Server> logkv, int databases) throws Exception {
