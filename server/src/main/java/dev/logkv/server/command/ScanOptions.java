@@ -16,11 +16,21 @@ import org.jspecify.annotations.Nullable;
  * @param count how many entries to read
  * @param pattern null to match everything
  * @param type the label of the wanted type in upper case, or null for any
+ * @param omitsValues whether the reply has only the fields of a hash or the members of a sorted set
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-public record ScanOptions(long count, byte @Nullable [] pattern, @Nullable String type) {
+public record ScanOptions(
+        long count, byte @Nullable [] pattern, @Nullable String type, boolean omitsValues) {
     private static final int DEFAULT_COUNT = 10;
     private static final Pattern CURSOR = Pattern.compile("[+-]?\\d{1,40}");
+
+    /** The option that a command accepts besides {@code MATCH} and {@code COUNT}. */
+    public enum Extra {
+        NONE,
+        TYPE,
+        NOVALUES,
+        NOSCORES
+    }
 
     /** Parses a cursor, an unsigned 64-bit number. Valid ones are below 2^53. */
     public static long cursor(Call call, int index) {
@@ -39,18 +49,26 @@ public record ScanOptions(long count, byte @Nullable [] pattern, @Nullable Strin
     }
 
     /** Parses the options from an index on. */
-    public static ScanOptions parse(Call call, int from, boolean allowsType) {
+    public static ScanOptions parse(Call call, int from, Extra extra) {
         long count = DEFAULT_COUNT;
         byte[] pattern = null;
         String type = null;
-        for (int i = from; i < call.count(); i += 2) {
+        boolean omitsValues = false;
+        for (int i = from; i < call.count(); i++) {
             String option = call.keyword(i);
             if (option.equals("COUNT")) {
-                count = call.integer(i + 1);
+                count = call.integer(++i);
             } else if (option.equals("MATCH")) {
-                pattern = call.argument(i + 1);
-            } else if (option.equals("TYPE") && allowsType) {
-                type = call.keyword(i + 1);
+                pattern = call.argument(++i);
+            } else if (option.equals("TYPE") && extra == Extra.TYPE) {
+                type = call.keyword(++i);
+            } else if (option.equals("NOVALUES") || option.equals("NOSCORES")) {
+                if (!option.equals(extra.name())) {
+                    String command = option.equals("NOVALUES") ? "HSCAN" : "ZSCAN";
+                    throw new CommandException(
+                            "ERR " + option + " option can only be used in " + command);
+                }
+                omitsValues = true;
             } else {
                 throw CommandException.syntax();
             }
@@ -58,7 +76,7 @@ public record ScanOptions(long count, byte @Nullable [] pattern, @Nullable Strin
                 throw CommandException.syntax();
             }
         }
-        return new ScanOptions(count, pattern, type);
+        return new ScanOptions(count, pattern, type, omitsValues);
     }
 
     /**

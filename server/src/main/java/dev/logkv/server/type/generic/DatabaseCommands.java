@@ -68,7 +68,7 @@ final class DatabaseCommands {
 
     private static void scan(Call call) {
         long cursor = ScanOptions.cursor(call, 1);
-        ScanOptions options = ScanOptions.parse(call, 2, true);
+        ScanOptions options = ScanOptions.parse(call, 2, ScanOptions.Extra.TYPE);
         ScanOptions.replyPage(call.reply(), page -> scan(call, cursor, options, page));
     }
 

@@ -10,6 +10,7 @@ import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.Rows;
+import dev.logkv.server.command.ScanOptions;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.LongDouble;
@@ -61,13 +62,16 @@ public final class HashCommands {
                 .key(READ)
                 .ordinary()
                 .runs(HashCommands::hrandfield);
-        group.read("hscan", -3, MemberCommands.SCAN_SYNTAX)
+        group.read("hscan", -3, MemberCommands.SCAN_SYNTAX + " [NOVALUES]")
                 .key(READ)
                 .ordinary()
                 .runs(
                         call ->
                                 MemberCommands.scan(
-                                        call, HashCommands::hash, MemberTable.Entry::value));
+                                        call,
+                                        HashCommands::hash,
+                                        ScanOptions.Extra.NOVALUES,
+                                        MemberTable.Entry::value));
         group.grow("hset", -4, pairs)
                 .key(WRITE)
                 .ordinary(FAST)

@@ -41,12 +41,13 @@ public final class MemberCommands {
     public static void scan(
             Call call,
             Function<Call, MemberTable> lookup,
+            ScanOptions.Extra extra,
             @Nullable Function<MemberTable.Entry, byte[]> value) {
         long cursor = ScanOptions.cursor(call, 2);
         MemberTable table = lookup.apply(call);
         // Redis ignores the options if the key is absent.
         ScanOptions options =
-                ScanOptions.parse(call, table.item().exists() ? 3 : call.count(), false);
+                ScanOptions.parse(call, table.item().exists() ? 3 : call.count(), extra);
         ScanOptions.replyPage(
                 call.reply(),
                 page ->
@@ -56,7 +57,7 @@ public final class MemberCommands {
                                 entry -> {
                                     if (options.matches(entry.member())) {
                                         page.accept(entry.member());
-                                        if (value != null) {
+                                        if (value != null && !options.omitsValues()) {
                                             page.accept(value.apply(entry));
                                         }
                                     }

@@ -12,6 +12,7 @@ import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
 import dev.logkv.server.command.Rows;
+import dev.logkv.server.command.ScanOptions;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.type.member.MemberCommands;
@@ -66,7 +67,10 @@ public final class SetCommands {
         group.read("sscan", -3, MemberCommands.SCAN_SYNTAX)
                 .key(READ)
                 .ordinary()
-                .runs(call -> MemberCommands.scan(call, SetCommands::set, null));
+                .runs(
+                        call ->
+                                MemberCommands.scan(
+                                        call, SetCommands::set, ScanOptions.Extra.NONE, null));
         group.grow("sadd", -3, members)
                 .key(WRITE)
                 .ordinary(FAST)

@@ -10,6 +10,7 @@ import dev.logkv.server.command.Call;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.Rows;
+import dev.logkv.server.command.ScanOptions;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Numbers;
@@ -94,7 +95,7 @@ public final class SortedSetCommands {
                 .key(READ)
                 .ordinary()
                 .runs(SortedSetCommands::zrandmember);
-        group.read("zscan", -3, MemberCommands.SCAN_SYNTAX)
+        group.read("zscan", -3, MemberCommands.SCAN_SYNTAX + " [NOSCORES]")
                 .key(READ)
                 .ordinary()
                 .runs(SortedSetCommands::zscan);
@@ -233,6 +234,7 @@ public final class SortedSetCommands {
         MemberCommands.scan(
                 call,
                 SortedSetCommands::sortedSet,
+                ScanOptions.Extra.NOSCORES,
                 entry -> Text.bytes(Numbers.formatDouble(SortedSetValue.scoreOf(entry))));
     }
 

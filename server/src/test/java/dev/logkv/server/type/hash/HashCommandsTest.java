@@ -176,6 +176,27 @@ class HashCommandsTest {
     }
 
     @Test
+    void hscan_withNovalues_returnsOnlyTheLiveFields() {
+        Transcript.expect(
+                server,
+                """
+                HSCAN k 0 NOVALUES => [0, []]
+                HSET k apple 1 apricot 2 pear 3 => :3
+                HSCAN k 0 NOVALUES MATCH ap* => [0, [apple, apricot]]
+                HSCAN k 0 MATCH p* novalues COUNT 5 => [0, [pear]]
+                HSCAN k 0 MATCH NOVALUES => [0, []]
+                HSCAN k 0 NOVALUES COUNT => -ERR syntax error
+                HSCAN k 0 NOSCORES => -ERR NOSCORES option can only be used in ZSCAN
+                SCAN 0 NOVALUES => -ERR NOVALUES option can only be used in HSCAN
+                HPEXPIRE k 10 FIELDS 1 apple => [:1]
+                """);
+        Transcript.fill(server, "HSET k", 500, i -> i + " v");
+        server.advance(11);
+
+        server.expect("HSCAN k 0 COUNT 1000 MATCH ap* NOVALUES", "[0, [apricot]]");
+    }
+
+    @Test
     void hscan_whileOtherFieldsComeAndGo_returnsEachLastingFieldOnce() {
         Transcript.fill(server, "HSET k", 500, i -> i + " v");
         var seen = new ArrayList<String>();

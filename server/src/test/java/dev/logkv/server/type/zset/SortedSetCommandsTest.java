@@ -127,6 +127,20 @@ class SortedSetCommandsTest {
         assertThat(third.read()).isEqualTo("[k, x, 1]");
     }
 
+    @Test
+    void zscan_withNoscores_returnsOnlyTheMembers() {
+        Transcript.expect(
+                server,
+                """
+                ZADD k 1 a 2 b => :2
+                ZSCAN k 0 NOSCORES => [0, [a, b]]
+                ZSCAN k 0 NOVALUES => -ERR NOVALUES option can only be used in HSCAN
+                """);
+        Transcript.fill(server, "ZADD k", 500, i -> i + " m" + i);
+
+        server.expect("ZSCAN k 0 NOSCORES MATCH m499 COUNT 1000", "[0, [m499]]");
+    }
+
     @ParameterizedTest
     @CsvSource({"100, 199", "10, 989", "0, 900"})
     void zremrangebyrank_ofManyMembers_keepsTheRestAndTheDeadline(int from, int to) {
