@@ -98,6 +98,7 @@ class PermissionsTest extends AclServer {
                 "SET w 1 ifdne 0",
                 "DIGEST w",
                 "DELEX r",
+                "DELIFEQ r 1",
                 "MSETEX 2 w 1 r 1",
                 "XDELEX r IDS 1 1",
                 "XACKDEL r g IDS 1 1",

@@ -21,7 +21,7 @@ final class KeyFlags {
                             "OW update",
                             "bitop copy georadius georadiusbymember geosearchstore mset msetex psetex rename restore sdiffstore set setex sinterstore sort sunionstore zdiffstore zinterstore zrangestore zunionstore",
                             "RM delete",
-                            "del unlink",
+                            "del delifeq unlink",
                             "RW delete",
                             "delex hdel kv.del kv.delrange lrem ltrim srem xautoclaim xdel xdelex xgroup|delconsumer xgroup|destroy xtrim zrem zremrangebylex zremrangebyrank zremrangebyscore",
                             "RW insert",

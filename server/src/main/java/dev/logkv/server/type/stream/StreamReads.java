@@ -197,7 +197,8 @@ final class StreamReads {
 
     /**
      * Blocks the client until there are new entries. Each {@code $} in the request is first
-     * replaced by the stream's current last id.
+     * replaced by the stream's current last id. A {@code +} stays, so it selects the entry that is
+     * last when the wait ends.
      */
     private void await(List<byte[]> names, List<StreamId> positions) {
         byte[][] resolved = call.request();
@@ -227,13 +228,16 @@ final class StreamReads {
         return group;
     }
 
+    /** Returns the id after which a read starts. */
     private StreamId position(StreamValue stream, byte[] argument) {
         if (StreamArguments.is(argument, '$')) {
-            if (groupName != null) {
-                throw new CommandException(
-                        "ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID would just return an empty result set.");
-            }
+            refuseInGroup("$");
             return stream.lastId();
+        }
+        if (StreamArguments.is(argument, '+')) {
+            refuseInGroup("+");
+            StreamId top = stream.topId();
+            return top == null ? StreamId.MIN : top.previous();
         }
         if (StreamArguments.is(argument, '>')) {
             if (groupName == null) {
@@ -243,6 +247,14 @@ final class StreamReads {
             return NEW;
         }
         return StreamArguments.id(argument);
+    }
+
+    private void refuseInGroup(String id) {
+        if (groupName != null) {
+            throw new CommandException(
+                    "ERR The # ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The # ID would just return an empty result set."
+                            .replace("#", id));
+        }
     }
 
     private record EntryAfter(StreamId id) implements Wait.Condition {

@@ -52,6 +52,10 @@ public final class StringCommands {
                 .key(WRITE)
                 .ordinary(FAST)
                 .runs(StringCommands::delex);
+        group.write("delifeq", 3, "key value")
+                .key(WRITE)
+                .ordinary(FAST)
+                .runs(StringCommands::delifeq);
         group.write("getex", -2, "key [" + TimeForm.SYNTAX + " | PERSIST]")
                 .key(READ_WRITE)
                 .ordinary(FAST)
@@ -186,6 +190,14 @@ public final class StringCommands {
             deletes = holds(condition, item, call.argument(3));
         }
         call.reply().integer(deletes && KeyChanges.delete(item));
+    }
+
+    private static void delifeq(Call call) {
+        Item item = call.item(1, Type.STRING);
+        call.reply()
+                .integer(
+                        holds(ValueCondition.IFEQ, item, call.argument(2))
+                                && KeyChanges.delete(item));
     }
 
     private static void getex(Call call) {

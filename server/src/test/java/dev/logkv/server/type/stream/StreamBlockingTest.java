@@ -52,6 +52,35 @@ class StreamBlockingTest {
     }
 
     @Test
+    void read_withPlus_returnsTheLastEntryAtOnce() {
+        expect(
+                server,
+                """
+                XREAD STREAMS s + => *nil
+                XADD s 0-1 f v => 0-1
+                XREAD BLOCK 0 STREAMS s + => [[s, [[0-1, [f, v]]]]]
+                XADD s 2 f v => 2-0
+                XREAD COUNT 5 STREAMS s absent s + + 0 => [[s, [[2-0, [f, v]]]], [s, [[0-1, [f, v]], [2-0, [f, v]]]]]
+                XDEL s 2 => :1
+                XREAD STREAMS s + => [[s, [[0-1, [f, v]]]]]
+                XDEL s 0-1 => :1
+                XREAD STREAMS s + => *nil
+                XGROUP CREATE s g 0 => +OK
+                """);
+        assertThat(server.run("XREADGROUP GROUP g c STREAMS s +")).startsWith("-ERR The + ID is");
+    }
+
+    @Test
+    void read_withPlusOnAnEmptyStream_waitsAndReturnsOnlyTheLastEntry() {
+        server.run("XADD s MAXLEN 0 9 f v");
+        RespClient reader = server.block("XREAD BLOCK 0 STREAMS other s + +");
+
+        Stream.of("MULTI", "DEL s", "XADD s 1 f v", "XADD s 2 f v", "EXEC").forEach(server::run);
+
+        assertThat(reader.read()).isEqualTo("[[s, [[2-0, [f, v]]]]]");
+    }
+
+    @Test
     void groupReaders_thatGetNothing_keepTheirPlaces() {
         server.run("XGROUP CREATE s g $ MKSTREAM");
         server.run("XGROUP CREATE s h $");

@@ -97,6 +97,28 @@ class StringCommandsTest {
                 """);
     }
 
+    @Test
+    void delifeq_deletesOnlyAnEqualString() {
+        Transcript.expectEvents(
+                server,
+                """
+                DELIFEQ k A => []
+                SET k A => [set k]
+                DELIFEQ k a => []
+                DELIFEQ k A => [del k]
+                """);
+        Transcript.expect(
+                server,
+                """
+                SET k A => +OK
+                DELIFEQ k AA => :0
+                DELIFEQ k A => :1
+                DELIFEQ k A => :0
+                RPUSH k A => :1
+                DELIFEQ k A => WRONGTYPE
+                """);
+    }
+
     /** The digests are those of Redis 8.8. */
     @Test
     void digest_ofInlineAndPagedStringsWithGaps_isXxh3() {
