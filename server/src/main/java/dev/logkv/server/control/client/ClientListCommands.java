@@ -52,7 +52,7 @@ public final class ClientListCommands {
         group.node(
                         "client|kill",
                         -3,
-                        "[ip:port] [ID client-id] [TYPE <NORMAL | MASTER | REPLICA | PUBSUB>] [USER username] [ADDR ip:port] [LADDR ip:port] [SKIPME <YES | NO>]")
+                        "[ip:port] [ID client-id] [TYPE <NORMAL | MASTER | SLAVE | REPLICA | PUBSUB>] [USER username] [ADDR ip:port] [LADDR ip:port] [SKIPME <YES | NO>] [MAXAGE seconds]")
                 .noKeys()
                 .admin()
                 .runs(self, ClientListCommands::kill);
@@ -116,6 +116,7 @@ public final class ClientListCommands {
                         case "USER" -> ofUser(value);
                         case "ADDR" -> withAddress(value, Transport::remoteAddress);
                         case "LADDR" -> withAddress(value, Transport::localAddress);
+                        case "MAXAGE" -> ofMinimumAge(call, i + 1);
                         case "SKIPME" ->
                                 ClientCommands.choice(call, i + 1, "YES", "NO")
                                         ? others
@@ -128,6 +129,16 @@ public final class ClientListCommands {
 
     private static Predicate<Client> withId(long id) {
         return client -> client.id() == id;
+    }
+
+    private static Predicate<Client> ofMinimumAge(Call call, int index) {
+        long seconds =
+                Numbers.parseInteger(
+                        call.argument(index), "ERR maxage is not an integer or out of range");
+        if (seconds < 1) {
+            throw new CommandException("ERR maxage should be greater than 0");
+        }
+        return client -> (call.now() - client.connectedMillis()) / 1000 >= seconds;
     }
 
     private Predicate<Client> ofType(Call call, int index) {

@@ -88,6 +88,22 @@ class ClientCommandsTest {
     }
 
     @Test
+    void kill_withMaxage_closesTheClientsOfAtLeastThatAge() {
+        RespClient old = server.connect();
+        old.run("PING");
+        server.advance(1);
+        RespClient young = server.connect();
+        young.run("PING");
+        server.advance(4_999);
+
+        server.expect("CLIENT KILL MAXAGE 0", "-ERR maxage should be greater than 0");
+        server.expect("CLIENT KILL MAXAGE x", "-ERR maxage is not an integer or out of range");
+        server.expect("CLIENT KILL MAXAGE 5", ":1");
+        assertThat(old.read()).isEqualTo("closed");
+        assertThat(young.run("PING")).isEqualTo("+PONG");
+    }
+
+    @Test
     void kill_blockedClient_losesNoElement() {
         server.block("BLPOP list 0");
         server.expect("CLIENT KILL TYPE normal", ":1");
