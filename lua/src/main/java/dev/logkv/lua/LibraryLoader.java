@@ -114,7 +114,7 @@ final class LibraryLoader {
         machine.define("register_function", this::register);
         RedisLibrary.defineCommon(machine);
         Sandbox.rejectMissingFields(machine);
-        lua.setField("redis");
+        RedisLibrary.install(lua);
         Sandbox.rejectMissingFields(machine);
     }
 

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Implements the Lua library {@code redis}, with which scripts run commands, build replies and log.
+ * Valkey's scripts know the same table as {@code server}.
  */
 final class RedisLibrary {
     private static final System.Logger LOG = System.getLogger(RedisLibrary.class.getName());
@@ -64,10 +65,22 @@ final class RedisLibrary {
         machine.define("log", RedisLibrary::log);
         Stack lua = machine.main();
         number(lua, "LOG_DEBUG", "LOG_VERBOSE", "LOG_NOTICE", "LOG_WARNING");
-        lua.push("7.2.11");
-        lua.setField("REDIS_VERSION");
-        lua.push(0x07_02_0b);
-        lua.setField("REDIS_VERSION_NUM");
+        lua.push("logkv");
+        lua.setField("SERVER_NAME");
+        // Valkey 7.2 has the commands of Redis 7.2, so a script can rely on either version.
+        for (String name : List.of("REDIS_VERSION", "VALKEY_VERSION")) {
+            lua.push("7.2.11");
+            lua.setField(name);
+            lua.push(0x07_02_0b);
+            lua.setField(name + "_NUM");
+        }
+    }
+
+    /** Pops the library's table, and stores it under both of its names in the table below it. */
+    static void install(Stack lua) {
+        lua.setField("redis");
+        lua.getField("redis");
+        lua.setField("server");
     }
 
     void reset(Interpreter.@Nullable Invocation invocation) {

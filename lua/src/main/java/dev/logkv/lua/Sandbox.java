@@ -57,7 +57,10 @@ final class Sandbox {
         extend("string", StringLibrary::define);
         extend("table", TableLibrary::define);
         extend("math", random::define);
-        extend("redis", redis::define);
+        lua.pushTable(0, 0);
+        redis.define(machine);
+        RedisLibrary.install(lua);
+        extend("os", OsLibrary::define);
         extend("cjson", _ -> json.define());
         extend("cmsgpack", MessagePackLibrary::define);
         extend("struct", StructLibrary::define);

@@ -55,6 +55,16 @@ class CacheMissTest {
     }
 
     @Test
+    void clock_thatSelectsAnotherKeyInEachAttempt_leavesTheWritesOfOne() {
+        String script = "local key = 'k' .. os.clock() redis.call('INCR', key) return key";
+
+        String key = client.call("EVAL", script, 0);
+
+        assertThat(client.list("KEYS", "*")).containsExactly(key);
+        assertThat(client.run("INFO stats")).doesNotContain("total_parks:0\r");
+    }
+
+    @Test
     void miss_insideProtectedCalls_isNotCaught() {
         String script =
                 """

@@ -48,6 +48,29 @@ class FunctionsTest {
         server.expect("FUNCTION LIST", "[]");
     }
 
+    @Test
+    void library_writtenForValkey_loadsAndRuns() {
+        String code =
+                """
+                #!lua name=valkey
+                local version = server.VALKEY_VERSION_NUM
+                server.register_function('f', function(keys)
+                  return {server.call('incr', keys[1]), version, type(os.clock())}
+                end)""";
+
+        assertThat(server.client().call("FUNCTION", "LOAD", code)).isEqualTo("valkey");
+        server.expect("FCALL f 1 k", "[:1, :459275, number]");
+    }
+
+    /** Either could make a library register other functions on another node. */
+    @Test
+    void load_thatUsesTheClockOrACommand_isRefused() {
+        assertThat(server.client().call("FUNCTION", "LOAD", "#!lua name=a\nos.clock()"))
+                .endsWith("nonexistent global variable 'os'");
+        assertThat(server.client().call("FUNCTION", "LOAD", "#!lua name=a\nserver.call('time')"))
+                .endsWith("nonexistent global variable 'call'");
+    }
+
     /** The golden file has the entries of docs/format/server.md, and is never replaced. */
     @Test
     void storedEntries_areThoseOfLayout2() {

@@ -16,7 +16,7 @@ class SandboxTest {
     /** Lists all that is reachable from the globals and from strings, and marks writable tables. */
     private static final String WALK =
             """
-            local seen, lines = {[KEYS] = true, [ARGV] = true}, {}
+            local seen, lines = {[KEYS] = true, [ARGV] = true, [redis] = true}, {}
             local function walk(name, value)
               local names = {}
               seen[value] = true
@@ -31,6 +31,7 @@ class SandboxTest {
               lines[#lines + 1] = name .. ': ' .. table.concat(names, ' ') .. '\\n'
             end
             walk('_G', _G)
+            walk('redis', redis)
             walk('string metatable', getmetatable(''))
             for _, value in ipairs{0, true, type, cjson.null, coroutine.create(walk)} do
               assert(getmetatable(value) == nil)
@@ -46,13 +47,14 @@ class SandboxTest {
         assertThat(LUA.run(WALK).split(" ", 2)[1].lines())
                 .containsExactly(
                         "_G metatable: __index",
-                        "_G: ARGV KEYS _G _VERSION assert bit cjson cmsgpack collectgarbage coroutine error gcinfo getmetatable ipairs load loadstring math next pairs pcall rawequal rawget rawset redis select setmetatable string struct table tonumber tostring type unpack xpcall",
+                        "_G: ARGV KEYS _G _VERSION assert bit cjson cmsgpack collectgarbage coroutine error gcinfo getmetatable ipairs load loadstring math next os pairs pcall rawequal rawget rawset redis select server setmetatable string struct table tonumber tostring type unpack xpcall",
                         "bit: arshift band bnot bor bswap bxor lshift rol ror rshift tobit tohex",
                         "cjson: _NAME _VERSION decode decode_invalid_numbers decode_max_depth encode encode_invalid_numbers encode_keep_buffer encode_max_depth encode_number_precision encode_sparse_array new null",
                         "cmsgpack: _NAME _VERSION pack unpack unpack_limit unpack_one",
                         "coroutine: create resume running status wrap yield",
                         "math: abs acos asin atan atan2 ceil cos cosh deg exp floor fmod frexp huge ldexp log log10 max min mod modf pi pow rad random randomseed sin sinh sqrt tan tanh",
-                        "redis: LOG_DEBUG LOG_NOTICE LOG_VERBOSE LOG_WARNING REDIS_VERSION REDIS_VERSION_NUM REPL_ALL REPL_AOF REPL_NONE REPL_REPLICA REPL_SLAVE acl_check_cmd breakpoint call debug error_reply log pcall replicate_commands set_repl setresp sha1hex status_reply",
+                        "os: clock",
+                        "redis: LOG_DEBUG LOG_NOTICE LOG_VERBOSE LOG_WARNING REDIS_VERSION REDIS_VERSION_NUM REPL_ALL REPL_AOF REPL_NONE REPL_REPLICA REPL_SLAVE SERVER_NAME VALKEY_VERSION VALKEY_VERSION_NUM acl_check_cmd breakpoint call debug error_reply log pcall replicate_commands set_repl setresp sha1hex status_reply",
                         "string metatable: __index",
                         "string: byte char find format gfind gmatch gsub len lower match rep reverse sub upper",
                         "struct: pack size unpack",
@@ -70,6 +72,8 @@ class SandboxTest {
                 "getmetatable('').__index = {}",
                 "getmetatable(_G).__index = nil",
                 "table.insert(redis, 1)",
+                "server = 1",
+                "os.clock = nil",
                 "setmetatable({}, {__newindex = cjson}).encode = 1"
             })
     void changeOfSharedTable_isRefused(String script) {
@@ -89,6 +93,24 @@ class SandboxTest {
 
         assertThat(LUA.run(draw)).isNotEqualTo(seeded);
         assertThat(LUA.run(probe)).isEqualTo("*4 $16 0.33333333333333 _ :0 :200");
+    }
+
+    @Test
+    void server_isTheTableRedis_unlessALocalHidesIt() {
+        assertThat(
+                        LUA.run(
+                                "return {rawequal(server, redis), server.call(':7\\r\\n'), server.SERVER_NAME}"))
+                .isEqualTo("*3 :1 :7 $5 logkv");
+        assertThat(LUA.run("local server, os = 1, 2 return server + os")).isEqualTo(":3");
+    }
+
+    @Test
+    void clock_advancesWithinARun_andNeverRestarts() {
+        String later =
+                LUA.run(
+                        "local start = os.clock() while os.clock() == start do end return {ok = tostring(os.clock())}");
+
+        assertThat(LUA.run("return os.clock() >= " + later.substring(1))).isEqualTo(":1");
     }
 
     @Test

@@ -72,6 +72,22 @@ class ServerScriptsTest {
     }
 
     @Test
+    void streamReads_withBlock_doNotWait() {
+        try (var client = new RespClient(server.address())) {
+            String script =
+                    """
+                    server.call('XGROUP', 'CREATE', KEYS[1], 'g', '$', 'MKSTREAM')
+                    local plain = server.call('XREAD', 'BLOCK', 0, 'STREAMS', KEYS[1], '$')
+                    local grouped = server.call('XREADGROUP', 'GROUP', 'g', 'c', 'BLOCK', 0, 'STREAMS', KEYS[1], '>')
+                    server.call('XADD', KEYS[1], 1, 'f', 'v')
+                    return {plain, grouped, server.call('XREAD', 'BLOCK', 0, 'STREAMS', KEYS[1], '+')}""";
+
+            assertThat(client.call("EVAL", script, 1, "s"))
+                    .isEqualTo("[nil, nil, [[s, [[1-0, [f, v]]]]]]");
+        }
+    }
+
+    @Test
     void abortedScript_hasNoEffects() {
         try (var client = new RespClient(server.address())) {
             String script = "redis.call('set', 'undone', 1) pcall(string.rep, 'a', 2^30)";

@@ -7,7 +7,6 @@ import dev.logkv.server.connection.Parsed;
 import dev.logkv.server.keyspace.Slots;
 import dev.logkv.server.measure.UnsupportedCommands;
 import dev.logkv.server.resp.CommandException;
-import dev.logkv.server.resp.Text;
 import dev.logkv.server.routing.RequestSlots;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Topology;
@@ -61,12 +60,6 @@ public final class ScriptRules {
     void check(Command command, byte[][] request, boolean readOnly, int scriptSlot) {
         if (!command.isAllowedInScripts()) {
             throw new CommandException("ERR This Redis command is not allowed from script");
-        }
-        if (command.asksToBlock(request)) {
-            throw new CommandException(
-                    "ERR "
-                            + Text.excerpt(request[0])
-                            + " command is not allowed with BLOCK option from scripts");
         }
         if (readOnly && (command.mayWrite() || command.has(Flag.PUBLISHES))) {
             throw new CommandException(
