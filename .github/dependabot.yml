@@ -28,6 +28,7 @@ updates:
     directories:
       - /tests/applications/src/test/resources/bullmq
       - /tests/applications/src/test/resources/node-redis
+      - /tests/applications/src/test/resources/rate-limiter-flexible
     schedule:
       interval: monthly
     groups:

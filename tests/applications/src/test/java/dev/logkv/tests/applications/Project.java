@@ -38,6 +38,11 @@ public final class Project {
         return withNpmPackages("bullmq");
     }
 
+    /** Returns rate-limiter-flexible's directory, with the packages of its lock file installed. */
+    static Path rateLimiter() {
+        return withNpmPackages("rate-limiter-flexible");
+    }
+
     /** Returns node-redis's directory, with the packages of its lock file installed. */
     public static Path nodeRedis() {
         return withNpmPackages("node-redis");
