@@ -134,6 +134,7 @@ final class Oracle {
                             .anyMatch(word -> word.length() > 128 || word.contains("\0"));
         }
         if (request.name().matches("B?Z.*")
+                && !omitsValues(request)
                 && Stream.of(redis, logkv, probe)
                         .anyMatch(reply -> !reply.equals(byValue(request, reply)))) {
             return agree(
@@ -151,7 +152,8 @@ final class Oracle {
                     sameShape && sorted(redis, 1).equals(sorted(logkv, 1));
             case "HGETALL" -> sameShape && sorted(redis, 2).equals(sorted(logkv, 2));
             case "SCAN", "SSCAN" -> agreeOnScan(request, redis, logkv, 1);
-            case "HSCAN", "ZSCAN" -> agreeOnScan(request, redis, logkv, 2);
+            case "HSCAN", "ZSCAN" ->
+                    agreeOnScan(request, redis, logkv, omitsValues(request) ? 1 : 2);
             case "RANDOMKEY", "SPOP", "SRANDMEMBER", "HRANDFIELD", "ZRANDMEMBER" ->
                     sameShape && isSample(request, logkv, probe);
             case "TTL", "HTTL" -> sameShape && areClose(redis, logkv, SKEW_SECONDS_MAX);
@@ -171,6 +173,10 @@ final class Oracle {
         return reply instanceof Aggregate aggregate
                 ? aggregate.elements().stream().flatMap(e -> leaves(e).stream()).toList()
                 : List.of(reply.toString());
+    }
+
+    private static boolean omitsValues(Request request) {
+        return request.has("NOVALUES") || request.has("NOSCORES");
     }
 
     private static boolean hasMalformedDigest(Request request) {

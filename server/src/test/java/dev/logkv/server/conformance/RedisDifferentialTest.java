@@ -22,8 +22,9 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Sends the same random commands to {@code redis-server} and to LogKV, and compares the replies,
@@ -34,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 class RedisDifferentialTest {
     private static final long SEED = Effort.seed(1);
 
-    private static final String PROGRAM = System.getProperty("logkv.redis.server", "redis-server");
     private static final int SESSION_COMMANDS = 10_000;
 
     /** Enough for a restart after each kind of session. */
@@ -56,13 +56,15 @@ class RedisDifferentialTest {
 
     @TempDir private Path directory;
 
-    @Test
-    void randomCommands_onBothServers_giveTheSameRepliesEventsAndData() throws IOException {
+    @ParameterizedTest
+    @MethodSource("programs")
+    void randomCommands_onBothServers_giveTheSameRepliesEventsAndData(String program)
+            throws IOException {
         Budget budget = Budget.start(SESSIONS_MIN);
         int sessions = 0;
         var untried = new TreeSet<>(dataCommands());
         assertThat(untried).contains("get", "object|encoding");
-        try (var redis = new RedisProcess(PROGRAM, directory)) {
+        try (var redis = new RedisProcess(program, directory)) {
             reference = redis.reference();
             workload = new Workload(SEED, reference);
             untried.removeIf(workload::leavesOut);
@@ -111,6 +113,12 @@ class RedisDifferentialTest {
                     .as("buckets after the deletion of each key")
                     .allMatch(name -> store.bucket(name).first() == null);
         }
+    }
+
+    private static String[] programs() {
+        String redis = System.getProperty("logkv.redis.server", "redis-server");
+        String valkey = System.getProperty("logkv.valkey.server");
+        return valkey == null ? new String[] {redis} : new String[] {redis, valkey};
     }
 
     private void runSession(InetSocketAddress redis, InetSocketAddress logkv, int protocol) {

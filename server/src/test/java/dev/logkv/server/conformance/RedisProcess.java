@@ -32,7 +32,8 @@ public final class RedisProcess implements AutoCloseable {
         }
     }
 
-    RedisProcess(String program, Path directory, String... options) throws IOException {
+    /** Starts a Redis or Valkey by the name of its program. */
+    public RedisProcess(String program, Path directory, String... options) throws IOException {
         var builder =
                 new ProcessBuilder(
                         program,

@@ -7,12 +7,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The version of Redis that LogKV is compared with, and how that version differs from 7.2. */
+/** The server that LogKV is compared with, and how that server differs from Redis 7.2. */
 enum Reference {
     REDIS_7_0("7.0"),
     REDIS_7_2("7.2"),
     /** Only for the commands that are newer than 7.2. */
-    REDIS_8_8("8.8");
+    REDIS_8_8("8.8"),
+    /** Only for the commands that Redis lacks. */
+    VALKEY_9_1("9.1");
 
     private static final Set<String> FIELDS_OF_7_2 =
             Set.of("idle", "seen-time", "inactive", "active-time", "entries-read", "lag");
@@ -33,13 +35,13 @@ enum Reference {
                 .orElseThrow(
                         () ->
                                 new AssertionError(
-                                        "the reference is Redis 7.0, 7.2 or 8.8, but this one logs "
+                                        "the reference is Redis 7.0, 7.2 or 8.8, or Valkey 9.1, but this one logs "
                                                 + log));
     }
 
     /** Returns whether it is the reference for the group of commands with a heading. */
     boolean coversGroup(String heading) {
-        return heading.endsWith("(8.8)") == (this == REDIS_8_8);
+        return isLaterThan72() ? heading.endsWith("(" + version + ")") : !heading.endsWith(")");
     }
 
     boolean covers(Request request) {
@@ -49,9 +51,11 @@ enum Reference {
             case "XSETID" -> this == REDIS_7_0;
             // 7.2 truncates the index of a short list.
             case "LSET" -> this == REDIS_7_0 || request.integer(2) == (int) request.integer(2);
-            // 7.2 refuses a timeout whose end overflows.
+            // The id + is newer than 7.2, and 7.2 refuses a timeout whose end overflows.
             case "XREAD", "XREADGROUP" ->
-                    this == REDIS_7_0 || !request.toString().matches("(?i).*BLOCK 9\\d{18}.*");
+                    (isLaterThan72() || !request.has("+"))
+                            && (this == REDIS_7_0
+                                    || !request.toString().matches("(?i).*BLOCK 9\\d{18}.*"));
             // 8.8 deletes the key for a time in the past, instead of letting it expire.
             case "SET" ->
                     this != REDIS_8_8 || !request.toString().matches("(?i).*PXAT \\d{1,12}\\b.*");
@@ -95,10 +99,14 @@ enum Reference {
         return new Aggregate(type, kept);
     }
 
+    private boolean isLaterThan72() {
+        return compareTo(REDIS_7_2) > 0;
+    }
+
     private boolean differsIn(String field) {
         return switch (this) {
             case REDIS_7_0 -> FIELDS_OF_7_2.contains(field);
-            case REDIS_7_2 -> false;
+            case REDIS_7_2, VALKEY_9_1 -> false;
             case REDIS_8_8 -> FIELDS_AFTER_7_2.matcher(field).matches();
         };
     }
