@@ -1,7 +1,8 @@
 package dev.logkv;
 
 import dev.logkv.engine.backup.BackupRepository;
-import dev.logkv.engine.backup.RestorePoint;
+import dev.logkv.engine.backup.repository.ObjectStore;
+import dev.logkv.engine.backup.restore.RestorePoint;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,13 +52,13 @@ public final class Backup {
      */
     public static Backup in(Path directory) {
         return new Backup(
-                BackupRepository.real(directory), ProgressListener.NONE, BackupRepository.ANY_LINE);
+                BackupRepository.real(directory), ProgressListener.NONE, RestorePoint.ANY_LINE);
     }
 
     /** Returns a handle to the repository in an object store. Nothing is read or created yet. */
     public static Backup in(BackupStorage storage) {
         return new Backup(
-                BackupRepository.real(storage), ProgressListener.NONE, BackupRepository.ANY_LINE);
+                BackupRepository.real(storage), ProgressListener.NONE, RestorePoint.ANY_LINE);
     }
 
     /**
@@ -512,7 +513,7 @@ public final class Backup {
          * intact.
          */
         public boolean lacksKey() {
-            return problem.startsWith(BackupRepository.MISSING_KEY);
+            return problem.startsWith(ObjectStore.MISSING_KEY);
         }
     }
 

@@ -38,6 +38,10 @@ final class LayerRule {
                     Set.of("read"),
                     Set.of("write"),
                     Set.of("tree", "copy", "feed"),
+                    Set.of("backup.format"),
+                    Set.of("backup.repository"),
+                    Set.of("backup.writer", "backup.restore"),
+                    Set.of("backup.continuous"),
                     Set.of("backup", "load"),
                     Set.of("store"),
                     Set.of("tool"));
@@ -128,7 +132,9 @@ final class LayerRule {
                 name.equals("java.nio.file.Path") || name.startsWith("java.nio.file.Path.");
         // The facade explains file errors for the command line; it accesses no file itself.
         boolean isFailure = user.equals("tool") && name.equals("java.nio.file.FileSystemException");
-        return user.equals("fs") || isFailure || (isPath && PATH_USERS.contains(user));
+        return user.equals("fs")
+                || isFailure
+                || (isPath && PATH_USERS.contains(user.replaceFirst("^backup\\..*", "backup")));
     }
 
     private static int layerOf(String noun) {

@@ -1,12 +1,30 @@
 package dev.logkv.engine.backup;
 
-import static dev.logkv.engine.backup.Ownership.Mode.MANUAL;
+import static dev.logkv.engine.backup.repository.Ownership.Mode.MANUAL;
 
 import dev.logkv.Backup;
 import dev.logkv.BackupCipher;
 import dev.logkv.BackupStorage;
 import dev.logkv.ContinuousBackup;
 import dev.logkv.ProgressListener;
+import dev.logkv.engine.backup.continuous.BackgroundBackup;
+import dev.logkv.engine.backup.continuous.BackupFollower;
+import dev.logkv.engine.backup.format.Reports;
+import dev.logkv.engine.backup.format.StoredBackup;
+import dev.logkv.engine.backup.repository.ForwardingStorage;
+import dev.logkv.engine.backup.repository.LogHold;
+import dev.logkv.engine.backup.repository.ProgressCounter;
+import dev.logkv.engine.backup.repository.Repository;
+import dev.logkv.engine.backup.repository.RepositoryPaths;
+import dev.logkv.engine.backup.repository.RepositorySite;
+import dev.logkv.engine.backup.repository.ShardRole;
+import dev.logkv.engine.backup.repository.Takeover;
+import dev.logkv.engine.backup.restore.RepositoryCheck;
+import dev.logkv.engine.backup.restore.RestorePoint;
+import dev.logkv.engine.backup.restore.Restorer;
+import dev.logkv.engine.backup.writer.BackupWriter;
+import dev.logkv.engine.backup.writer.RetentionRule;
+import dev.logkv.engine.backup.writer.Sweep;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.fs.Entropy;
@@ -33,18 +51,6 @@ import java.util.random.RandomGenerator;
  * engine threads while the caller waits.
  */
 public final class BackupRepository {
-
-    /**
-     * A timeline number that means none was chosen: use the timeline that contains the restore
-     * point.
-     */
-    public static final int ANY_LINE = 0;
-
-    /**
-     * The prefix of the error text for an object whose encryption key is missing. Such an object
-     * may be intact.
-     */
-    public static final String MISSING_KEY = "a key is missing: ";
 
     /** The pause between two polls of a followed store, in milliseconds. */
     private static final long CYCLE_MILLIS = 1_000;
@@ -410,7 +416,7 @@ public final class BackupRepository {
 
     /** See {@link Backup#restore}. */
     public Backup.Restored restore(Path target, RestorePoint point, ProgressListener listener) {
-        return restore(target, point, ANY_LINE, listener);
+        return restore(target, point, RestorePoint.ANY_LINE, listener);
     }
 
     /** See {@link Backup#inLine}. */

@@ -1,6 +1,6 @@
 package dev.logkv.engine.tool;
 
-import dev.logkv.engine.backup.BackupDump;
+import dev.logkv.engine.backup.format.BackupDump;
 import dev.logkv.engine.codec.Envelope;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.SegmentDump;

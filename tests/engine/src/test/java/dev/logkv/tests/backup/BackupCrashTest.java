@@ -8,7 +8,7 @@ import dev.logkv.Backup;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.backup.BackupRepository;
-import dev.logkv.engine.backup.RestorePoint;
+import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.testkit.Change;
 import dev.logkv.testkit.CrashImage;
 import dev.logkv.testkit.CrashOptions;

@@ -6,7 +6,7 @@ import dev.logkv.Backup;
 import dev.logkv.Options;
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.backup.BackupRepository;
-import dev.logkv.engine.backup.RestorePoint;
+import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSystem;

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.logkv.FeedStart;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
-import dev.logkv.engine.backup.RestorePoint;
+import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.SegmentFiles;

@@ -3,7 +3,7 @@ package dev.logkv.tests.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.ProgressListener;
-import dev.logkv.engine.backup.RestorePoint;
+import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.SegmentFiles;

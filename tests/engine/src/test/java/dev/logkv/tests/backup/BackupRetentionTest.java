@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.logkv.Backup;
 import dev.logkv.LogKV;
 import dev.logkv.engine.backup.BackupRepository;
-import dev.logkv.engine.backup.RestorePoint;
+import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.testkit.SimulatedAdmin;
@@ -187,7 +187,7 @@ class BackupRetentionTest {
                         new RestorePoint.AtTime(after),
                         new RestorePoint.AtSequence(2))) {
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> site.text(moment, BackupRepository.ANY_LINE))
+                    .isThrownBy(() -> site.text(moment, RestorePoint.ANY_LINE))
                     .withMessageContainingAll("is ambiguous", "staging:", "--adopt");
         }
         assertThat(site.textOf(3)).isEqualTo("staging");
@@ -280,8 +280,7 @@ class BackupRetentionTest {
                 .extracting(Backup.Entry::line)
                 .containsExactly(1, 1, 2);
         assertThat(site.textAt(before)).isEqualTo("before");
-        assertThatThrownBy(
-                        () -> site.text(new RestorePoint.AtSequence(2), BackupRepository.ANY_LINE))
+        assertThatThrownBy(() -> site.text(new RestorePoint.AtSequence(2), RestorePoint.ANY_LINE))
                 .hasMessageContainingAll("occurs in timeline 1", "--line");
         assertThat(site.backups.prune(1).backups()).isEqualTo(2);
         assertThat(site.backups.list().backups()).extracting(Backup.Entry::line).containsExactly(2);

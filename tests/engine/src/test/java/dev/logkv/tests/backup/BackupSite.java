@@ -8,9 +8,9 @@ import static java.util.Objects.requireNonNull;
 import dev.logkv.Backup;
 import dev.logkv.BackupStorage;
 import dev.logkv.LogKV;
-import dev.logkv.engine.backup.BackgroundBackup;
 import dev.logkv.engine.backup.BackupRepository;
-import dev.logkv.engine.backup.RestorePoint;
+import dev.logkv.engine.backup.continuous.BackgroundBackup;
+import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedScheduler;
@@ -97,23 +97,23 @@ public final class BackupSite {
     }
 
     String textAt(long millis) {
-        return text(new RestorePoint.AtTime(millis), BackupRepository.ANY_LINE);
+        return text(new RestorePoint.AtTime(millis), RestorePoint.ANY_LINE);
     }
 
     public String newestText() {
-        return text(new RestorePoint.Newest(), BackupRepository.ANY_LINE);
+        return text(new RestorePoint.Newest(), RestorePoint.ANY_LINE);
     }
 
     String textOf(long backup) {
-        return text(new RestorePoint.OfBackup(backup), BackupRepository.ANY_LINE);
+        return text(new RestorePoint.OfBackup(backup), RestorePoint.ANY_LINE);
     }
 
     String newestText(BackupRepository from) {
-        return text(from, new RestorePoint.Newest(), BackupRepository.ANY_LINE);
+        return text(from, new RestorePoint.Newest(), RestorePoint.ANY_LINE);
     }
 
     String textAt(BackupRepository from, long millis) {
-        return text(from, new RestorePoint.AtTime(millis), BackupRepository.ANY_LINE);
+        return text(from, new RestorePoint.AtTime(millis), RestorePoint.ANY_LINE);
     }
 
     String text(RestorePoint moment, int line) {

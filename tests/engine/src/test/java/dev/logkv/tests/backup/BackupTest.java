@@ -10,7 +10,7 @@ import dev.logkv.Backup;
 import dev.logkv.Durability;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
-import dev.logkv.engine.backup.RestorePoint;
+import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.table.TableFiles;

@@ -9,7 +9,7 @@ import dev.logkv.Backup;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.backup.BackupRepository;
-import dev.logkv.engine.backup.RestorePoint;
+import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.testkit.History;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.StoreAction;

@@ -11,7 +11,7 @@ import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.encryption.TinkCipher;
 import dev.logkv.engine.backup.BackupRepository;
-import dev.logkv.engine.backup.RestorePoint;
+import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.tests.corruption.DamagedStore;
 import dev.logkv.tests.support.QuietLog;
 import java.io.IOException;

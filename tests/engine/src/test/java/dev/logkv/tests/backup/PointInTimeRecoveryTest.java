@@ -7,7 +7,7 @@ import dev.logkv.Backup;
 import dev.logkv.ProgressListener;
 import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
-import dev.logkv.engine.backup.RestorePoint;
+import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.testkit.Change;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;

@@ -3,7 +3,7 @@ package dev.logkv.tests.corruption;
 import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
 import dev.logkv.build.InSuite;
-import dev.logkv.engine.backup.BackupFuzz;
+import dev.logkv.engine.backup.format.BackupFuzz;
 import dev.logkv.engine.codec.EnvelopeFuzz;
 import dev.logkv.engine.codec.NumberFuzz;
 import dev.logkv.engine.entry.CatalogFuzz;

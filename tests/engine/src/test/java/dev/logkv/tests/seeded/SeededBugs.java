@@ -544,25 +544,25 @@ public final class SeededBugs {
         return List.of(
                 SeededBug.of(
                         "a backup is there before the names of the files that it needs",
-                        "backup/DirectoryStorage.java",
+                        "backup/repository/DirectoryStorage.java",
                         "throw failure; } directory.sync();",
                         "throw failure; }",
                         "backups made"),
                 SeededBug.of(
                         "what a segment of the log has grown by in a backup is not forced",
-                        "backup/DirectoryStorage.java",
+                        "backup/repository/DirectoryStorage.java",
                         "file.fsync();",
                         "",
                         "backups made"),
                 SeededBug.of(
                         "the head of the backups is deleted before its successor is durable",
-                        "backup/HeadChain.java",
+                        "backup/repository/HeadChain.java",
                         "if (!create(next)) { throw fenced(); }",
                         "storage.delete(List.of(current.name())); if (!create(next)) { throw fenced(); }",
                         "backups deleted"),
                 SeededBug.of(
                         "a restored store is there before its files are durable",
-                        "backup/StoreRestore.java",
+                        "backup/restore/StoreRestore.java",
                         "file.fsync(); return stored;",
                         "return stored;",
                         "backups restored"));

@@ -22,32 +22,32 @@ final class YearBugs {
                         "false"),
                 bug(
                         "a restore takes the newest timeline",
-                        "backup/TimeSearch.java",
+                        "backup/restore/TimeSearch.java",
                         "all.stream().filter(this::existed).toList()",
                         "List.of(all.getLast())"),
                 bug(
                         "follow does not record idle time",
-                        "backup/LogTail.java",
+                        "backup/writer/LogTail.java",
                         "knownMillis != backup.madeMillis()",
                         "false"),
                 bug(
                         "prune ignores a running restore",
-                        "backup/RepositoryPaths.java",
+                        "backup/repository/RepositoryPaths.java",
                         "directory.share();",
                         "directory.list();"),
                 bug(
                         "a backup shares a corrupt file",
-                        "backup/ObjectStore.java",
+                        "backup/repository/ObjectStore.java",
                         "return !isLocal()",
                         "return true"),
                 bug(
                         "a staging copy passes for production",
-                        "backup/Ownership.java",
+                        "backup/repository/Ownership.java",
                         "series.location().isSamePlace(store.location)",
                         "true"),
                 bug(
                         "forced backups push out scheduled ones",
-                        "backup/RetentionRule.java",
+                        "backup/writer/RetentionRule.java",
                         "!backup.isExtra",
                         "true"),
                 bug(
@@ -57,7 +57,7 @@ final class YearBugs {
                         "settings.storeId()"),
                 bug(
                         "follow keeps reading a replaced file",
-                        "backup/LogTail.java",
+                        "backup/writer/LogTail.java",
                         "batches.refresh()",
                         "false"),
                 SeededBug.of(

@@ -1,0 +1,431 @@
+package dev.logkv.engine.backup.continuous;
+
+import dev.logkv.ContinuousBackup;
+import dev.logkv.LogKVException;
+import dev.logkv.engine.backup.format.Head;
+import dev.logkv.engine.backup.format.StoredBackup;
+import dev.logkv.engine.backup.repository.Inheritance;
+import dev.logkv.engine.backup.repository.Ownership;
+import dev.logkv.engine.backup.repository.Repository;
+import dev.logkv.engine.backup.repository.RepositoryPaths;
+import dev.logkv.engine.backup.repository.ShardRole;
+import dev.logkv.engine.backup.repository.Takeover;
+import dev.logkv.engine.fs.Cleanup;
+import dev.logkv.engine.task.OutOfMemory;
+import dev.logkv.engine.task.Scheduler;
+import dev.logkv.engine.task.SystemLog;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a {@link BackupFollower} unattended, on a thread of its own.
+ *
+ * <p>A repository has one writer: claiming the repository fences off the previous writer, whose
+ * commits then fail. This backup keeps its claim through failures, because a new claim after an
+ * outage would fence off any machine that has replaced it meanwhile. If this backup is fenced off
+ * itself, it claims the repository again only when {@link Standby} allows that.
+ */
+public final class BackgroundBackup implements ContinuousBackup {
+    private static final long CLOSE_MILLIS = 10_000;
+
+    /** The longest pause between retries after an I/O error or a lack of memory. */
+    private static final long OUTAGE_MILLIS_MAX = 8_000;
+
+    /**
+     * The longest pause between retries after a failure that is not an outage. Such retries read
+     * much more data, and seldom succeed.
+     */
+    private static final long RETRY_MILLIS_MAX = 60_000;
+
+    /**
+     * The retry pause from which a shard reports a failure while it waits for shard 0 to take the
+     * repository over. The pauses double, so the first report comes after 31 seconds.
+     */
+    private static final long WAITING_MILLIS = 16_000;
+
+    /**
+     * The pause after a first failure, and between the cycles of a replica that is not backing up.
+     */
+    private static final long PAUSE_MILLIS_MIN = 1_000;
+
+    private final RepositoryPaths places;
+    private final Scheduler scheduler;
+    private final InstantSource clock;
+    private final Path store;
+    private final Policy policy;
+
+    private final CompletableFuture<Boolean> stopping = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+    private final AtomicLong failures = new AtomicLong();
+
+    private volatile @Nullable BackupFollower follower;
+    private volatile @Nullable String problem;
+
+    /**
+     * The last failure until it is described in {@link #problem}, which can fail for lack of
+     * memory. Otherwise null.
+     */
+    private volatile @Nullable Throwable unreported;
+
+    private volatile boolean isAbandoned;
+
+    /** Why {@link #close} has not copied the last writes, or null. */
+    private volatile @Nullable String closeProblem;
+
+    // The latest backup and the total bytes written by the followers that are already closed.
+    private volatile BackupFollower.@Nullable Reach earlierReach;
+    private final AtomicLong earlierBytes = new AtomicLong();
+
+    private volatile boolean isStandingBy;
+    private final Standby standby;
+
+    // The following fields are accessed only by the backup's thread.
+    private BackupFollower.@Nullable CatchUp caughtUp;
+
+    /**
+     * The resource that {@link #closeUnclosed} must close: a repository that no follower owns yet,
+     * or a follower that is no longer used. Null if there is none.
+     */
+    private @Nullable AutoCloseable unclosed;
+
+    private boolean isFenced;
+    private boolean mustResume;
+    private long pauseMillis;
+
+    public BackgroundBackup(
+            RepositoryPaths places, InstantSource clock, Path store, Policy policy) {
+        this.places = places;
+        this.scheduler = places.scheduler();
+        this.clock = clock;
+        this.store = store;
+        this.policy = policy;
+        this.standby = new Standby(places, clock, store, policy.interval());
+        this.isStandingBy = isReplica();
+    }
+
+    /** Runs cycles until {@link #close}. */
+    public void run() {
+        long pause = 0;
+        while (!scheduler.await(stopping, pause)) {
+            try {
+                pause = cycle();
+            } catch (Throwable t) { // the cycle could not even report its failure
+                unreported = t;
+                mustResume = true;
+                pause = PAUSE_MILLIS_MIN;
+            }
+        }
+        while (!hasFinished()) {
+            scheduler.pause(PAUSE_MILLIS_MIN * 1_000_000);
+        }
+        stopped.complete(true);
+    }
+
+    /** Calls {@link #finish}. Returns false if it must be repeated to release the repository. */
+    private boolean hasFinished() {
+        try {
+            finish();
+            return true;
+        } catch (Throwable t) {
+            unreported = t;
+            return !OutOfMemory.caused(t);
+        }
+    }
+
+    /**
+     * Runs one cycle, and returns the milliseconds until the next. A simulation calls this instead
+     * of starting the thread.
+     */
+    public long cycle() {
+        return cycle(false);
+    }
+
+    /** Runs the last cycle, and releases the repository. */
+    public void finish() {
+        if (!isAbandoned && !isFenced) {
+            cycle(true);
+        }
+        closeFollower();
+    }
+
+    private long cycle(boolean isLast) {
+        long began = scheduler.millis();
+        try {
+            scheduler.checkMemory();
+            Throwable failure = unreported;
+            if (failure != null) {
+                describe(failure);
+            }
+            closeUnclosed();
+            BackupFollower current = isPaused(isLast) ? null : copy(isLast);
+            pauseMillis = 0;
+            if (current == null) {
+                problem = isStandingBy ? null : problem;
+                return PAUSE_MILLIS_MIN;
+            }
+            if (problem != null && !current.isBackupOwed()) {
+                problem = null;
+                SystemLog.logNow(
+                        Level.INFO, "the backup to " + places.site().text() + " works again");
+            }
+            return Math.max(0, began + policy.interval().toMillis() - scheduler.millis());
+        } catch (CancellationException closed) {
+            return 0;
+        } catch (IOException | RuntimeException | VirtualMachineError | LinkageError e) {
+            mustResume = true;
+            if (!(e instanceof Ownership.Waiting) || isLast || pauseMillis >= WAITING_MILLIS) {
+                report(e);
+            }
+            if (e instanceof LogKVException.Locked && follower != null) {
+                isFenced = true;
+                closeFollower();
+            }
+            boolean isOutage =
+                    e instanceof IOException
+                            || e instanceof UncheckedIOException
+                            || OutOfMemory.caused(e);
+            pauseMillis =
+                    Math.clamp(
+                            2 * pauseMillis,
+                            PAUSE_MILLIS_MIN,
+                            isOutage ? OUTAGE_MILLIS_MAX : RETRY_MILLIS_MAX);
+            return pauseMillis;
+        }
+    }
+
+    /**
+     * Returns whether the store is one of several replicas, of which one at a time backs up the
+     * shard.
+     */
+    private boolean isReplica() {
+        ShardRole role = places.role();
+        return role != null && role.replica().node() != null;
+    }
+
+    private boolean isPaused(boolean isLast) throws IOException {
+        if (!isReplica()) {
+            return false;
+        }
+        ShardRole role = Objects.requireNonNull(places.role());
+        BackupFollower current = follower;
+        if (role.isBehind()) {
+            if (isLast && current != null && role.hasLeaderTimes()) {
+                return false;
+            }
+            if (isLast && !isStandingBy) {
+                closeProblem =
+                        "the replica is behind its leader, so its backup may lack the latest writes";
+            }
+            caughtUp = role.hasLeaderTimes() ? caughtUp : null;
+            if (current != null && current.isLocal()) {
+                closeFollower(); // Unlocks the directory for the replica that takes over.
+            }
+            if (isStandingBy && !isLast) {
+                standby.watch();
+            }
+            return true;
+        }
+        long lapses = role.replica().lapses();
+        if (caughtUp == null || caughtUp.lapses() != lapses) {
+            caughtUp = new BackupFollower.CatchUp(role.completeMillis(clock), lapses);
+            if (current != null) {
+                current.fork(caughtUp);
+                mustResume = true;
+            }
+        }
+        if (current == null && !(isLast && isStandingBy)) {
+            isStandingBy = !standby.isDueAt(role.replica());
+        }
+        return isStandingBy;
+    }
+
+    private BackupFollower copy(boolean isLast) throws IOException {
+        BackupFollower present = follower;
+        BackupFollower current = present == null ? begin() : present;
+        try {
+            if (mustResume) {
+                current.resume();
+                mustResume = false;
+            }
+            current.cycle(
+                    isLast,
+                    (ignored, unused) -> {
+                        if (isAbandoned || (!isLast && stopping.isDone() && current.isTailing())) {
+                            throw new CancellationException();
+                        }
+                    });
+        } finally {
+            for (String warning; (warning = current.warnings().poll()) != null; ) {
+                SystemLog.logNow(Level.WARNING, warning);
+            }
+        }
+        if (current.lacksObjects()) {
+            throw new LogKVException.Io(
+                    "the newest backup lacks objects, which are being uploaded again", null);
+        }
+        return current;
+    }
+
+    private BackupFollower begin() throws IOException {
+        Repository repository = places.openLocked(directory -> unclosed = directory);
+        unclosed = repository;
+        try {
+            List<StoredBackup> backups = repository.contents().backups();
+            ShardRole role = places.role();
+            standby.check(repository, isFenced);
+            Ownership.Mode mode = isFenced ? Ownership.Mode.RETURNING : Ownership.Mode.CONTINUOUS;
+            Head.Claim claim = Takeover.prepare(places, store, repository, mode, clock.millis());
+            Inheritance inherited = role != null && backups.isEmpty() ? Inheritance.of(role) : null;
+            if (inherited != null) {
+                repository.inherit(inherited);
+            }
+            if (isAbandoned) {
+                throw new CancellationException();
+            }
+            isFenced = false;
+            var begun =
+                    new BackupFollower(
+                            places.adopting(),
+                            clock,
+                            store,
+                            repository,
+                            found ->
+                                    claim.apply(found)
+                                            .inGeneration(
+                                                    inherited == null ? 0 : inherited.generation()),
+                            new BackupFollower.Schedule(
+                                    policy.every(),
+                                    0,
+                                    policy.retention(),
+                                    policy.logBytesMax(),
+                                    policy.interval().toMillis()));
+            if (caughtUp != null) {
+                begun.fork(caughtUp);
+                SystemLog.logNow(
+                        Level.INFO,
+                        "this node backs up to %s from now on, and uploads the files that are not there"
+                                .formatted(places.site().text()));
+            }
+            follower = begun;
+            unclosed = null;
+            mustResume = true;
+            return begun;
+        } catch (Throwable failure) {
+            Cleanup.after(failure, this::closeUnclosed);
+            throw failure;
+        }
+    }
+
+    private void report(Throwable failure) {
+        failures.incrementAndGet();
+        unreported = failure;
+        describe(failure);
+    }
+
+    private void describe(Throwable failure) {
+        Throwable cause =
+                failure instanceof UncheckedIOException wrapper
+                        ? Objects.requireNonNull(wrapper.getCause())
+                        : failure;
+        boolean isExpected =
+                cause instanceof IOException
+                        || cause instanceof LogKVException
+                        || cause instanceof IllegalArgumentException;
+        String text =
+                "the backup to %s is failing: %s"
+                        .formatted(places.site().text(), isExpected ? cause.getMessage() : cause);
+        // A former leader expects its successor to take over.
+        boolean isHandover =
+                places.role() != null
+                        && stopping.isDone()
+                        && cause instanceof LogKVException.Locked;
+        if (!text.equals(problem) && !isHandover) {
+            SystemLog.logNow(Level.WARNING, text);
+        }
+        problem = text;
+        unreported = null;
+    }
+
+    private void closeFollower() {
+        BackupFollower current = follower;
+        if (current != null) {
+            earlierReach = reach(current);
+            follower = null;
+            unclosed = current;
+            earlierBytes.addAndGet(current.writtenBytes());
+        }
+        closeUnclosed();
+    }
+
+    /**
+     * Closes {@link #unclosed}. After an {@link OutOfMemoryError}, the field stays set and the next
+     * call retries, since the repository may still be locked.
+     */
+    private void closeUnclosed() {
+        try {
+            if (unclosed != null) {
+                unclosed.close();
+            }
+        } catch (Exception e) {
+            report(e);
+        }
+        unclosed = null;
+    }
+
+    private BackupFollower.@Nullable Reach reach(@Nullable BackupFollower current) {
+        BackupFollower.Reach reach = current == null ? null : current.reach();
+        return reach == null ? earlierReach : reach;
+    }
+
+    @Override
+    public Status status() {
+        BackupFollower current = follower;
+        boolean standsBy = isStandingBy;
+        BackupFollower.Reach reach = standsBy ? null : reach(current);
+        boolean isProtected = standsBy && standby.isProtected();
+        long sinceMillis = reach == null ? standby.reachedMillis() : reach.millis();
+        return new Status(
+                reach != null || isProtected,
+                Duration.ofMillis(isProtected ? 0 : Math.max(0, clock.millis() - sinceMillis)),
+                reach == null ? 0 : reach.backup().sequence(),
+                earlierBytes.get() + (current == null ? 0 : current.writtenBytes()),
+                failures.get(),
+                Optional.ofNullable(unreported)
+                        .map(Throwable::toString)
+                        .or(() -> Optional.ofNullable(problem))
+                        .or(() -> Optional.ofNullable(closeProblem)),
+                current == null ? Optional.empty() : current.warning(),
+                standsBy);
+    }
+
+    @Override
+    public void close() {
+        stopping.complete(true);
+        if (!isAbandoned && !scheduler.await(stopped, CLOSE_MILLIS)) {
+            isAbandoned = true;
+            BackupFollower current = follower;
+            String text =
+                    "the backup to %s did not finish in time, and ".formatted(places.site().text());
+            if (current != null && current.isFinished()) {
+                text += "has all writes, but has not copied the new tables and pruned";
+            } else {
+                text += "lacks the latest writes";
+                closeProblem = text;
+            }
+            SystemLog.logNow(
+                    Level.WARNING,
+                    text + ". If this recurs, run 'logkv backup' (Backup.create) once");
+        }
+    }
+}

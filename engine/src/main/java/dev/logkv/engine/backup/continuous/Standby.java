@@ -1,0 +1,198 @@
+package dev.logkv.engine.backup.continuous;
+
+import dev.logkv.ContinuousBackup;
+import dev.logkv.LogKVException;
+import dev.logkv.engine.backup.format.Head;
+import dev.logkv.engine.backup.repository.HeadChain;
+import dev.logkv.engine.backup.repository.Ownership;
+import dev.logkv.engine.backup.repository.Repository;
+import dev.logkv.engine.backup.repository.RepositoryPaths;
+import dev.logkv.engine.backup.repository.ShardRole;
+import dev.logkv.engine.backup.writer.LogTail;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when an inactive continuous backup may become the repository's writer, by watching the
+ * repository's {@link Head}. A backup is inactive if another writer has fenced it off, or if
+ * another replica backs up its shard. Engine threads only and not thread-safe, except for {@link
+ * #reachedMillis()} and {@link #isProtected()}.
+ */
+final class Standby {
+
+    /** A writer whose head is unchanged for this long, five heartbeats, counts as dead. */
+    private static final long SILENCE_MILLIS = 300_000;
+
+    /**
+     * The number of restarts after which a writer is replaced, if its shard's backups have stayed
+     * out of date throughout.
+     */
+    private static final int RESTARTS_MAX = 2;
+
+    /** How late a writer's heartbeat may be. */
+    private static final long LATE_MILLIS = 30_000;
+
+    /**
+     * The longest interval at which a replica reads the head to learn which node backs up its
+     * shard. It also reads the head after each election.
+     */
+    private static final long POLL_MILLIS_MAX = 60_000;
+
+    /** The interval at which a replica reads the head while the shard's backups are out of date. */
+    private static final long POLL_MILLIS_MIN = 5_000;
+
+    private final RepositoryPaths places;
+    private final InstantSource clock;
+    private final Path store;
+    private final long ageMillisMax;
+    private Head head = Head.EMPTY;
+    private long number;
+    private @Nullable UUID author;
+    private int restarts;
+    private long polledTerm = -1;
+    private volatile long reachedMillis;
+    private volatile boolean isProtected;
+
+    // When the head was last seen to change, was last read, and is next polled, on the scheduler's
+    // clock.
+    private long changedMillis;
+    private long readMillis;
+    private long pollMillis = Long.MIN_VALUE;
+
+    /** Creates the standby of a backup that copies the log at an interval. */
+    Standby(RepositoryPaths places, InstantSource clock, Path store, Duration interval) {
+        this.places = places;
+        this.clock = clock;
+        this.store = store;
+        this.ageMillisMax = LogTail.HEARTBEAT_MILLIS + interval.toMillis() + LATE_MILLIS;
+        this.reachedMillis = clock.millis();
+    }
+
+    /**
+     * Returns the time up to which the shard is backed up, or 0 if its cluster has no backup of it.
+     * Before the head is first read, and for a standalone store, returns the time at which this
+     * object was created.
+     */
+    long reachedMillis() {
+        return reachedMillis;
+    }
+
+    /**
+     * Returns whether the shard's backups were up to date at the last read of the head, allowing
+     * for a healthy writer's normal delay.
+     */
+    boolean isProtected() {
+        return isProtected;
+    }
+
+    /** Reads the head if that is due. */
+    void watch() throws IOException {
+        if (places.scheduler().millis() >= pollMillis) {
+            poll();
+        }
+    }
+
+    /**
+     * Returns whether the replica should back up its shard now. If not, removes the hold that
+     * retains the store's log for backups.
+     */
+    boolean isDueAt(ContinuousBackup.Replica replica) throws IOException {
+        long term = replica.identity().term();
+        if (places.scheduler().millis() < pollMillis && term == polledTerm && !wants(replica)) {
+            return false;
+        }
+        poll();
+        if (wants(replica)) {
+            // Make the next call read the head again, because this replica is about to change it.
+            pollMillis = Long.MIN_VALUE;
+            return true;
+        }
+        places.hold(store).end();
+        polledTerm = term;
+        return false;
+    }
+
+    /**
+     * Checks that this backup may claim the repository that it has opened. A backup that was fenced
+     * off may do so once the other writer, such as a manual backup or prune, has finished or
+     * stopped committing.
+     *
+     * @throws LogKVException.Locked if the backup must keep waiting
+     */
+    void check(Repository repository, boolean isFenced) throws IOException {
+        read(repository);
+        boolean isDue =
+                !isFenced || head.isReleased() || repository.objects().isLocal() || isSilent();
+        ShardRole role = places.role();
+        if (role != null) {
+            UUID cluster = role.replica().identity().cluster();
+            boolean isOwn =
+                    head.isOf(cluster) && Objects.equals(head.node(cluster), role.replica().node());
+            // If the head names another node or cluster, Ownership.claim decides on the takeover.
+            isDue = wants(role.replica()) && (isDue || !isOwn);
+        }
+        if (!isDue) {
+            throw Ownership.fencedOff();
+        }
+    }
+
+    private boolean wants(ContinuousBackup.Replica replica) throws IOException {
+        UUID writer = head.node(replica.identity().cluster());
+        // If the head was lost, only the hold on its log tells which replica has written last.
+        boolean isWriter =
+                (head.leaders().isEmpty() && !head.backups().isEmpty())
+                        ? places.hold(store).bytes() > 0
+                        : writer != null && writer.equals(replica.node());
+        return isWriter || replica.replaces(isSilent() || restarts >= RESTARTS_MAX ? null : writer);
+    }
+
+    private void poll() throws IOException {
+        try (Repository repository = places.openForHead()) {
+            if (repository == null) {
+                reach(0);
+            } else {
+                read(repository);
+            }
+        }
+        long spareMillis = isProtected ? reachedMillis + ageMillisMax - clock.millis() : 0;
+        pollMillis =
+                places.scheduler().millis()
+                        + Math.clamp(spareMillis, POLL_MILLIS_MIN, POLL_MILLIS_MAX);
+    }
+
+    private void read(Repository repository) throws IOException {
+        Head found = repository.head();
+        HeadChain chain = repository.catalog().chain();
+        ShardRole role = places.role();
+        if (role != null) {
+            UUID cluster = role.replica().identity().cluster();
+            reach(found.isOf(cluster) ? repository.catalog().newestMillis() : 0);
+        }
+        if (isProtected || !Objects.equals(found.owner(), head.owner())) {
+            restarts = 0;
+        } else if (!Objects.equals(chain.author(), author)) {
+            restarts++;
+        }
+        head = found;
+        author = chain.author();
+        readMillis = places.scheduler().millis();
+        if (chain.number() != number) {
+            number = chain.number();
+            changedMillis = readMillis;
+        }
+    }
+
+    private void reach(long millis) {
+        reachedMillis = millis;
+        isProtected = millis > 0 && clock.millis() - millis < ageMillisMax;
+    }
+
+    private boolean isSilent() {
+        return number > 0 && readMillis - changedMillis >= SILENCE_MILLIS;
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * The continuous backup. {@code BackupFollower} copies the log and makes the scheduled backups.
+ * {@code BackgroundBackup} runs it on a thread of its own, and retries after failures.
+ */
+@NullMarked
+package dev.logkv.engine.backup.continuous;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,102 @@
+package dev.logkv.engine.backup.format;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.logkv.Backup;
+import dev.logkv.LogKVException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Converts the contents of a repository to the result types of the public API. */
+public final class Reports {
+
+    private Reports() {}
+
+    public static Backup.Created created(
+            StoredBackup made, long newBytes, long sharedBytes, Duration took) {
+        Instant last = Instant.ofEpochMilli(made.lastMillis());
+        return new Backup.Created(
+                made.number(), made.sequence(), last, newBytes, sharedBytes, took);
+    }
+
+    public static Backup.Listing listing(RepositoryListing contents) {
+        Map<Long, Integer> stores = new HashMap<>();
+        List<Series> series = Series.all(contents.backups());
+        for (int i = 0; i < series.size(); i++) {
+            for (StoredBackup backup : series.get(i).backups()) {
+                stores.put(backup.number(), i + 1);
+            }
+        }
+        List<Backup.Entry> backups = new ArrayList<>();
+        for (StoredBackup backup : contents.backups()) {
+            backups.add(
+                    new Backup.Entry(
+                            backup.number(),
+                            contents.timeline(backup).line(),
+                            Instant.ofEpochMilli(backup.madeMillis()),
+                            backup.sequence(),
+                            Instant.ofEpochMilli(backup.lastMillis()),
+                            backup.bytes(),
+                            requireNonNull(stores.get(backup.number())),
+                            backup.lineage().location().text(),
+                            backup.isExtra()));
+        }
+        return new Backup.Listing(backups, spans(contents), damaged(contents));
+    }
+
+    /**
+     * Returns the gapless ranges of restorable points in time, newest first. A replica's timeline
+     * gets separate ranges, even if its log continues that of an earlier timeline.
+     */
+    private static List<Backup.Span> spans(RepositoryListing contents) {
+        List<StoredBackup> all = contents.backups();
+        List<History> histories =
+                new ArrayList<>(History.all(all, end -> !contents.timeline(end).isOfReplica()));
+        contents.timelines().stream()
+                .filter(Timeline::isOfReplica)
+                .forEach(timeline -> histories.addAll(History.all(all, timeline::has)));
+        histories.sort(Comparator.comparingLong(history -> -history.head().number()));
+        return histories.stream().map(history -> span(history, contents)).toList();
+    }
+
+    private static Backup.Span span(History history, RepositoryListing contents) {
+        StoredBackup end = history.head();
+        Timeline timeline = contents.timeline(end);
+        long firstSequence = history.firstSequence();
+        long firstMillis = history.firstMillis();
+        if (timeline.isOfReplica()) {
+            firstMillis =
+                    Math.max(firstMillis, Math.min(timeline.fork().millis(), end.knownMillis()));
+            for (StoredBackup earlier : contents.backups()) {
+                if (earlier.number() < timeline.fork().number() && history.contains(earlier)) {
+                    firstSequence = earlier.sequence();
+                }
+            }
+        }
+        return new Backup.Span(
+                timeline.line(),
+                firstSequence,
+                Instant.ofEpochMilli(firstMillis),
+                end.sequence(),
+                Instant.ofEpochMilli(end.knownMillis()));
+    }
+
+    /** Returns the backups whose {@code .backup} file is corrupt. */
+    public static List<Backup.Problem> damaged(RepositoryListing contents) {
+        return contents.damaged().entrySet().stream()
+                .map(damaged -> problem(damaged.getValue(), List.of(damaged.getKey())))
+                .toList();
+    }
+
+    public static Backup.Problem problem(
+            LogKVException.Corruption damage, Collection<Long> backups) {
+        return new Backup.Problem(
+                damage.file(), damage.offset(), damage.problem(), List.copyOf(backups));
+    }
+}

@@ -1,0 +1,52 @@
+package dev.logkv.engine.backup.repository;
+
+import dev.logkv.engine.backup.format.ByteSource;
+import dev.logkv.engine.backup.format.StoredBackup;
+import dev.logkv.engine.backup.format.StoredPart;
+import dev.logkv.engine.copy.StoredState;
+import dev.logkv.engine.copy.StoredState.LogPart;
+import dev.logkv.engine.log.LogAnchor;
+import dev.logkv.engine.log.SegmentHeader;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Whether a store's log continues the log of a backup. */
+enum Continuity {
+
+    /** The store's log contains the bytes that the backup ends with. */
+    PROVEN,
+
+    /** The store no longer has that part of its log, and nothing contradicts the backup. */
+    ASSUMED,
+
+    /** The store is a different one, or a copy that lacks the end of the backup. */
+    BROKEN;
+
+    /** Compares a store with the end of a backup. Engine threads only. */
+    static Continuity of(StoredBackup backup, StoredState state) throws IOException {
+        if (!backup.isOf(state) || state.nextSequence() <= backup.sequence()) {
+            return BROKEN;
+        }
+        StoredPart end = backup.parts().getLast();
+        List<LogPart> parts = new ArrayList<>(state.kept());
+        parts.addAll(state.log());
+        for (LogPart part : parts) {
+            if (part.header().number() == end.number()) {
+                return beginsWith(part, end) ? PROVEN : BROKEN;
+            }
+        }
+        return parts.getFirst().header().number() > end.number() ? ASSUMED : BROKEN;
+    }
+
+    private static boolean beginsWith(LogPart part, StoredPart end) throws IOException {
+        long bytes = end.file().bytes();
+        if (!LogAnchor.at(part.header()).equals(end.begin()) || part.usedBytes() < bytes) {
+            return false;
+        }
+        // The header of an empty segment may not be in its file yet.
+        return bytes == SegmentHeader.BYTES
+                || (part.header().createdMillis() == end.createdMillis()
+                        && ByteSource.of(part.file()).matches(end.file()));
+    }
+}

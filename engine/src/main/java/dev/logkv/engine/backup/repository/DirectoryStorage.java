@@ -1,0 +1,112 @@
+package dev.logkv.engine.backup.repository;
+
+import dev.logkv.BackupStorage;
+import dev.logkv.engine.backup.format.ByteSource;
+import dev.logkv.engine.backup.format.Chunk;
+import dev.logkv.engine.backup.format.RepositoryFiles;
+import dev.logkv.engine.fs.Cleanup;
+import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.FileFailure;
+import dev.logkv.engine.fs.StoreFile;
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** A directory as an object store. Changes need the directory's lock. Engine threads only. */
+public record DirectoryStorage(Directory directory) implements BackupStorage {
+
+    @Override
+    public String location() {
+        return directory.path().toString();
+    }
+
+    @Override
+    public void put(String name, byte[] content) throws IOException {
+        write(name, file -> file.write(0, MemorySegment.ofArray(content)));
+    }
+
+    /** Replaces a file of any size with the first bytes of a source. */
+    public void copy(String name, ByteSource source, long bytes) throws IOException {
+        write(
+                name,
+                file -> {
+                    for (long at = 0; at < bytes; at += Chunk.BYTES_MAX) {
+                        file.write(
+                                at,
+                                MemorySegment.ofArray(source.read(at, Chunk.bytesAt(at, bytes))));
+                    }
+                });
+    }
+
+    private interface Content {
+        void writeTo(StoreFile file) throws IOException;
+    }
+
+    private void write(String name, Content content) throws IOException {
+        String unfinished = RepositoryFiles.unfinishedName(name);
+        try {
+            try (StoreFile file = directory.create(unfinished)) {
+                content.writeTo(file);
+                file.fsync();
+            }
+            directory.rename(unfinished, name);
+        } catch (Throwable failure) {
+            Cleanup.after(failure, () -> directory.deleteIfPresent(unfinished));
+            throw failure;
+        }
+        directory.sync();
+    }
+
+    @Override
+    public boolean putIfAbsent(String name, byte[] content) throws IOException {
+        if (get(name, 0, 1) != null) {
+            // An earlier attempt may have created the file, but failed to sync the directory.
+            directory.sync();
+            return false;
+        }
+        put(name, content);
+        return true;
+    }
+
+    @Override
+    public byte @Nullable [] get(String name, long offset, int bytesMax) throws IOException {
+        try (StoreFile file = directory.openIfPresent(name)) {
+            return file == null
+                    ? null
+                    : ByteSource.of(file)
+                            .read(offset, Math.clamp(file.size() - offset, 0, bytesMax));
+        }
+    }
+
+    @Override
+    public SortedMap<String, Long> list(String prefix) throws IOException {
+        SortedMap<String, Long> sizes = new TreeMap<>();
+        for (String name : directory.list()) {
+            if (name.startsWith(prefix) && RepositoryFiles.isOwn(name)) {
+                try (StoreFile file = directory.openIfPresent(name)) {
+                    if (file != null) {
+                        sizes.put(name, file.size());
+                    }
+                }
+            }
+        }
+        return sizes;
+    }
+
+    @Override
+    public void delete(List<String> names) throws IOException {
+        for (String name : names) {
+            try {
+                directory.delete(name);
+            } catch (IOException e) {
+                if (!FileFailure.isMissing(e)) {
+                    throw e;
+                }
+            }
+        }
+        directory.sync();
+    }
+}

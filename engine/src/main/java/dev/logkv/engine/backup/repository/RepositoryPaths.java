@@ -1,0 +1,307 @@
+package dev.logkv.engine.backup.repository;
+
+import dev.logkv.BackupCipher;
+import dev.logkv.BackupStorage;
+import dev.logkv.ContinuousBackup;
+import dev.logkv.LogKVException;
+import dev.logkv.ProgressListener;
+import dev.logkv.engine.admin.CallerProgress;
+import dev.logkv.engine.admin.StoreAdmin;
+import dev.logkv.engine.backup.format.RepositoryFiles;
+import dev.logkv.engine.fs.Cleanup;
+import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.log.retention.LostFeeds;
+import dev.logkv.engine.task.Scheduler;
+import dev.logkv.engine.version.StoredManifest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens a repository, and validates source and target paths against it before anything is written.
+ * Engine threads only, which {@link #call} provides.
+ *
+ * @param cipher null if the repository is not encrypted
+ * @param isAdopting whether a store that is backed up replaces all stores backed up there before
+ * @param role null unless the store is a replica
+ */
+public record RepositoryPaths(
+        FileSystem fileSystem,
+        Scheduler scheduler,
+        RepositorySite site,
+        @Nullable BackupCipher cipher,
+        boolean isAdopting,
+        @Nullable ShardRole role) {
+
+    public RepositoryPaths adopting() {
+        return new RepositoryPaths(fileSystem, scheduler, site, cipher, true, role);
+    }
+
+    public RepositoryPaths encrypted(BackupCipher other) {
+        return new RepositoryPaths(fileSystem, scheduler, site, other, isAdopting, role);
+    }
+
+    public RepositoryPaths shard(int number) {
+        return new RepositoryPaths(
+                fileSystem, scheduler, site.shard(number), cipher, isAdopting, role);
+    }
+
+    public RepositoryPaths inRole(ShardRole other) {
+        return new RepositoryPaths(fileSystem, scheduler, site, cipher, true, other);
+    }
+
+    /** Returns these paths with a decorator around their object store, if they have one. */
+    public RepositoryPaths through(UnaryOperator<BackupStorage> decorator) {
+        return site instanceof RepositorySite.Remote(BackupStorage storage)
+                ? new RepositoryPaths(
+                        fileSystem,
+                        scheduler,
+                        new RepositorySite.Remote(decorator.apply(storage)),
+                        cipher,
+                        isAdopting,
+                        role)
+                : this;
+    }
+
+    /** Work for an engine thread. */
+    public interface Work<T> {
+        T run(CallerProgress progress) throws IOException;
+    }
+
+    /**
+     * Runs work on an engine thread, and waits for it.
+     *
+     * @param name the action to name in an error message, such as "restore from"
+     */
+    public <T> T call(String name, ProgressListener listener, Work<T> work) {
+        CallerProgress progress = new CallerProgress(listener);
+        try {
+            return progress.await(scheduler, "backup", () -> work.run(progress));
+        } catch (IOException e) {
+            Object reason =
+                    e instanceof ObjectStore.Failure || e instanceof BackupStorage.Unavailable
+                            ? e.getMessage()
+                            : e;
+            throw new LogKVException.Io("cannot " + name + " " + site.text() + ": " + reason, e);
+        } catch (RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Returns whether a directory has a store, other than an interrupted restore. */
+    public boolean hasStore(Path store) throws IOException {
+        StoreAdmin.checkNotInterrupted(fileSystem, store);
+        if (!fileSystem.isDirectory(store)) {
+            return false;
+        }
+        try (Directory directory = fileSystem.openDirectoryForReading(store)) {
+            return !StoredManifest.isRestoring(directory)
+                    && StoredManifest.newestNumber(directory) > 0;
+        }
+    }
+
+    /** See {@link dev.logkv.Backup#leader}. */
+    public Optional<ContinuousBackup.Leader> lastLeader() throws IOException {
+        try (Repository repository = openForHead()) {
+            return repository == null ? Optional.empty() : repository.intactHead().leader();
+        }
+    }
+
+    /** Returns whether a cluster has continuous backups below this repository. */
+    public boolean hasCluster() throws IOException {
+        return shard(0).lastLeader().isPresent();
+    }
+
+    /** Opens the repository without reading its backups. Returns null for a missing directory. */
+    public @Nullable Repository openForHead() throws IOException {
+        return site instanceof RepositorySite.Remote(BackupStorage storage)
+                ? on(storage)
+                : openIfPresent(false);
+    }
+
+    /** Parses a path that a backup has recorded. */
+    Path parse(String path) {
+        return site instanceof RepositorySite.Local(Path own)
+                ? own.getFileSystem().getPath(path)
+                : Path.of(path);
+    }
+
+    /** Checks that a store exists, and that neither it nor the repository contains the other. */
+    public void checkSource(Path store) throws IOException {
+        if (!hasStore(store)) {
+            throw new IllegalArgumentException("there is no store in " + store);
+        }
+        if (!(site instanceof RepositorySite.Local(Path path))) {
+            return;
+        }
+        Path repository = fileSystem.realPath(path);
+        Path original = fileSystem.realPath(store);
+        if (repository.startsWith(original) || original.startsWith(repository)) {
+            throw new IllegalArgumentException(
+                    "backups of %s cannot be in %s, because one contains the other"
+                            .formatted(store, path));
+        }
+    }
+
+    /** Returns the names of a store's feeds. */
+    public List<String> feeds(Path store) throws IOException {
+        try (Directory directory = fileSystem.openDirectoryForReading(store)) {
+            return LostFeeds.namesIn(directory);
+        }
+    }
+
+    /** Opens the repository for reading. */
+    public Repository open() throws IOException {
+        return require(openIfPresent(false));
+    }
+
+    /**
+     * Opens the repository for reading. In a directory, that blocks the deletion of backups until
+     * it is closed.
+     */
+    public Repository openShared() throws IOException {
+        return require(openIfPresent(true));
+    }
+
+    private Repository require(@Nullable Repository repository) {
+        if (repository == null) {
+            throw new IllegalArgumentException("there are no backups in " + site.text());
+        }
+        return repository;
+    }
+
+    /** Opens the repository for reading, or returns null if there is none. */
+    public @Nullable Repository openIfPresent(boolean isShared) throws IOException {
+        return switch (site) {
+            case RepositorySite.Local(Path path) ->
+                    fileSystem.isDirectory(path) ? openDirectory(path, isShared) : null;
+            case RepositorySite.Remote(BackupStorage storage) -> {
+                Repository repository = on(storage);
+                yield repository.contents().isEmpty() ? null : repository;
+            }
+        };
+    }
+
+    private @Nullable Repository openDirectory(Path path, boolean isShared) throws IOException {
+        Directory directory = fileSystem.openDirectoryForReading(path);
+        try {
+            if (directory.list().stream().noneMatch(RepositoryFiles::isOwn)) {
+                directory.close();
+                return null;
+            }
+            if (isShared) {
+                share(directory);
+            }
+            return on(new DirectoryStorage(directory));
+        } catch (Throwable failure) {
+            Cleanup.after(failure, directory::close);
+            throw failure;
+        }
+    }
+
+    private static void share(Directory directory) {
+        try {
+            directory.share();
+        } catch (IOException noLocks) {
+            // Continue without the lock, so that a file system without locks can still be restored
+            // from. Checksums detect a file that changes meanwhile.
+        }
+    }
+
+    /**
+     * Opens the repository for a writer, which must {@linkplain Repository#claim claim} it next. A
+     * directory is created and locked.
+     */
+    public Repository openLocked() throws IOException {
+        return openLocked(ignored -> {});
+    }
+
+    /**
+     * Opens the repository like {@link #openLocked()}.
+     *
+     * @param owner a callback that receives the directory before it is locked, so that the caller
+     *     can close it even if this method's cleanup runs out of memory
+     */
+    public Repository openLocked(Consumer<Directory> owner) throws IOException {
+        return switch (site) {
+            case RepositorySite.Local(Path path) -> lock(path, owner);
+            case RepositorySite.Remote(BackupStorage storage) -> on(storage);
+        };
+    }
+
+    /**
+     * Opens and locks a repository directory, and deletes its temporary files. A non-empty
+     * directory that is not a repository is rejected and left untouched.
+     */
+    private Repository lock(Path path, Consumer<Directory> owner) throws IOException {
+        Directory directory = fileSystem.openDirectory(path);
+        try {
+            owner.accept(directory);
+            checkOwn(directory);
+            directory.lock();
+            deleteUnfinished(directory);
+            return on(new DirectoryStorage(directory));
+        } catch (LogKVException.Locked other) {
+            Cleanup.after(other, directory::close);
+            throw new LogKVException.Locked(
+                    "another call is making or deleting backups in %s; wait for it, or stop it if it is a continuous backup"
+                            .formatted(path),
+                    other);
+        } catch (Throwable failure) {
+            Cleanup.after(failure, directory::close);
+            throw failure;
+        }
+    }
+
+    /**
+     * Checks that a directory is empty or is a repository.
+     *
+     * @throws IllegalArgumentException if it is neither
+     */
+    private static void checkOwn(Directory directory) throws IOException {
+        List<String> names = directory.list();
+        boolean isOwn =
+                names.isEmpty()
+                        ? directory.isEmpty()
+                        : names.stream().anyMatch(RepositoryFiles::isOwn);
+        if (!isOwn) {
+            throw new IllegalArgumentException(
+                    directory.path() + " is not empty, and has no backups; use a new directory");
+        }
+    }
+
+    /**
+     * Deletes the temporary files of an interrupted writer, and makes its other changes durable.
+     */
+    private static void deleteUnfinished(Directory directory) throws IOException {
+        new DirectoryStorage(directory)
+                .delete(
+                        directory.list().stream()
+                                .filter(
+                                        name ->
+                                                RepositoryFiles.isUnfinished(name)
+                                                        && RepositoryFiles.isOwn(name))
+                                .toList());
+    }
+
+    private Repository on(BackupStorage storage) {
+        return new Repository(new ObjectStore(storage, cipher, scheduler));
+    }
+
+    /** Returns this repository's hold on a store's log. */
+    public LogHold hold(Path store) throws IOException {
+        return new LogHold(
+                fileSystem,
+                store,
+                site instanceof RepositorySite.Local(Path path)
+                        ? fileSystem.realPath(path).toString()
+                        : site.text());
+    }
+}

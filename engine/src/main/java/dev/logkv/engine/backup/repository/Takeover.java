@@ -1,0 +1,166 @@
+package dev.logkv.engine.backup.repository;
+
+import dev.logkv.ContinuousBackup.Leader;
+import dev.logkv.LogKVException;
+import dev.logkv.engine.backup.format.Head;
+import dev.logkv.engine.backup.format.Location;
+import dev.logkv.engine.backup.format.RepositoryListing;
+import dev.logkv.engine.backup.format.Series;
+import dev.logkv.engine.backup.format.StoredBackup;
+import dev.logkv.engine.copy.StoredState;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Collects the facts for {@link Ownership}. Engine threads only. */
+public final class Takeover {
+
+    private Takeover() {}
+
+    /**
+     * Checks that a store may write to a repository, and returns the claim with which it takes
+     * over. This early check refuses a wrong store before it can fence off the rightful writer or
+     * start to retain its log.
+     *
+     * @throws IllegalArgumentException if the store is refused
+     */
+    public static Head.Claim prepare(
+            RepositoryPaths places,
+            Path store,
+            Repository repository,
+            Ownership.Mode mode,
+            long nowMillis)
+            throws IOException {
+        RepositoryListing contents = repository.contents();
+        Head seen = repository.head();
+        ShardRole shard = places.role();
+        try (StoredState state = StoredState.open(places.fileSystem(), store, nowMillis)) {
+            Ownership facts = facts(places, store, state, contents);
+            Ownership.Role role =
+                    shard == null
+                            ? new Ownership.Standalone(mode, places.hasCluster())
+                            : replica(shard, mode, seen, store, state);
+            Optional<Leader> leader = facts.claim(role, seen).leader();
+            if (shard != null && leader.orElseThrow().shard() == 0 && seen.leaders().isEmpty()) {
+                fenceOffFounder(shard.root(), leader.orElseThrow());
+            }
+            return found -> facts.claim(role, found);
+        }
+    }
+
+    /** Accepts the current state of a store; see {@link Ownership#accept}. */
+    public static Ownership.Accepted accept(
+            RepositoryPaths places,
+            Path store,
+            RepositoryListing contents,
+            long nowMillis,
+            OptionalLong caughtUpMillis)
+            throws IOException {
+        try (StoredState state = StoredState.open(places.fileSystem(), store, nowMillis)) {
+            return facts(places, store, state, contents).accept(caughtUpMillis);
+        }
+    }
+
+    public static Ownership facts(
+            RepositoryPaths places, Path store, StoredState state, RepositoryListing contents)
+            throws IOException {
+        Location location = Location.of(places.fileSystem(), store);
+        Map<Long, Continuity> continuity = new HashMap<>();
+        // If the store's series is already known, no other store needs to be opened.
+        boolean hasSeries = places.isAdopting();
+        for (Series series : Series.all(contents.backups())) {
+            hasSeries |=
+                    series.location().isSamePlace(location)
+                            && !series.newest().isUnchangedCheckpoint();
+            for (StoredBackup backup : series.backups().reversed()) {
+                if (backup.isOf(state)) {
+                    continuity.put(backup.number(), Continuity.of(backup, state));
+                    break;
+                }
+            }
+        }
+        ShardRole shard = places.role();
+        return new Ownership(
+                (shard == null ? places : shard.root()).site().text(),
+                contents,
+                describe(state, location),
+                shard != null,
+                shard != null && shard.hasLeaderTimes(),
+                places.isAdopting(),
+                continuity,
+                hasSeries ? Map.of() : others(places, contents, location));
+    }
+
+    /**
+     * Returns the readable stores at the locations that the backup series record, except for the
+     * store at {@code own}.
+     */
+    public static Map<Location, Ownership.Store> others(
+            RepositoryPaths places, RepositoryListing contents, Location own) {
+        Map<Location, Ownership.Store> others = new HashMap<>();
+        for (Series series : Series.all(contents.backups())) {
+            Location other = series.location();
+            try {
+                Path path = places.parse(other.path());
+                // A move may have left a link to the same store.
+                if (other.isKnown()
+                        && !other.equals(own)
+                        && !places.fileSystem().realPath(path).toString().equals(own.path())) {
+                    places.checkSource(path);
+                    try (StoredState found = StoredState.open(places.fileSystem(), path, 0)) {
+                        others.put(other, describe(found, other));
+                    }
+                }
+            } catch (IOException | LogKVException | IllegalArgumentException missing) {
+                // The store is gone, or on another machine.
+            }
+        }
+        return others;
+    }
+
+    private static Ownership.Store describe(StoredState state, Location location) {
+        return new Ownership.Store(
+                new Head.Owner(state.storeId(), state.branch()),
+                location,
+                state.nextSequence(),
+                state.lastMillis());
+    }
+
+    private static Ownership.Replica replica(
+            ShardRole shard, Ownership.Mode mode, Head seen, Path store, StoredState state)
+            throws IOException {
+        RepositoryPaths root = shard.root();
+        Leader identity = shard.replica().identity();
+        Leader first = identity.shard() == 0 ? null : root.shard(0).lastLeader().orElse(null);
+        // The founder is the standalone store that became this cluster. Read its backups only until
+        // shard 0 has a writer: after that they are irrelevant, and their encryption key may be
+        // gone.
+        boolean isUndecided =
+                seen.backups().isEmpty()
+                        && (identity.shard() == 0 ? !seen.isOf(identity.cluster()) : first == null);
+        try (Repository founder = isUndecided ? root.openIfPresent(false) : null) {
+            return new Ownership.Replica(
+                    identity,
+                    shard.replica().node(),
+                    root.isAdopting() && mode != Ownership.Mode.RETURNING,
+                    seen,
+                    first,
+                    founder == null
+                            ? null
+                            : facts(root.adopting(), store, state, founder.contents()));
+        }
+    }
+
+    private static void fenceOffFounder(RepositoryPaths root, Leader leader) throws IOException {
+        if (root.site() instanceof RepositorySite.Remote) {
+            try (Repository founder = root.openLocked()) {
+                if (!founder.head().isReleased()) {
+                    founder.claim(found -> found.ledBy(leader, null));
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package dev.logkv.engine.backup.restore;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.logkv.Backup;
+import dev.logkv.LogKVException;
+import dev.logkv.ProgressListener;
+import dev.logkv.engine.backup.format.Reports;
+import dev.logkv.engine.backup.format.RepositoryListing;
+import dev.logkv.engine.backup.format.StoredBackup;
+import dev.logkv.engine.backup.repository.FileRequirement;
+import dev.logkv.engine.backup.repository.ObjectStore;
+import dev.logkv.engine.backup.repository.ProgressCounter;
+import dev.logkv.engine.backup.repository.Repository;
+import dev.logkv.engine.backup.repository.Transfers;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Verifies a backup repository by reading each file that its backups need once. It modifies
+ * nothing. Engine threads only.
+ */
+public final class RepositoryCheck {
+
+    private RepositoryCheck() {}
+
+    public static Backup.Verified run(Repository repository, ProgressListener listener)
+            throws IOException {
+        RepositoryListing contents = repository.contents();
+        if (contents.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "there are no backups in %s: none was completed"
+                            .formatted(repository.objects().storage().location()));
+        }
+        SortedMap<String, FileRequirement> needs = FileRequirement.ofAll(contents.backups());
+        long bytes = needs.values().stream().mapToLong(FileRequirement::bytes).sum();
+        ProgressCounter progress = new ProgressCounter(listener, bytes);
+        Map<String, LogKVException.Corruption> damage =
+                damage(needs, needs.keySet(), repository.objects(), progress);
+        RepositoryListing present = repository.reload();
+        SortedMap<String, FileRequirement> presentNeeds = FileRequirement.ofAll(present.backups());
+        if (!damage.isEmpty()) { // recheck: a file may have been pruned meanwhile
+            damage = damage(presentNeeds, damage.keySet(), repository.objects(), progress);
+        }
+        List<Backup.Problem> problems = new ArrayList<>(Reports.damaged(present));
+        damage.forEach(
+                (name, problem) ->
+                        problems.add(
+                                Reports.problem(
+                                        problem,
+                                        requireNonNull(presentNeeds.get(name)).backups())));
+        Set<String> lost = damage.keySet();
+        return new Backup.Verified(
+                needs.size() + contents.backups().size(),
+                bytes,
+                problems,
+                present.backups().stream()
+                        .filter(
+                                backup ->
+                                        contents.has(backup.number())
+                                                && isSound(present, backup, lost))
+                        .map(StoredBackup::number)
+                        .toList());
+    }
+
+    /**
+     * Checks those of the named files that are needed, and returns their corruption by file name.
+     */
+    private static SortedMap<String, LogKVException.Corruption> damage(
+            SortedMap<String, FileRequirement> needs,
+            Set<String> names,
+            ObjectStore objects,
+            ProgressCounter progress)
+            throws IOException {
+        SortedMap<String, LogKVException.Corruption> damage = new TreeMap<>();
+        try (Transfers transfers = objects.transfers(progress)) {
+            for (String name : names) {
+                FileRequirement need = needs.get(name);
+                if (need != null) {
+                    transfers.submit(
+                            () -> need.check(objects, name),
+                            problem -> {
+                                problem.ifPresent(found -> damage.put(name, found));
+                                progress.add(need.bytes());
+                            });
+                }
+            }
+            transfers.finish();
+        }
+        return damage;
+    }
+
+    /** Returns whether a backup can be restored without the lost files. */
+    private static boolean isSound(
+            RepositoryListing contents, StoredBackup backup, Set<String> lost) {
+        return RestorePlan.toEndOf(backup, contents).stream()
+                .anyMatch(plan -> !plan.needsAny(lost));
+    }
+}

@@ -1,0 +1,210 @@
+package dev.logkv.engine.backup.restore;
+
+import dev.logkv.LogKVException;
+import dev.logkv.engine.backup.format.History;
+import dev.logkv.engine.backup.format.RepositoryListing;
+import dev.logkv.engine.backup.format.StoredBackup;
+import dev.logkv.engine.backup.format.StoredFile;
+import dev.logkv.engine.backup.format.StoredPart;
+import dev.logkv.engine.backup.repository.Repository;
+import dev.logkv.engine.version.Version;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The inputs of a point-in-time restore: tables with no operation after the restore point, and the
+ * log from those tables up to that point.
+ *
+ * @param backup the backup whose history contains the restore point
+ * @param version the tables
+ * @param files the files that the version needs
+ * @param log the log, oldest first; the restore point is in the last part
+ * @param sequence the greatest sequence number to restore
+ */
+record RestorePlan(
+        StoredBackup backup,
+        Version version,
+        List<StoredFile> files,
+        List<StoredPart> log,
+        long sequence) {
+
+    static final String CHOOSE_LINE = "choose a timeline with --line (Backup.inLine)";
+
+    /**
+     * Returns all plans that reach a restore point; there is at least one. They give the same
+     * result, and the first needs the least log.
+     *
+     * @param line the timeline in which to look up a time or sequence number, or {@link
+     *     RestorePoint#ANY_LINE}
+     * @param lost receives the objects that turn out to be lost while the point is looked up
+     * @throws IllegalArgumentException if the repository does not cover the point; the message
+     *     names the nearest points that it covers
+     * @throws LogKVException.Corruption if the required backup file is corrupt
+     */
+    static List<RestorePlan> all(
+            Repository repository,
+            RepositoryListing contents,
+            RestorePoint point,
+            int line,
+            long nowMillis,
+            Map<String, LogKVException.Corruption> lost)
+            throws IOException {
+        return switch (point) {
+            case RestorePoint.Newest() -> toEndOf(newest(contents), contents);
+            case RestorePoint.OfBackup(long number) ->
+                    toEndOf(numbered(contents, number), contents);
+            case RestorePoint.AtTime(long millis) ->
+                    new TimeSearch(repository, contents, millis, nowMillis, lost).plans(line);
+            case RestorePoint.AtSequence(long sequence) -> upTo(sequence, contents, line);
+        };
+    }
+
+    /** Returns the newest backup, or throws if there is none or its file is corrupt. */
+    static StoredBackup newest(RepositoryListing contents) {
+        if (contents.isEmpty()) {
+            throw new IllegalArgumentException("there is no backup yet");
+        }
+        long newest = contents.backups().isEmpty() ? 0 : contents.backups().getLast().number();
+        if (!contents.damaged().isEmpty() && contents.damaged().lastKey() > newest) {
+            LogKVException.Corruption problem = contents.damaged().lastEntry().getValue();
+            throw new LogKVException.Corruption(
+                    problem.file(),
+                    problem.offset(),
+                    problem.problem()
+                            + (newest == 0
+                                    ? ". There is no other backup"
+                                    : ". The newest backup that can be read is "
+                                            + newest
+                                            + "; restore it with --backup "
+                                            + newest));
+        }
+        return contents.backups().getLast();
+    }
+
+    private static StoredBackup numbered(RepositoryListing contents, long number) {
+        LogKVException.Corruption problem = contents.damaged().get(number);
+        if (problem != null) {
+            throw problem;
+        }
+        return contents.backups().stream()
+                .filter(backup -> backup.number() == number)
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("there is no backup " + number));
+    }
+
+    /** Returns all plans that reach the end of a backup. */
+    static List<RestorePlan> toEndOf(StoredBackup backup, RepositoryListing contents) {
+        List<StoredBackup> until =
+                contents.backups().stream()
+                        .filter(other -> other.number() <= backup.number())
+                        .toList();
+        History history = History.endingWith(backup, until);
+        return endingIn(history, history.parts().size() - 1, backup.sequence());
+    }
+
+    /** Looks up a sequence number in the newest history that starts at or before it. */
+    private static List<RestorePlan> upTo(long sequence, RepositoryListing contents, int line) {
+        boolean isAnyLine = line == RestorePoint.ANY_LINE;
+        newest(contents);
+        String earlier = null;
+        String later = null;
+        for (History history :
+                History.all(
+                        contents.backups(),
+                        isAnyLine ? ignored -> true : contents.timeline(line)::has)) {
+            if (history.firstSequence() > sequence) {
+                later = words(history.firstMillis(), history.firstSequence());
+            } else if (history.head().sequence() < sequence) {
+                earlier = words(history.head().knownMillis(), history.head().sequence());
+                break;
+            } else {
+                int last = 0;
+                while (history.parts().get(last).nextSequence() <= sequence) {
+                    last++;
+                }
+                return endingIn(history, last, sequence);
+            }
+        }
+        throw new IllegalArgumentException(
+                missing("sequence number " + sequence, earlier, later)
+                        + otherLines(sequence, contents));
+    }
+
+    private static String otherLines(long sequence, RepositoryListing contents) {
+        String lines =
+                History.all(contents.backups()).stream()
+                        .filter(history -> history.firstSequence() <= sequence)
+                        .filter(history -> sequence <= history.head().sequence())
+                        .map(history -> "timeline " + contents.timeline(history.head()).line())
+                        .distinct()
+                        .collect(Collectors.joining(" and "));
+        return lines.isEmpty()
+                ? ""
+                : ". That number occurs in %s; to use it, %s".formatted(lines, CHOOSE_LINE);
+    }
+
+    /**
+     * Returns the plans that end in a given part of the log. Earlier parts have nothing after the
+     * restore point, so neither do the tables that precede that part.
+     */
+    static List<RestorePlan> endingIn(History history, int last, long sequence) {
+        return history.bases().reversed().stream()
+                .filter(base -> base.part() <= last)
+                .map(
+                        base ->
+                                new RestorePlan(
+                                        history.head(),
+                                        base.version(),
+                                        base.files(),
+                                        history.parts().subList(base.part(), last + 1),
+                                        sequence))
+                .toList();
+    }
+
+    /** Returns this plan up to an earlier sequence number, which is in a given part of its log. */
+    RestorePlan until(int part, long earlier) {
+        return new RestorePlan(backup, version, files, log.subList(0, part + 1), earlier);
+    }
+
+    /** Returns all files that the plan needs. */
+    List<StoredFile> allFiles() {
+        List<StoredFile> all = new ArrayList<>(files);
+        log.forEach(part -> all.add(part.file()));
+        return all;
+    }
+
+    /** Returns whether the plan needs any of the named objects. */
+    boolean needsAny(Set<String> objects) {
+        return !objects.isEmpty()
+                && allFiles().stream()
+                        .flatMap(file -> file.objects().stream())
+                        .anyMatch(objects::contains);
+    }
+
+    /**
+     * Returns the error message for a restore point that no backup covers, naming the nearest ones.
+     */
+    static String missing(String name, @Nullable String earlier, @Nullable String later) {
+        List<String> nearest = new ArrayList<>();
+        if (earlier != null) {
+            nearest.add("the nearest earlier point is " + earlier);
+        }
+        if (later != null) {
+            nearest.add("the nearest later point is " + later);
+        }
+        if (nearest.isEmpty()) {
+            nearest.add("all their timestamps are out of order or in the future");
+        }
+        return "the backups do not cover %s: %s".formatted(name, String.join(", ", nearest));
+    }
+
+    static String words(long millis, long sequence) {
+        return "%s, sequence number %s".formatted(Instant.ofEpochMilli(millis), sequence);
+    }
+}

@@ -1,0 +1,318 @@
+package dev.logkv.engine.backup.restore;
+
+import dev.logkv.Backup;
+import dev.logkv.LogKVException;
+import dev.logkv.ProgressListener;
+import dev.logkv.engine.admin.CallerProgress;
+import dev.logkv.engine.backup.format.Location;
+import dev.logkv.engine.backup.format.RepositoryListing;
+import dev.logkv.engine.backup.format.Series;
+import dev.logkv.engine.backup.format.StoredBackup;
+import dev.logkv.engine.backup.repository.ObjectStore;
+import dev.logkv.engine.backup.repository.Ownership;
+import dev.logkv.engine.backup.repository.Repository;
+import dev.logkv.engine.backup.repository.RepositoryPaths;
+import dev.logkv.engine.backup.repository.RepositorySite;
+import dev.logkv.engine.backup.repository.Takeover;
+import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.log.LogEnd;
+import dev.logkv.engine.version.StoreIds;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and restores backups, retrying during outages of the object store. It chooses the plan of a
+ * restore, and falls back to other plans that reach the same state if files are corrupt. If none
+ * does, it finds the last point that the intact log reaches. Thread-safe.
+ *
+ * @param hasAnswered whether the object store has answered a read of this or a related handle
+ * @param lossLimit null if a restore may never end early
+ */
+public record Restorer(
+        InstantSource clock,
+        RandomGenerator random,
+        AtomicBoolean hasAnswered,
+        @Nullable LossLimit lossLimit) {
+
+    /** See {@link Backup#allowingLoss}. */
+    record LossLimit(Duration most, Consumer<String> warnings) {}
+
+    /**
+     * The arguments of one restore. {@code losses} collects warnings about lost writes, which are
+     * later delivered on the caller's thread.
+     */
+    private record Job(
+            RepositoryPaths places,
+            Path target,
+            RestorePoint point,
+            int line,
+            ProgressListener listener,
+            long beganNanos,
+            List<String> losses) {}
+
+    /** Work that changes no backup. */
+    public interface Reading<T> {
+        T run(RepositoryPaths from, ProgressListener listener) throws IOException;
+    }
+
+    /**
+     * A plan that ends early, before a missing or corrupt part of the log. {@code millis} is the
+     * time of its last write.
+     */
+    private record Shorter(RestorePlan plan, long millis, LogKVException.Corruption loss) {}
+
+    /**
+     * The maximum number of attempts at a restore. Readers cannot lock an object store, so a
+     * restore starts over if concurrent pruning has deleted objects that it needs.
+     */
+    private static final int ATTEMPTS_MAX = 3;
+
+    public Restorer(InstantSource clock, RandomGenerator random) {
+        this(clock, random, new AtomicBoolean(), null);
+    }
+
+    public Restorer allowingLoss(Duration most, Consumer<String> warnings) {
+        return new Restorer(clock, random, hasAnswered, new LossLimit(most, warnings));
+    }
+
+    /** Like {@link RepositoryPaths#call}, but through a {@link PatientStorage}. */
+    public <T> T read(
+            RepositoryPaths places, String name, ProgressListener listener, Reading<T> work) {
+        return places.call(name, listener, told -> work.run(patient(places, told), told));
+    }
+
+    public Backup.Restored restore(
+            RepositoryPaths places,
+            Path target,
+            RestorePoint point,
+            int line,
+            ProgressListener listener) {
+        long began = System.nanoTime();
+        List<String> losses = new ArrayList<>();
+        Reading<Backup.Restored> work =
+                (from, told) -> attempt(new Job(from, target, point, line, told, began, losses));
+        Backup.Restored restored = read(places, "restore from", listener, work);
+        if (lossLimit != null) {
+            losses.forEach(lossLimit.warnings);
+        }
+        return restored;
+    }
+
+    private RepositoryPaths patient(RepositoryPaths places, CallerProgress progress) {
+        return places.through(
+                storage ->
+                        new PatientStorage(
+                                storage, places.scheduler(), hasAnswered, progress::isAborted));
+    }
+
+    private Backup.Restored attempt(Job job) throws IOException {
+        checkTarget(job.places, job.target);
+        try (Repository repository = job.places.openShared()) {
+            for (int attempt = 1; ; attempt++) {
+                Map<String, LogKVException.Corruption> lost = new LinkedHashMap<>();
+                List<RestorePlan> plans = plans(job, repository, lost);
+                for (RestorePlan plan : plans) {
+                    try {
+                        if (!plan.needsAny(lost.keySet())) {
+                            return run(job, repository, plan);
+                        }
+                    } catch (LogKVException.Corruption problem) {
+                        lost.put(problem.file(), problem);
+                    }
+                }
+                lost.values().forEach(Restorer::checkKey);
+                long generation = repository.generation();
+                repository.reload();
+                if (attempt == ATTEMPTS_MAX || repository.generation() == generation) {
+                    return runShorter(job, repository, plans, lost);
+                }
+            }
+        }
+    }
+
+    private List<RestorePlan> plans(
+            Job job, Repository repository, Map<String, LogKVException.Corruption> lost)
+            throws IOException {
+        RepositoryListing contents = repository.contents();
+        try {
+            List<RestorePlan> plans =
+                    RestorePlan.all(
+                            repository, contents, job.point, job.line, clock.millis(), lost);
+            if (job.line == RestorePoint.ANY_LINE
+                    && !(job.point instanceof RestorePoint.OfBackup)) {
+                StoredBackup chosen = plans.getFirst().backup();
+                Location own = Series.of(chosen, contents.backups()).location();
+                Ownership.checkDefault(
+                        contents, chosen, Takeover.others(job.places, contents, own));
+            }
+            return plans;
+        } catch (LogKVException.Corruption problem) {
+            checkKey(problem);
+            throw problem;
+        }
+    }
+
+    private static void checkKey(LogKVException.Corruption problem) {
+        if (problem.problem().contains(ObjectStore.MISSING_KEY)) {
+            throw new IllegalArgumentException(
+                    "cannot read " + problem.file() + ": " + problem.problem());
+        }
+    }
+
+    /**
+     * Restores the last state before a missing or corrupt part of the log, if {@code lossLimit}
+     * allows that. Otherwise throws an exception that names the last restorable point, if there is
+     * one.
+     */
+    private Backup.Restored runShorter(
+            Job job,
+            Repository repository,
+            List<RestorePlan> plans,
+            Map<String, LogKVException.Corruption> lost)
+            throws IOException {
+        Shorter shorter = shorter(repository, plans, lost);
+        if (shorter == null) {
+            throw refusal(
+                    lost.values().iterator().next(),
+                    "verify the backups to see which ones are intact");
+        }
+        long wantedMillis =
+                switch (job.point) {
+                    case RestorePoint.AtTime(long millis) ->
+                            Math.min(millis, plans.getFirst().log().getLast().lastMillis());
+                    case RestorePoint.Newest() -> plans.getFirst().log().getLast().lastMillis();
+                    case RestorePoint.OfBackup ignored -> Long.MAX_VALUE;
+                    case RestorePoint.AtSequence ignored -> Long.MAX_VALUE;
+                };
+        Instant time = Instant.ofEpochMilli(shorter.millis);
+        if (lossLimit == null || wantedMillis - lossLimit.most.toMillis() > shorter.millis) {
+            RepositoryListing contents = repository.contents();
+            throw refusal(
+                    shorter.loss,
+                    "the last point that can be restored is --until %s, or --sequence %s --line %s"
+                            .formatted(
+                                    time,
+                                    shorter.plan.sequence(),
+                                    contents.timeline(shorter.plan.backup()).line()));
+        }
+        try {
+            Backup.Restored restored = run(job, repository, shorter.plan);
+            job.losses.add(
+                    "the restore from %s ends early, at %s, and lacks any writes from then until %s: %s"
+                            .formatted(
+                                    job.places.site().text(),
+                                    time,
+                                    Instant.ofEpochMilli(wantedMillis),
+                                    shorter.loss.getMessage()));
+            return restored;
+        } catch (LogKVException.Corruption problem) {
+            throw refusal(problem, "verify the backups to see which ones are intact");
+        }
+    }
+
+    /**
+     * Returns the first plan with intact tables, cut off at the first missing or corrupt part of
+     * its log. Returns null if no plan has both intact tables and such a part.
+     */
+    private static @Nullable Shorter shorter(
+            Repository repository,
+            List<RestorePlan> plans,
+            Map<String, LogKVException.Corruption> lost)
+            throws IOException {
+        for (RestorePlan plan : plans) {
+            if (plan.files().stream()
+                    .flatMap(file -> file.objects().stream())
+                    .anyMatch(lost::containsKey)) {
+                continue;
+            }
+            for (int i = 0; i < plan.log().size(); i++) {
+                try (Arena arena = Arena.ofConfined()) {
+                    IntactLog log =
+                            IntactLog.load(
+                                    repository.objects(),
+                                    plan.backup().storeId(),
+                                    plan.log().get(i),
+                                    lost,
+                                    arena);
+                    LogKVException.Corruption loss = log.loss();
+                    if (loss != null) {
+                        LogEnd end = log.endAt(plan.sequence());
+                        return new Shorter(
+                                plan.until(i, end.nextSequence() - 1), end.millis(), loss);
+                    }
+                }
+            }
+        }
+        return null;
+    }
+
+    private static LogKVException.Corruption refusal(
+            LogKVException.Corruption problem, String advice) {
+        return new LogKVException.Corruption(
+                problem.file(),
+                problem.offset(),
+                problem.problem() + ". Nothing was restored; " + advice);
+    }
+
+    private Backup.Restored run(Job job, Repository repository, RestorePlan plan)
+            throws IOException {
+        long nowMillis = clock.millis();
+        LogEnd end =
+                new StoreRestore(
+                                job.places.fileSystem(),
+                                repository,
+                                plan,
+                                repository.contents().feedsFrom(plan.backup()),
+                                nowMillis,
+                                job.listener)
+                        .run(
+                                job.target,
+                                StoreIds.restoredBranch(nowMillis, random),
+                                () -> holdAgain(job, plan));
+        return new Backup.Restored(
+                job.target,
+                plan.backup().number(),
+                end.nextSequence() - 1,
+                Instant.ofEpochMilli(Math.max(end.millis(), plan.log().getLast().createdMillis())),
+                StoreRestore.bytes(plan),
+                Duration.ofNanos(System.nanoTime() - job.beganNanos));
+    }
+
+    /**
+     * Gives the restored store a hold on its log, so that later backups have no gap after the
+     * restore.
+     */
+    private void holdAgain(Job job, RestorePlan plan) throws IOException {
+        if (plan.backup().heldBytes() > 0) {
+            job.places.hold(job.target).begin(plan.backup().heldBytes(), clock.millis());
+        }
+    }
+
+    /** Checks that a store can be restored into a directory. */
+    private static void checkTarget(RepositoryPaths places, Path target) throws IOException {
+        FileSystem fileSystem = places.fileSystem();
+        if (places.site() instanceof RepositorySite.Local(Path path)
+                && fileSystem.realPath(target).startsWith(fileSystem.realPath(path))) {
+            throw new IllegalArgumentException(
+                    "cannot restore to %s, which is inside the backup directory".formatted(target));
+        }
+        if (fileSystem.isDirectory(target)) {
+            try (Directory directory = fileSystem.openDirectoryForReading(target)) {
+                StoreRestore.checkEmpty(directory);
+            }
+        }
+    }
+}

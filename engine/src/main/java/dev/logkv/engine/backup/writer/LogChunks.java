@@ -1,0 +1,209 @@
+package dev.logkv.engine.backup.writer;
+
+import dev.logkv.LogKVException;
+import dev.logkv.engine.backup.format.ByteSource;
+import dev.logkv.engine.backup.format.Chunk;
+import dev.logkv.engine.backup.format.StoredFile;
+import dev.logkv.engine.backup.repository.ObjectStore;
+import dev.logkv.engine.backup.repository.ProgressCounter;
+import dev.logkv.engine.backup.repository.Repository;
+import dev.logkv.engine.backup.repository.Transfers;
+import dev.logkv.engine.log.SegmentFiles;
+import dev.logkv.engine.log.SegmentHeader;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores prefixes of log segments as chunks. Diverged stores can have different segments with the
+ * same number, called variants. A segment that starts with the bytes of a stored variant reuses
+ * that variant's chunks; any other segment becomes a new variant. Engine threads only; not
+ * thread-safe.
+ *
+ * <p>A slow writer adds a tiny chunk every second. From time to time, a new chunk therefore also
+ * covers the small ones before it, which costs no further request and keeps their number
+ * logarithmic.
+ */
+final class LogChunks {
+    /**
+     * The size of the largest chunk that may be merged into a new chunk. Larger chunks are never
+     * replaced, so a fast writer's log is uploaded only once.
+     */
+    private static final int SMALL_BYTES = 256 << 10;
+
+    /** A chunk is replaced only by one that is this many times larger. */
+    private static final int GROWTH = 16;
+
+    private record Prefix(SegmentHeader header, StoredFile file, CRC32C checksum) {}
+
+    private final Repository repository;
+    private final ObjectStore objects;
+    private final ProgressCounter progress;
+    private final AtomicLong newBytes = new AtomicLong();
+
+    /** The last segment copied, with its running checksum, so that copying can resume there. */
+    private @Nullable Prefix last;
+
+    LogChunks(Repository repository, ProgressCounter progress) {
+        this.repository = repository;
+        this.objects = repository.objects();
+        this.progress = progress;
+    }
+
+    /** Makes the first bytes of a segment durable in the repository. */
+    StoredFile take(ByteSource segment, SegmentHeader header, long bytes) throws IOException {
+        Prefix prefix = last;
+        last = null;
+        if (prefix == null || !prefix.header.equals(header) || prefix.file.bytes() > bytes) {
+            newBytes.addAndGet(UnchunkedRepair.log(repository, segment, header, bytes));
+            prefix = find(segment, header, bytes);
+        }
+        StoredFile taken =
+                prefix.file.bytes() == bytes
+                        ? prefix.file
+                        : extend(segment, prefix.file, bytes, prefix.checksum);
+        repository.known().add(taken);
+        last = new Prefix(header, taken, prefix.checksum);
+        return taken;
+    }
+
+    private Prefix find(ByteSource segment, SegmentHeader header, long bytes) throws IOException {
+        for (StoredFile variant : repository.known().of(SegmentFiles.name(header.number()))) {
+            long common = Math.min(variant.bytes(), bytes);
+            List<Chunk> chunks =
+                    variant.chunks().stream().filter(chunk -> chunk.offset() < common).toList();
+            CRC32C checksum = new CRC32C();
+            if (chunks.isEmpty()
+                    ? objects.startsLike(variant.name(), segment, common, checksum, progress)
+                    : share(segment, variant.name(), chunks, common, checksum)) {
+                return new Prefix(
+                        header,
+                        new StoredFile(variant.name(), common, (int) checksum.getValue(), chunks),
+                        checksum);
+            }
+        }
+        return new Prefix(
+                header,
+                new StoredFile(repository.known().newVariant(header.number()), 0, 0),
+                new CRC32C());
+    }
+
+    /**
+     * Returns whether the chunks match the first bytes of a segment. Uploads matching chunks again
+     * if they are missing from the repository.
+     */
+    private boolean share(
+            ByteSource segment, String file, List<Chunk> chunks, long bytes, CRC32C checksum)
+            throws IOException {
+        for (Chunk chunk : chunks) {
+            byte[] content =
+                    segment.read(
+                            chunk.offset(), (int) (Math.min(chunk.end(), bytes) - chunk.offset()));
+            if (content.length < chunk.bytes()) {
+                if (!startsWith(chunk.name(file), content)) {
+                    return false;
+                }
+            } else if (objects.digest(content).equals(chunk.digest())) {
+                newBytes.addAndGet(objects.ensure(chunk.name(file), content));
+            } else {
+                return false;
+            }
+            checksum.update(content);
+            progress.add(content.length);
+        }
+        return true;
+    }
+
+    private boolean startsWith(String chunk, byte[] content) throws IOException {
+        try {
+            return Arrays.mismatch(objects.read(chunk), content) == content.length;
+        } catch (LogKVException.Corruption unreadable) {
+            return false;
+        }
+    }
+
+    /**
+     * Extends a stored prefix to the given length by uploading chunks, and updates the checksum
+     * with the added bytes.
+     */
+    private StoredFile extend(ByteSource segment, StoredFile prefix, long bytes, CRC32C checksum)
+            throws IOException {
+        List<Chunk> chunks = new ArrayList<>(prefix.chunks());
+        chunks.removeIf(chunk -> chunk.end() > prefix.bytes());
+        List<Chunk> small = chunks.subList(firstReplaced(chunks, bytes), chunks.size());
+        if (isUnchanged(segment, small)) {
+            small.clear();
+        }
+        long generation = repository.generation();
+        try (Transfers transfers = objects.transfers(progress)) {
+            for (long at = chunks.isEmpty() ? 0 : chunks.getLast().end();
+                    at < bytes;
+                    at += Chunk.BYTES_MAX) {
+                long offset = at;
+                byte[] content = segment.read(at, Chunk.bytesAt(at, bytes));
+                int old = Math.clamp(prefix.bytes() - at, 0, content.length);
+                checksum.update(content, old, content.length - old);
+                transfers.submit(
+                        () -> {
+                            var chunk =
+                                    new Chunk(
+                                            offset,
+                                            content.length,
+                                            objects.digest(content),
+                                            generation);
+                            newBytes.addAndGet(objects.ensure(chunk.name(prefix.name()), content));
+                            return chunk;
+                        },
+                        chunk -> {
+                            chunks.add(chunk);
+                            progress.add(chunk.bytes() - old);
+                        });
+            }
+            transfers.finish();
+        }
+        return new StoredFile(prefix.name(), bytes, (int) checksum.getValue(), chunks);
+    }
+
+    /**
+     * Returns the index of the first chunk to merge into a new chunk that ends at {@code end}, or
+     * {@code chunks.size()} if no chunks should be merged.
+     */
+    private static int firstReplaced(List<Chunk> chunks, long end) {
+        int first = chunks.size();
+        long largest = 0;
+        for (int i = chunks.size() - 1; i >= 0; i--) {
+            largest = Math.max(largest, chunks.get(i).bytes());
+            long merged = end - chunks.get(i).offset();
+            if (largest > SMALL_BYTES || merged > Chunk.BYTES_MAX) {
+                break;
+            }
+            if (merged >= GROWTH * largest && chunks.size() - i >= GROWTH / 2) {
+                first = i;
+            }
+        }
+        return first;
+    }
+
+    /**
+     * Returns whether the store's segment still matches the digests of the chunks. If the segment
+     * has become corrupt, its bytes must not replace the intact chunks.
+     */
+    private boolean isUnchanged(ByteSource segment, List<Chunk> chunks) throws IOException {
+        for (Chunk chunk : chunks) {
+            if (!objects.digest(segment.read(chunk.offset(), chunk.bytes()))
+                    .equals(chunk.digest())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns the number of bytes added to the repository or rewritten. */
+    long newBytes() {
+        return newBytes.get();
+    }
+}

@@ -1,0 +1,120 @@
+package dev.logkv.engine.backup.writer;
+
+import dev.logkv.LogKVException;
+import dev.logkv.engine.backup.format.ByteSource;
+import dev.logkv.engine.backup.format.StoredFile;
+import dev.logkv.engine.backup.format.StoredPart;
+import dev.logkv.engine.backup.repository.ProgressCounter;
+import dev.logkv.engine.backup.repository.Repository;
+import dev.logkv.engine.copy.StoredState.LogPart;
+import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.log.LogAnchor;
+import dev.logkv.engine.log.RecordScanner;
+import dev.logkv.engine.log.SegmentHeader;
+import dev.logkv.engine.log.values.ValueSegment;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Supplier;
+
+/**
+ * Verifies log segments, copies them with {@link LogChunks}, and describes them for a backup.
+ * Engine threads only.
+ */
+final class LogIntake {
+
+    private final Supplier<Arena> arenas;
+    private final UUID storeId;
+    private final LogChunks chunks;
+
+    /** The copied segments that tables point into, by number; they may also be parts of the log. */
+    private final Map<Long, Sealed> sealed = new HashMap<>();
+
+    private record Sealed(StoredFile file, long lastMillis) {}
+
+    LogIntake(
+            Repository repository, UUID storeId, Supplier<Arena> arenas, ProgressCounter progress) {
+        this.arenas = arenas;
+        this.storeId = storeId;
+        this.chunks = new LogChunks(repository, progress);
+    }
+
+    /** Copies the used part of a segment whose records have been verified. */
+    StoredPart take(LogPart part) throws IOException {
+        // The header of an empty segment may not be in its file yet.
+        ByteSource source =
+                part.usedBytes() == SegmentHeader.BYTES
+                        ? (ignored, unused) -> part.header().toBytes()
+                        : ByteSource.of(part.file());
+        StoredFile taken = chunks.take(source, part.header(), part.usedBytes());
+        return describe(part, taken, part.lastMillis());
+    }
+
+    /**
+     * Copies a sealed segment whose extent is known only from its successor's header. Its records
+     * are verified first, which also yields the time of the last one.
+     *
+     * @throws LogKVException.Corruption if it is corrupt, in which case nothing is written
+     */
+    StoredPart takeUnread(LogPart part) throws IOException {
+        Sealed taken = sealed.get(part.header().number());
+        if (taken != null && taken.file().bytes() == part.usedBytes()) {
+            return describe(part, taken.file(), taken.lastMillis());
+        }
+        try (Arena arena = arenas.get()) {
+            long bytes = Math.min(part.usedBytes(), part.file().size());
+            RecordScanner records =
+                    new RecordScanner(part.file().map(bytes, false, arena), part.header(), bytes);
+            records.readTo(part.usedBytes(), part.file().name());
+            return describe(part, take(part).file(), records.timeMillis());
+        }
+    }
+
+    private static StoredPart describe(LogPart part, StoredFile taken, long lastMillis) {
+        return new StoredPart(
+                taken,
+                LogAnchor.at(part.header()),
+                part.header().createdMillis(),
+                part.lastChecksum(),
+                part.nextSequence(),
+                lastMillis);
+    }
+
+    /**
+     * Copies a whole segment that tables point into.
+     *
+     * @throws LogKVException.Corruption if it is corrupt, in which case it is not added
+     */
+    StoredFile takeSealed(StoreFile segment, long number) throws IOException {
+        try (Arena arena = arenas.get()) {
+            MemorySegment bytes = segment.map(segment.size(), false, arena);
+            ValueSegment values = ValueSegment.of(number, bytes, arena, null);
+            values.check(storeId, segment.size());
+            LogKVException.Corruption problem = values.inspect();
+            if (problem != null) {
+                throw problem;
+            }
+            SegmentHeader header = SegmentHeader.read(bytes, segment.name(), number);
+            RecordScanner records = end(bytes, header);
+            StoredFile taken = chunks.take(ByteSource.of(segment), header, records.end());
+            sealed.put(number, new Sealed(taken, records.timeMillis()));
+            return taken;
+        }
+    }
+
+    private static RecordScanner end(MemorySegment bytes, SegmentHeader header) throws IOException {
+        RecordScanner records = new RecordScanner(bytes, header, bytes.byteSize());
+        while (records.next()) {
+            // next() verifies each record
+        }
+        return records;
+    }
+
+    /** Returns the number of bytes added to the repository or rewritten. */
+    long newBytes() {
+        return chunks.newBytes();
+    }
+}

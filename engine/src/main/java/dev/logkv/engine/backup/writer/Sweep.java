@@ -1,0 +1,107 @@
+package dev.logkv.engine.backup.writer;
+
+import dev.logkv.Backup;
+import dev.logkv.engine.backup.format.RepositoryListing;
+import dev.logkv.engine.backup.format.Series;
+import dev.logkv.engine.backup.format.StoredBackup;
+import dev.logkv.engine.backup.repository.FileRequirement;
+import dev.logkv.engine.backup.repository.ProgressCounter;
+import dev.logkv.engine.backup.repository.Repository;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Prunes old backups and deletes unreferenced files from a repository. A backup is removed from the
+ * catalog before the files that it references. A crash therefore leaves only complete backups, plus
+ * garbage that the next sweep deletes. Engine threads only, with the repository locked.
+ */
+public final class Sweep {
+
+    /**
+     * The slow second phase of a prune, which deletes the unreferenced objects and changes no
+     * backup.
+     */
+    public interface Deletion {
+        Backup.Pruned finish(ProgressCounter progress) throws IOException;
+    }
+
+    private Sweep() {}
+
+    /**
+     * Deletes the files that no backup needs, unless a restore is running. A restore that starts
+     * later needs none of them.
+     */
+    public static void unneeded(Repository repository) throws IOException {
+        prune(repository, new RetentionRule.ByCount(Integer.MAX_VALUE))
+                .finish(ProgressCounter.none());
+    }
+
+    /**
+     * Removes the backups of each series that a rule does not keep. The returned {@link Deletion}
+     * deletes the files that only the removed backups needed. Does nothing while a restore from a
+     * directory is running.
+     */
+    public static Deletion prune(Repository repository, RetentionRule rule) throws IOException {
+        List<Long> expired = expired(repository.contents(), rule);
+        if (!repository.remove(expired)) {
+            return ignored -> new Backup.Pruned(0, 0, !expired.isEmpty());
+        }
+        if (!repository.contents().damaged().isEmpty()) {
+            // Delete no objects, because a corrupt backup may need any of them.
+            return progress -> {
+                repository.objects().refresh(progress);
+                return new Backup.Pruned(expired.size(), 0);
+            };
+        }
+        // In a directory, delete first, because a full disk has no room to rewrite the backups.
+        long bytes =
+                repository.objects().isLocal()
+                        ? repository.deleteUnreferenced(ProgressCounter.none())
+                        : 0;
+        separate(repository);
+        return progress ->
+                new Backup.Pruned(expired.size(), bytes + repository.deleteUnreferenced(progress));
+    }
+
+    /**
+     * Rewrites backups to remove the leading log parts that only connected them to deleted backups.
+     */
+    private static void separate(Repository repository) throws IOException {
+        List<StoredBackup> backups = repository.contents().backups();
+        Set<String> needed = new HashSet<>();
+        FileRequirement.usersOf(backups).keySet().forEach(file -> needed.add(file.name()));
+        for (StoredBackup backup : backups) {
+            StoredBackup separated = backup.fromFirstOf(needed);
+            if (separated.parts().size() < backup.parts().size()) {
+                repository.commit(separated);
+            }
+            separated.references().forEach(file -> needed.add(file.name()));
+        }
+    }
+
+    /**
+     * Returns the numbers of the backups to remove. An unreadable backup may only lack its
+     * encryption key, and its time is unknown. It is therefore removed only if it precedes the kept
+     * backups, and a later backup is outdated.
+     */
+    private static List<Long> expired(RepositoryListing contents, RetentionRule rule) {
+        Set<Long> expired = new TreeSet<>();
+        for (Series series : Series.all(contents.backups())) {
+            List<RetentionRule.Dated> backups = RetentionRule.Dated.of(series);
+            long oldest = rule.oldestKept(backups);
+            for (RetentionRule.Dated backup : backups) {
+                if (backup.number() < oldest) {
+                    expired.add(backup.number());
+                }
+                if (rule.isOutdated(backup)) {
+                    expired.addAll(
+                            contents.damaged().headMap(Math.min(oldest, backup.number())).keySet());
+                }
+            }
+        }
+        return List.copyOf(expired);
+    }
+}

@@ -1,0 +1,125 @@
+package dev.logkv.engine.backup.writer;
+
+import static dev.logkv.ProgressListener.NONE;
+import static dev.logkv.tests.backup.BackupFixture.BACKUPS;
+import static dev.logkv.tests.backup.BackupSite.STORE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.LogKV;
+import dev.logkv.engine.backup.format.BackupFormat;
+import dev.logkv.engine.backup.format.Head;
+import dev.logkv.engine.backup.format.RepositoryFiles;
+import dev.logkv.engine.backup.format.StoredBackup;
+import dev.logkv.engine.backup.format.StoredFile;
+import dev.logkv.engine.backup.format.StoredPart;
+import dev.logkv.engine.backup.repository.DirectoryStorage;
+import dev.logkv.engine.fs.Directory;
+import dev.logkv.tests.backup.BackupSite;
+import dev.logkv.tests.corruption.DamagedStore;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** Tests that a new backup repairs those of format version 2. */
+class UnchunkedRepairTest {
+    private final BackupSite site = new BackupSite();
+    private final Map<String, byte[]> files = new TreeMap<>();
+
+    @Test
+    void backup_rewritesEachCorruptOrMissingFile() throws IOException {
+        try (LogKV store = site.open(STORE)) {
+            site.put(store, "in a table");
+            store.compact();
+            site.put(store, "in the log");
+        }
+        site.create(STORE);
+        change(this::toVersion2);
+        site.put(STORE, "later");
+        assertThat(files).hasSizeGreaterThan(1);
+        for (String name : files.keySet()) {
+            byte[] corrupt = files.get(name).clone();
+            corrupt[corrupt.length - 1] ^= 1;
+            for (Change damage :
+                    List.<Change>of(
+                            storage -> storage.put(name, corrupt),
+                            storage -> storage.delete(List.of(name)))) {
+                change(damage);
+                assertThat(site.backups.verify(NONE).isSound()).as(name).isFalse();
+                site.create(STORE);
+                assertThat(site.backups.verify(NONE).problems()).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void backup_intoADirectoryWithAFilePerBackup_givesItAHead() throws IOException {
+        site.put(STORE, "old");
+        site.create(STORE);
+        change(this::toVersion2);
+        assertThat(site.newestText()).isEqualTo("old");
+
+        site.put(STORE, "new");
+        site.create(STORE);
+
+        assertThat(DamagedStore.filesOf(site.fs, BACKUPS).keySet())
+                .anyMatch(Head::isName)
+                .doesNotContain(RepositoryFiles.backupName(1));
+        assertThat(site.backups.verify(NONE).sound()).containsExactly(1L, 2L);
+        assertThat(site.newestText()).isEqualTo("new");
+    }
+
+    private interface Change {
+        void apply(DirectoryStorage storage) throws IOException;
+    }
+
+    private void change(Change change) throws IOException {
+        try (Directory directory = site.fs.openDirectory(BACKUPS)) {
+            change.apply(new DirectoryStorage(directory));
+        }
+    }
+
+    private void toVersion2(DirectoryStorage storage) throws IOException {
+        Map<String, byte[]> objects = DamagedStore.filesOf(site.fs, BACKUPS);
+        String chunk =
+                objects.keySet().stream()
+                        .filter(RepositoryFiles::isBackupChunk)
+                        .findFirst()
+                        .orElseThrow();
+        StoredBackup backup = BackupFormat.read(objects.get(chunk), 1);
+        storage.delete(
+                objects.keySet().stream()
+                        .filter(name -> name.equals(chunk) || Head.isName(name))
+                        .toList());
+        for (StoredFile file : backup.references().toList()) {
+            byte[] content = objects.get(file.objects().getFirst());
+            files.put(file.name(), content);
+            storage.put(file.name(), content);
+            storage.delete(file.objects());
+        }
+        List<StoredPart> parts =
+                backup.parts().stream().map(UnchunkedRepairTest::unchunked).toList();
+        List<StoredFile> tables =
+                backup.files().stream().map(UnchunkedRepairTest::unchunked).toList();
+        storage.put(
+                backup.name(),
+                BackupFormat.toBytes(
+                        backup.withFiles(tables, backup.version().runs())
+                                .with(parts, backup.madeMillis(), backup.feeds())));
+    }
+
+    private static StoredFile unchunked(StoredFile file) {
+        return new StoredFile(file.name(), file.bytes(), file.checksum());
+    }
+
+    private static StoredPart unchunked(StoredPart part) {
+        return new StoredPart(
+                unchunked(part.file()),
+                part.begin(),
+                part.createdMillis(),
+                part.lastChecksum(),
+                part.nextSequence(),
+                part.lastMillis());
+    }
+}
