@@ -273,7 +273,7 @@ public final class BackupRepository {
                                 FOLLOW,
                                 listener,
                                 told -> {
-                                    follower.cycle(false, told);
+                                    follower.cycle(told);
                                     return follower.created();
                                 });
                 log(follower.warnings());
@@ -281,7 +281,13 @@ public final class BackupRepository {
                     if (places.site() instanceof RepositorySite.Remote) {
                         // Commit the current time as restorable. While the store is idle, cycles
                         // only rarely record their time in an object store.
-                        places.call(FOLLOW, listener, ignored -> follower.extend(true));
+                        places.call(
+                                FOLLOW,
+                                listener,
+                                ignored -> {
+                                    follower.copyLast();
+                                    return store;
+                                });
                     }
                     return;
                 }
@@ -308,7 +314,8 @@ public final class BackupRepository {
                     store,
                     repository,
                     Takeover.prepare(places, store, repository, MANUAL, clock.millis()),
-                    new BackupFollower.Schedule(every, keep, null, heldBytes, CYCLE_MILLIS));
+                    new BackupFollower.Schedule(every, keep, null, heldBytes, CYCLE_MILLIS),
+                    () -> BackupFollower.Order.RUN);
         } catch (Throwable failure) {
             Cleanup.after(failure, repository::close);
             throw failure;
@@ -333,10 +340,7 @@ public final class BackupRepository {
                             places,
                             store,
                             repository,
-                            now,
-                            false,
-                            OptionalLong.empty(),
-                            (state, previous) -> List.of(),
+                            new BackupWriter.Request(now, false, OptionalLong.empty(), false),
                             listener);
             Sweep.unneeded(repository);
             warnings.addAll(repository.objects().warnings);
@@ -396,8 +400,7 @@ public final class BackupRepository {
                     try (Repository repository = places.openLocked()) {
                         repository.claimToPrune();
                         Backup.Pruned pruned =
-                                Sweep.prune(repository, new RetentionRule.ByCount(keep))
-                                        .finish(ProgressCounter.none());
+                                Sweep.prune(repository, new RetentionRule.ByCount(keep));
                         String problem = repository.objects().deletionProblem();
                         if (problem != null) {
                             throw new IOException(problem);

@@ -2,6 +2,8 @@ package dev.logkv.engine.backup.continuous;
 
 import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKVException;
+import dev.logkv.ProgressListener;
+import dev.logkv.engine.backup.continuous.BackupFollower.Order;
 import dev.logkv.engine.backup.format.Head;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.repository.Inheritance;
@@ -153,6 +155,7 @@ public final class BackgroundBackup implements ContinuousBackup {
 
     /** Runs the last cycle, and releases the repository. */
     public void finish() {
+        stopping.complete(true);
         if (!isAbandoned && !isFenced) {
             cycle(true);
         }
@@ -168,13 +171,13 @@ public final class BackgroundBackup implements ContinuousBackup {
                 describe(failure);
             }
             closeUnclosed();
-            BackupFollower current = isPaused(isLast) ? null : copy(isLast);
+            BackupFollower current = isPaused(isLast) ? null : copy();
             pauseMillis = 0;
             if (current == null) {
                 problem = isStandingBy ? null : problem;
                 return PAUSE_MILLIS_MIN;
             }
-            if (problem != null && !current.isBackupOwed()) {
+            if (problem != null && !current.hasFailedBase()) {
                 problem = null;
                 SystemLog.logNow(
                         Level.INFO, "the backup to " + places.site().text() + " works again");
@@ -250,7 +253,7 @@ public final class BackgroundBackup implements ContinuousBackup {
         return isStandingBy;
     }
 
-    private BackupFollower copy(boolean isLast) throws IOException {
+    private BackupFollower copy() throws IOException {
         BackupFollower present = follower;
         BackupFollower current = present == null ? begin() : present;
         try {
@@ -258,19 +261,13 @@ public final class BackgroundBackup implements ContinuousBackup {
                 current.resume();
                 mustResume = false;
             }
-            current.cycle(
-                    isLast,
-                    (ignored, unused) -> {
-                        if (isAbandoned || (!isLast && stopping.isDone() && current.isTailing())) {
-                            throw new CancellationException();
-                        }
-                    });
+            current.cycle(ProgressListener.NONE);
         } finally {
             for (String warning; (warning = current.warnings().poll()) != null; ) {
                 SystemLog.logNow(Level.WARNING, warning);
             }
         }
-        if (current.lacksObjects()) {
+        if (current.audit().lacksObjects()) {
             throw new LogKVException.Io(
                     "the newest backup lacks objects, which are being uploaded again", null);
         }
@@ -309,7 +306,8 @@ public final class BackgroundBackup implements ContinuousBackup {
                                     0,
                                     policy.retention(),
                                     policy.logBytesMax(),
-                                    policy.interval().toMillis()));
+                                    policy.interval().toMillis()),
+                            this::order);
             if (caughtUp != null) {
                 begun.fork(caughtUp);
                 SystemLog.logNow(
@@ -325,6 +323,10 @@ public final class BackgroundBackup implements ContinuousBackup {
             Cleanup.after(failure, this::closeUnclosed);
             throw failure;
         }
+    }
+
+    private Order order() {
+        return isAbandoned ? Order.ABANDON : stopping.isDone() ? Order.STOP : Order.RUN;
     }
 
     private void report(Throwable failure) {
@@ -405,7 +407,7 @@ public final class BackgroundBackup implements ContinuousBackup {
                         .map(Throwable::toString)
                         .or(() -> Optional.ofNullable(problem))
                         .or(() -> Optional.ofNullable(closeProblem)),
-                current == null ? Optional.empty() : current.warning(),
+                current == null ? Optional.empty() : current.audit().warning(),
                 standsBy);
     }
 
@@ -417,7 +419,7 @@ public final class BackgroundBackup implements ContinuousBackup {
             BackupFollower current = follower;
             String text =
                     "the backup to %s did not finish in time, and ".formatted(places.site().text());
-            if (current != null && current.isFinished()) {
+            if (current != null && current.isCovered()) {
                 text += "has all writes, but has not copied the new tables and pruned";
             } else {
                 text += "lacks the latest writes";

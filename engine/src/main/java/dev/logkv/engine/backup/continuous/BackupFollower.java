@@ -3,12 +3,17 @@ package dev.logkv.engine.backup.continuous;
 import dev.logkv.Backup;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
+import dev.logkv.engine.backup.continuous.Step.Facts;
+import dev.logkv.engine.backup.continuous.Step.Log;
+import dev.logkv.engine.backup.continuous.Step.Stop;
+import dev.logkv.engine.backup.continuous.Step.Work;
 import dev.logkv.engine.backup.format.Head;
 import dev.logkv.engine.backup.format.Reports;
 import dev.logkv.engine.backup.format.RepositoryListing;
 import dev.logkv.engine.backup.format.Series;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredFile;
+import dev.logkv.engine.backup.repository.Job;
 import dev.logkv.engine.backup.repository.LogHold;
 import dev.logkv.engine.backup.repository.ObjectStore;
 import dev.logkv.engine.backup.repository.Ownership;
@@ -24,23 +29,22 @@ import dev.logkv.engine.backup.writer.Sweep;
 import dev.logkv.engine.backup.writer.UnchangedFiles;
 import dev.logkv.engine.fs.Cleanup;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CancellationException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the cycles of a continuous backup. Each cycle appends the store's new log records to the
- * latest backup. When a new backup is due, the cycle also creates it and prunes old backups, and
- * keeps copying the log meanwhile. A {@linkplain LogHold hold} stops the store from deleting log
- * segments that have not been copied. Engine threads only; not thread-safe.
+ * Runs the cycles of a continuous backup, as a sequence of {@link Step}s. Each cycle appends the
+ * store's new log records to the latest backup. When a base is due, the cycle also makes it and
+ * prunes old backups, and keeps copying the log meanwhile. A {@linkplain LogHold hold} stops the
+ * store from deleting log segments that have not been copied. Engine threads only; not thread-safe.
  */
 public final class BackupFollower implements AutoCloseable {
 
@@ -61,28 +65,21 @@ public final class BackupFollower implements AutoCloseable {
             long heldBytes,
             long copyMillis) {}
 
-    /**
-     * The minimum log growth that triggers an early backup. The log copied since the last backup
-     * must exceed both this size and the size of the tables. A new backup shortens the log that a
-     * restored store must replay.
-     */
-    private static final long LOG_BYTES_MIN = 256 << 20;
+    /** What the follower's owner asks of it. */
+    public enum Order {
+        RUN,
+        /** Sync and copy the remaining writes, and finish a base only if it is owed. */
+        STOP,
+        /** Stop after the current step. */
+        ABANDON
+    }
 
     /**
-     * The log growth that triggers an early backup regardless of the size of the tables, because a
-     * restored store must fit the log's memtables into memory.
+     * A base that is being written.
+     *
+     * @param isLast whether its state was captured after the order to stop
      */
-    private static final long LOG_BYTES_MAX = 1 << 30;
-
-    /** The maximum delay before a failed backup is retried. */
-    private static final long RETRY_MILLIS_MAX = 60_000;
-
-    /**
-     * The estimated heap use per stored chunk: one entry in a {@link
-     * dev.logkv.engine.backup.format.ChunkList}, and three entries in {@link
-     * dev.logkv.engine.backup.repository.ObjectSizes} while unused chunks are being deleted.
-     */
-    private static final long HEAP_BYTES_PER_CHUNK = 100;
+    private record Base(BackupWriter writer, long beganNanos, boolean isLast) {}
 
     /**
      * The latest backup in the repository, and how up to date it is.
@@ -105,6 +102,20 @@ public final class BackupFollower implements AutoCloseable {
     private final Repository repository;
     private final LogHold hold;
     private final Schedule schedule;
+    private final Supplier<Order> orders;
+    private final BaseSchedule bases;
+    private final Audit audit;
+
+    private Work work = Work.NONE;
+
+    /** The base while the work is uploading or uploaded; otherwise null. */
+    private @Nullable Base base;
+
+    /** Whether the base shares the files that the manifest shows to be unchanged. */
+    private boolean isHurried;
+
+    /** The prune's job while the work is deleting; otherwise null. */
+    private @Nullable Job deletion;
 
     /** Copies new log records into the latest backup; null if that backup cannot be extended. */
     private @Nullable LogTail tail;
@@ -123,8 +134,8 @@ public final class BackupFollower implements AutoCloseable {
     /** The number of the first log segment that the hold retains, as of its last update. */
     private long heldSegment;
 
-    /** When the log was last copied. */
-    private long copiedMillis;
+    /** When the next round is due within this cycle, by the scheduler's clock. */
+    private long copyMillis;
 
     /**
      * The time of the last heartbeat, a repository commit that only shows that this writer is
@@ -132,25 +143,9 @@ public final class BackupFollower implements AutoCloseable {
      */
     private long beatMillis;
 
-    private long dueMillis = Long.MIN_VALUE;
+    /** Whether all writes from before the order to stop are committed. */
+    private volatile boolean isCovered;
 
-    /** Whether a backup was already due when this follower started, and is still not complete. */
-    private boolean isOverdue;
-
-    private volatile boolean isFinished;
-
-    private boolean isBackupOwed;
-    private long backedUpSequence = -1;
-    private long backedUpLogBytes;
-    private boolean lacksObjects;
-
-    /**
-     * The number of lost heads at the last audit. It starts at -1, so that the first cycle prunes
-     * and audits.
-     */
-    private int auditedLosses = -1;
-
-    private volatile @Nullable String olderLoss;
     private long lapses;
 
     /**
@@ -171,7 +166,8 @@ public final class BackupFollower implements AutoCloseable {
             Path store,
             Repository repository,
             Head.Claim claim,
-            Schedule schedule)
+            Schedule schedule,
+            Supplier<Order> orders)
             throws IOException {
         this.places = places;
         this.clock = clock;
@@ -179,73 +175,230 @@ public final class BackupFollower implements AutoCloseable {
         this.repository = repository;
         this.hold = places.hold(store);
         this.schedule = schedule;
+        this.orders = orders;
+        this.bases = new BaseSchedule(schedule.every);
+        this.audit = new Audit(repository, places.site().text());
         hold.begin(schedule.heldBytes, clock.millis());
         repository.claim(claim);
         beatMillis = clock.millis();
     }
 
     /**
-     * Runs one cycle. If a new backup fails, as on a corrupt table, later cycles still copy the log
-     * until the backup is retried.
+     * Runs one cycle. If a base fails, as on a corrupt table, later cycles still copy the log until
+     * the base is retried.
      *
-     * @param isLast whether this is the final cycle, which also syncs and copies the records that
-     *     are not durable yet. It makes a new backup only if the log has a gap, or the backup
-     *     {@link #isOverdue}
-     * @param listener receives the progress of a new backup
+     * @param listener receives the progress of a base
      */
-    public void cycle(boolean isLast, ProgressListener listener) throws IOException {
-        long now = clock.millis();
-        // Limit the wait to one interval, in case the clock was set back.
-        dueMillis = Math.min(dueMillis, now + schedule.every.toMillis());
-        boolean isDue = isLast ? isOverdue : now >= dueMillis;
-        boolean isExtended = extend(isLast);
-        isFinished = isLast && isExtended;
-        // If the head (the object that lists the backups) was found missing, check whether other
-        // objects were deleted too.
-        boolean mustAudit = repository.catalog().chain().losses() != auditedLosses;
-        boolean wantsBackup = !isExtended || isDue || (!isLast && !isBackupOwed && hasLongLog());
-        if (!wantsBackup && (isLast || !mustAudit)) {
+    public void cycle(ProgressListener listener) throws IOException {
+        bases.limitWait(clock.millis());
+        copyMillis = Long.MIN_VALUE;
+        work = work == Work.FINISHED ? Work.NONE : work;
+        try {
+            for (Step step; (step = Step.next(facts())) != Step.DONE; ) {
+                run(step, listener);
+            }
+        } catch (Throwable failure) {
+            boolean wasUploading = work == Work.UPLOADING || work == Work.UPLOADED;
+            if (work != Work.NONE && work != Work.FINISHED) {
+                bases.failed(clock.millis());
+            }
+            Cleanup.after(failure, this::closeWork);
+            if (round() != null) {
+                // The tail's reader has advanced past records that were not copied.
+                Cleanup.after(failure, this::closeTail);
+            }
+            if (wasUploading) {
+                BackupWriter.cleanUp(repository, failure);
+            }
+            throw failure;
+        }
+    }
+
+    /** Syncs and copies the remaining writes, and records the current time as restorable. */
+    public void copyLast() throws IOException {
+        for (beginCopy(true); round() != null; ) {
+            copy();
+        }
+    }
+
+    private Facts facts() {
+        Stop stop =
+                switch (orders.get()) {
+                    case RUN -> Stop.NONE;
+                    case STOP -> isCovered ? Stop.COVERED : Stop.PENDING;
+                    case ABANDON -> Stop.EXPIRED;
+                };
+        Log log = tail == null ? Log.GAP : round() == null ? Log.TAILED : Log.COPYING;
+        boolean isIdle = work == Work.NONE && log == Log.TAILED && reach != null;
+        return new Facts(
+                log,
+                work == Work.UPLOADING && base().writer.job().isDone() ? Work.UPLOADED : work,
+                stop,
+                places.scheduler().millis() >= copyMillis,
+                bases.isDue(clock.millis()) || (isIdle && bases.hasLongLog(latest())),
+                bases.isOwed(),
+                audit.isDue() && !bases.hasFailed());
+    }
+
+    private void run(Step step, ProgressListener listener) throws IOException {
+        boolean isStopping = orders.get() != Order.RUN;
+        switch (step) {
+            case BEGIN_COPY -> beginCopy(isStopping);
+            case COPY -> copy();
+            case BEGIN_BASE -> beginBase(isStopping, listener);
+            case UPLOAD -> upload(isStopping);
+            case COMMIT_BASE -> commitBase();
+            case PRUNE -> prune(listener);
+            case DELETE -> delete();
+            case DONE -> {}
+        }
+    }
+
+    private void beginCopy(boolean isLast) throws IOException {
+        // Stop if a cluster has begun to back up to this directory. The cluster cannot claim a
+        // directory that a standalone store's backup has locked, so the lock holder must check.
+        if (places.role() == null && isLocal() && places.hasCluster()) {
+            throw Ownership.ofCluster(places.site().text());
+        }
+        copyMillis = places.scheduler().millis() + schedule.copyMillis;
+        if (tail != null) {
+            // A null retention means that the caller is Backup.follow. If its repository is local,
+            // record the time of every cycle, so that the store can be restored to each of those
+            // times.
+            boolean recordsTime = isLast || (schedule.retention == null && isLocal());
+            tail.begin(new LogTail.Round(isLast, recordsTime));
+        } else if (base != null
+                && Math.abs(clock.millis() - beatMillis) >= LogTail.HEARTBEAT_MILLIS) {
+            beatMillis = clock.millis();
+            repository.catalog().beat();
+        }
+    }
+
+    private void copy() throws IOException {
+        LogTail present = Objects.requireNonNull(tail);
+        boolean isLast = Objects.requireNonNull(present.round()).isLast();
+        checkCurrent();
+        long before = present.newBytes();
+        long offset = offsetMillis();
+        boolean hasCommitted;
+        try {
+            hasCommitted = present.advance(completeMillis());
+        } catch (ObjectStore.Failure outage) {
+            Cleanup.after(outage, this::closeTail);
+            throw outage;
+        } catch (IOException | LogKVException.Corruption | LogKVException.Io missed) {
+            // Treat the failure as a gap in the log. The base that follows fails if the problem is
+            // more serious.
+            closeTail();
             return;
         }
-        isBackupOwed = true;
-        try {
-            if (wantsBackup && needsBackup()) {
-                backUp(isDue, isLast, listener);
-                isFinished = isLast;
-                backedUpSequence = latest().sequence();
-                backedUpLogBytes = logBytes(latest());
-            }
-            prune(listener);
-            isBackupOwed = false;
-            isOverdue = false;
-        } catch (UncheckedIOException e) {
-            throw Objects.requireNonNull(e.getCause());
-        } finally {
-            if (isBackupOwed) {
-                dueMillis = clock.millis() + Math.min(RETRY_MILLIS_MAX, schedule.every.toMillis());
-            } else if (isDue) {
-                dueMillis = now + schedule.every.toMillis();
+        newBytes += present.newBytes() - before;
+        if (hasCommitted) {
+            advanceTo(present.backup(), present.completeMillis() + offset);
+        }
+        if (present.round() == null) {
+            copyMillis = places.scheduler().millis() + schedule.copyMillis;
+            isCovered = isLast && !present.isBeforeLoad();
+            if (present.isBeforeLoad()) {
+                closeTail();
             }
         }
     }
 
     /**
-     * Returns whether a backup that is due must be made. An unchanged store needs one only to
-     * displace an outdated backup with other files, which may contain erased values, from the two
-     * newest.
+     * Begins a base. A scheduled one in a local directory also rereads the files that it shares
+     * with the previous backup.
      */
-    private boolean needsBackup() throws IOException {
-        if (!(rule() instanceof RetentionRule.ByAge rule)
-                || tail == null
-                || latest().sequence() != backedUpSequence
-                || tail.hasOtherTables()) {
-            return true;
+    private void beginBase(boolean isLast, ProgressListener listener) throws IOException {
+        closeWork();
+        work = Work.COMMITTED; // without a base, the prune comes next
+        long began = System.nanoTime();
+        boolean isDue = bases.isDue(clock.millis());
+        bases.begin(clock.millis(), tail == null);
+        if (rule() instanceof RetentionRule.ByAge rule
+                && tail != null
+                && bases.isRedundant(Series.all(repository.contents().backups()).getLast(), rule)
+                && !tail.hasOtherTables()) {
+            return;
         }
-        Series series = Series.all(repository.contents().backups()).getLast();
-        int second = series.backups().size() - 2;
-        return rule.firstNeeded(RetentionRule.Dated.of(series)) > second
-                && second >= 0
-                && !series.backups().get(second).allFiles().equals(latest().allFiles());
+        work = Work.UPLOADING;
+        if (reach != null) {
+            repository.reload();
+        }
+        if (hold.bytes() == 0) {
+            // The hold is gone, so the store was replaced. Check the new store before placing a
+            // hold in it: it may be a copy, or an unrelated store that must not be modified.
+            Takeover.accept(places, store, repository.contents(), clock.millis(), forkMillis);
+            hold.begin(schedule.heldBytes, clock.millis());
+        }
+        checkCurrent();
+        boolean lists = reach != null && !repository.isSlowToList();
+        var request = new BackupWriter.Request(completeMillis(), !isDue, forkMillis, lists);
+        base =
+                new Base(
+                        BackupWriter.begin(places, store, repository, request, listener),
+                        began,
+                        isLast);
+        isHurried = false;
+        if (!(isDue && isLocal()) && tail != null && tail.isSameStore()) {
+            base.writer.share((state, previous) -> compared);
+        }
+    }
+
+    private void upload(boolean isStopping) throws IOException {
+        if (isStopping && !isHurried) {
+            isHurried = true;
+            base().writer.share(UnchangedFiles.byManifest(repository.objects()));
+        }
+        base().writer.job().advance();
+    }
+
+    private void commitBase() throws IOException {
+        Base uploaded = base();
+        BackupWriter.Written written = uploaded.writer.commit();
+        closeWork();
+        work = Work.COMMITTED;
+        closeTail();
+        StoredBackup made = written.backup();
+        bases.committed(made);
+        compared = made.files();
+        newBytes = written.newBytes();
+        sharedBytes = written.sharedBytes();
+        duration = Duration.ofNanos(System.nanoTime() - uploaded.beganNanos);
+        advanceTo(made, made.madeMillis() + offsetMillis());
+        isCovered = uploaded.isLast;
+        tail = LogTail.open(places.fileSystem(), store, repository, made);
+    }
+
+    private void prune(ProgressListener listener) throws IOException {
+        work = Work.DELETING;
+        deletion = Sweep.begin(repository, rule(), new ProgressCounter(listener, 0));
+        if (tail != null) {
+            tail.rebase(repository.contents().backups().getLast());
+        }
+    }
+
+    private void delete() throws IOException {
+        Job job = Objects.requireNonNull(deletion);
+        if (!job.isDone()) {
+            job.advance();
+            return;
+        }
+        audit.run(schedule.retention != null);
+        closeWork();
+        work = Work.FINISHED;
+        bases.pruned();
+        if (audit.lacksObjects()) {
+            closeTail(); // so that the next cycle makes a base
+        }
+    }
+
+    private Base base() {
+        return Objects.requireNonNull(base);
+    }
+
+    private LogTail.@Nullable Round round() {
+        return tail == null ? null : tail.round();
     }
 
     private RetentionRule rule() {
@@ -254,38 +407,18 @@ public final class BackupFollower implements AutoCloseable {
                 : new RetentionRule.ByAge(completeMillis(), schedule.retention.toMillis());
     }
 
-    private boolean hasLongLog() {
-        long logBytes = logBytes(latest());
-        return logBytes - backedUpLogBytes
-                > Math.clamp(latest().bytes() - logBytes, LOG_BYTES_MIN, LOG_BYTES_MAX);
+    /** Returns whether the latest base or prune has failed. */
+    boolean hasFailedBase() {
+        return bases.hasFailed();
     }
 
-    private static long logBytes(StoredBackup backup) {
-        return backup.log().stream().mapToLong(part -> part.file().bytes()).sum();
+    /** Returns whether all writes from before the order to stop are committed. Thread-safe. */
+    boolean isCovered() {
+        return isCovered;
     }
 
-    /** Returns whether the latest attempt to make a new backup failed. */
-    boolean isBackupOwed() {
-        return isBackupOwed;
-    }
-
-    /** Returns whether the last cycle has copied all writes. Any thread may call this. */
-    boolean isFinished() {
-        return isFinished;
-    }
-
-    /** Returns whether the newest backup lacks objects, which the next cycle uploads. */
-    boolean lacksObjects() {
-        return lacksObjects;
-    }
-
-    /**
-     * Returns a problem that does not prevent restoring the newest state: missing objects of older
-     * backups, or a failed deletion. Any thread may call this.
-     */
-    Optional<String> warning() {
-        return Optional.ofNullable(olderLoss)
-                .or(() -> Optional.ofNullable(repository.objects().deletionProblem()));
+    Audit audit() {
+        return audit;
     }
 
     /** Returns the messages that the caller logs and removes between cycles. */
@@ -355,11 +488,6 @@ public final class BackupFollower implements AutoCloseable {
         return repository.objects().writtenBytes();
     }
 
-    /** Returns whether {@link #extend} may succeed. */
-    boolean isTailing() {
-        return tail != null;
-    }
-
     /**
      * Resumes copying the log after a failure or a restart, if the store still has its log from the
      * end of the repository's newest backup. The scheduled backup of another writer is not
@@ -367,6 +495,7 @@ public final class BackupFollower implements AutoCloseable {
      * to the same extra backup, so the number of backups does not grow with the number of restarts.
      */
     void resume() throws IOException {
+        closeWork();
         closeTail();
         RepositoryListing contents = repository.reload();
         Ownership.Accepted accepted =
@@ -396,208 +525,17 @@ public final class BackupFollower implements AutoCloseable {
             }
         }
         if (reach == null && schedule.retention != null) {
-            resumeSchedule(tail == null ? List.of() : contents.backups());
+            bases.resume(
+                    tail == null ? List.of() : contents.backups(),
+                    completeMillis(),
+                    clock.millis());
         }
-    }
-
-    /**
-     * Makes the next backup due one interval after the end of the last scheduled backup, or now if
-     * there is none.
-     */
-    private void resumeSchedule(List<StoredBackup> continued) {
-        long waitMillis =
-                continued.reversed().stream()
-                        .filter(backup -> !backup.isExtra())
-                        .mapToLong(backup -> completeMillis() - backup.madeMillis())
-                        .map(age -> age < 0 ? 0 : schedule.every.toMillis() - age)
-                        .findFirst()
-                        .orElse(0);
-        dueMillis = clock.millis() + waitMillis;
-        isOverdue = waitMillis <= 0;
     }
 
     private static boolean isReusable(StoredBackup previous, Ownership.Accepted accepted) {
         return previous.isExtra()
                 && previous.lineage().isAdopting()
                 && previous.lineage().location().equals(accepted.lineage().location());
-    }
-
-    /**
-     * Extends the latest backup with new log records.
-     *
-     * @param isLast see {@link LogTail#copy}
-     * @return false if the backup cannot be extended, so that a new backup is needed
-     */
-    public boolean extend(boolean isLast) throws IOException {
-        // Stop if a cluster has begun to back up to this directory. The cluster cannot claim a
-        // directory that a standalone store's backup has locked, so the lock holder must check.
-        if (places.role() == null && isLocal() && places.hasCluster()) {
-            throw Ownership.ofCluster(places.site().text());
-        }
-        LogTail present = tail;
-        if (present == null) {
-            return false;
-        }
-        checkCurrent();
-        long before = present.newBytes();
-        long offset = offsetMillis();
-        long began = completeMillis();
-        StoredBackup longer;
-        try {
-            present.checkPath(places.fileSystem(), store);
-            // A null retention means that the caller is Backup.follow. If its repository is local,
-            // record the time of every cycle, so that the store can be restored to each of those
-            // times.
-            boolean recordsTime = isLast || (schedule.retention == null && isLocal());
-            longer = present.copy(began, isLast, recordsTime);
-        } catch (ObjectStore.Failure outage) {
-            // Discard the tail, whose reader has advanced past records that were not copied.
-            Cleanup.after(outage, this::closeTail);
-            throw outage;
-        } catch (IOException | LogKVException.Corruption | LogKVException.Io missed) {
-            closeTail();
-            // Treat the failure as a gap in the log. The new backup that follows fails if the
-            // problem is more serious.
-            return false;
-        }
-        copiedMillis = clock.millis();
-        newBytes += present.newBytes() - before;
-        advanceTo(longer, present.completeMillis() + offset);
-        return true;
-    }
-
-    /**
-     * Makes a new backup. A scheduled backup to a local directory also rereads the files that it
-     * shares with the previous backup.
-     *
-     * @param isDue whether the schedule calls for this backup
-     * @param isLast whether a caller waits to stop, so that the backup must read only the new files
-     */
-    private void backUp(boolean isDue, boolean isLast, ProgressListener listener)
-            throws IOException {
-        long began = System.nanoTime();
-        copiedMillis = clock.millis();
-        if (reach != null) {
-            repository.reload();
-            if (!repository.isSlowToList()) {
-                repository.objects().refresh(new ProgressCounter(copying(listener), 0));
-            }
-        }
-        if (hold.bytes() == 0) {
-            // The hold is gone, so the store was replaced. Check the new store before placing a
-            // hold in it: it may be a copy, or an unrelated store that must not be modified.
-            Takeover.accept(places, store, repository.contents(), clock.millis(), forkMillis);
-            hold.begin(schedule.heldBytes, clock.millis());
-        }
-        checkCurrent();
-        boolean rereads = isDue && repository.objects().isLocal();
-        BackupWriter.Written written =
-                BackupWriter.backUp(
-                        places,
-                        store,
-                        repository,
-                        completeMillis(),
-                        !isDue,
-                        forkMillis,
-                        isLast
-                                ? UnchangedFiles.byManifest(repository.objects())
-                                : (state, previous) ->
-                                        isSameStore() && !rereads ? compared : List.of(),
-                        copying(listener));
-        closeTail();
-        compared = written.backup().files();
-        newBytes = written.newBytes();
-        sharedBytes = written.sharedBytes();
-        duration = Duration.ofNanos(System.nanoTime() - began);
-        advanceTo(written.backup(), written.backup().madeMillis() + offsetMillis());
-    }
-
-    /**
-     * Prunes like {@link Sweep#prune}, and then tails the log from the latest backup. Must be
-     * called after each new backup.
-     */
-    private void prune(ProgressListener listener) throws IOException {
-        closeTail();
-        Sweep.Deletion deletion = Sweep.prune(repository, rule());
-        long chunks = repository.chunks();
-        if (chunks * HEAP_BYTES_PER_CHUNK > Runtime.getRuntime().maxMemory() / 2) {
-            warnings()
-                    .add(
-                            "tracking the %s objects in %s takes half of the heap; shorten the retention, or enlarge the heap"
-                                    .formatted(chunks, places.site().text()));
-        }
-        if (schedule.retention != null && !repository.contents().damaged().isEmpty()) {
-            var damaged = repository.contents().damaged();
-            warnings()
-                    .add(
-                            "%s backups in %s cannot be read, and no space is reclaimed until they expire: %s"
-                                    .formatted(
-                                            damaged.size(),
-                                            places.site().text(),
-                                            damaged.lastEntry().getValue().getMessage()));
-        }
-        // Use the latest backup as the repository now lists it, because pruning may have removed
-        // the log parts that connected it to deleted backups.
-        tail =
-                LogTail.open(
-                        places.fileSystem(),
-                        store,
-                        repository,
-                        repository.contents().backups().getLast());
-        deletion.finish(new ProgressCounter(copying(listener), 0));
-        audit();
-    }
-
-    /**
-     * Checks that the repository still has every object that the backups need, and warns if not.
-     * For an object store, this reuses the listing made during pruning.
-     */
-    private void audit() throws IOException {
-        if (repository.objects().isLocal()) {
-            repository.objects().refresh(ProgressCounter.none());
-        }
-        auditedLosses = repository.catalog().chain().losses();
-        long missing = repository.countMissing();
-        lacksObjects = !repository.objects().hasAll(repository.contents().backups().getLast());
-        if (lacksObjects) {
-            warnings()
-                    .add(
-                            "objects are missing or archived in "
-                                    + places.site().text()
-                                    + ", and are uploaded again");
-            closeTail(); // so that the next cycle makes a backup
-        } else {
-            String loss =
-                    missing == 0
-                            ? null
-                            : "%s objects are missing or archived in %s; only restores to earlier points in time need them. 'logkv backups --verify' lists them"
-                                    .formatted(missing, places.site().text());
-            if (loss != null && !loss.equals(olderLoss)) {
-                warnings().add(loss);
-            }
-            olderLoss = loss;
-        }
-    }
-
-    /**
-     * Returns a listener that also copies the log when that is due, and may throw an {@link
-     * UncheckedIOException}.
-     */
-    private ProgressListener copying(ProgressListener listener) {
-        return (done, total) -> {
-            listener.progress(done, total);
-            if (Math.abs(clock.millis() - copiedMillis) >= schedule.copyMillis) {
-                try {
-                    if (!extend(false)
-                            && Math.abs(clock.millis() - beatMillis) >= LogTail.HEARTBEAT_MILLIS) {
-                        beatMillis = clock.millis();
-                        repository.catalog().beat();
-                    }
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            }
-        };
     }
 
     private void advanceTo(StoredBackup made, long completeMillis) throws IOException {
@@ -609,10 +547,6 @@ public final class BackupFollower implements AutoCloseable {
         }
     }
 
-    private boolean isSameStore() {
-        return tail != null && tail.isStoreAt(places.fileSystem(), store);
-    }
-
     /** Returns the latest backup, which must exist. */
     StoredBackup latest() {
         return Objects.requireNonNull(reach).backup;
@@ -621,6 +555,25 @@ public final class BackupFollower implements AutoCloseable {
     /** Describes the {@link #latest} backup. */
     public Backup.Created created() {
         return Reports.created(latest(), newBytes, sharedBytes, duration);
+    }
+
+    /** Drops the base or the deletion, after waiting for its requests. */
+    private void closeWork() throws IOException {
+        work = Work.NONE;
+        if (deletion != null) {
+            deletion.close();
+            deletion = null;
+        }
+        Base open = base;
+        base = null;
+        try {
+            if (open != null) {
+                open.writer.close();
+            }
+        } catch (OutOfMemoryError e) {
+            base = open; // as in closeTail
+            throw e;
+        }
     }
 
     private void closeTail() throws IOException {
@@ -642,6 +595,7 @@ public final class BackupFollower implements AutoCloseable {
     @Override
     public void close() throws IOException {
         Cleanup cleanup = new Cleanup();
+        cleanup.run(this::closeWork);
         cleanup.run(this::closeTail);
         if (reach != null) {
             cleanup.run(() -> hold.release(latest(), clock.millis()));

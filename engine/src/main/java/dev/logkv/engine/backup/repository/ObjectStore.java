@@ -103,26 +103,40 @@ public final class ObjectStore {
                 : List.copyOf(storage.list(prefix).keySet());
     }
 
-    /** Lists the objects again. The progress listener may write chunks meanwhile. */
+    /** Lists the objects again. */
     public void refresh(ProgressCounter progress) throws IOException {
-        refresh(progress, ignored -> false);
+        try (var job = new Job(this, progress)) {
+            job.add(listing());
+            job.finish();
+        }
+    }
+
+    /** Returns a task that lists the objects again. */
+    public Job.Task listing() {
+        return transfers -> {
+            refresh(transfers, ignored -> false, ignored -> {});
+            return Job.afterRequests(ignored -> null);
+        };
     }
 
     /**
-     * Lists the objects again, and returns the names that match {@code isWanted}. The predicate
-     * runs on another thread.
+     * Starts to list the objects again. Chunks may be written meanwhile, but no other listing may
+     * run. Closing the transfers cancels the listing.
+     *
+     * @param isWanted selects the names for the sink; it runs on another thread
      */
-    List<String> refresh(ProgressCounter progress, Predicate<String> isWanted) throws IOException {
-        var listed = new ObjectSizes();
-        List<String> wanted = new ArrayList<>();
-        nextSizes = listed;
-        try (Transfers transfers = transfers(progress)) {
-            transfers.submit(
-                    () -> {
+    void refresh(Transfers transfers, Predicate<String> isWanted, Transfers.Sink<List<String>> sink)
+            throws IOException {
+        transfers.submit(
+                () -> {
+                    var listed = new ObjectSizes();
+                    List<String> wanted = new ArrayList<>();
+                    nextSizes = listed;
+                    try {
                         storage.list(
                                 "",
                                 (name, bytes) -> {
-                                    if (nextSizes != listed) {
+                                    if (transfers.isClosed()) {
                                         throw new CancellationException();
                                     }
                                     listed.put(name, bytes);
@@ -130,18 +144,13 @@ public final class ObjectStore {
                                         wanted.add(name);
                                     }
                                 });
-                        return listed;
-                    },
-                    complete -> sizes = complete);
-            try {
-                transfers.finish();
-            } finally {
-                // Cancels the listing if it is still running because the progress listener has
-                // thrown.
-                nextSizes = sizes;
-            }
-        }
-        return wanted;
+                        sizes = listed;
+                    } finally {
+                        nextSizes = sizes;
+                    }
+                    return wanted;
+                },
+                sink);
     }
 
     /** Assumes that the given objects exist, until the next listing. */
@@ -244,8 +253,9 @@ public final class ObjectStore {
     }
 
     private void record(String name, int bytes) {
-        sizes.put(name, bytes);
+        // In this order, because a listing may replace the first table by the second meanwhile.
         nextSizes.put(name, bytes);
+        sizes.put(name, bytes);
     }
 
     /**

@@ -7,6 +7,7 @@ public final class ProgressCounter {
     private final ProgressListener listener;
     private final long total;
     private long done;
+    private long newBytes;
 
     public ProgressCounter(ProgressListener listener, long total) {
         this.listener = listener;
@@ -17,12 +18,18 @@ public final class ProgressCounter {
         return new ProgressCounter(ProgressListener.NONE, 0);
     }
 
-    /**
-     * Counts bytes as done. The listener may throw to abort the operation, or copy the log
-     * meanwhile.
-     */
+    /** Counts bytes as done. The listener may throw to abort the operation. */
     public void add(long bytes) {
         done += bytes;
         listener.progress(Math.min(done, total), total);
+    }
+
+    /** Counts bytes that were added to the repository or rewritten. */
+    public void addNew(long bytes) {
+        newBytes += bytes;
+    }
+
+    public long newBytes() {
+        return newBytes;
     }
 }

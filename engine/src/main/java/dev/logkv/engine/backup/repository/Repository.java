@@ -2,18 +2,12 @@ package dev.logkv.engine.backup.repository;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.Head;
-import dev.logkv.engine.backup.format.RepositoryFiles;
 import dev.logkv.engine.backup.format.RepositoryListing;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredFile;
 import dev.logkv.engine.fs.Directory;
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,12 +21,6 @@ public final class Repository implements AutoCloseable {
      * a listing.
      */
     private static final int QUICK_LISTING_MAX = 10_000;
-
-    /**
-     * The maximum number of objects deleted in one pass. It limits the heap that their names take
-     * if deletions keep failing and garbage accumulates.
-     */
-    private static final int DELETIONS_MAX = 100_000;
 
     private final ObjectStore objects;
     private final BackupCatalog catalog;
@@ -162,11 +150,11 @@ public final class Repository implements AutoCloseable {
         return contents().backups().stream().flatMap(StoredBackup::references).distinct();
     }
 
-    private Stream<String> referencedNames() throws IOException {
+    Stream<String> referencedNames() throws IOException {
         return Stream.concat(catalog.objects(), files().flatMap(file -> file.objects().stream()));
     }
 
-    private ObjectSizes referenced() throws IOException {
+    ObjectSizes referenced() throws IOException {
         var referenced = new ObjectSizes();
         referencedNames().forEach(name -> referenced.put(name, Integer.MAX_VALUE));
         return referenced;
@@ -200,72 +188,9 @@ public final class Repository implements AutoCloseable {
         }
     }
 
-    /**
-     * Deletes the objects that no backup refers to, and returns their size; a failure is a warning.
-     * Must not be called while a backup is unreadable or in progress.
-     *
-     * @param progress receives progress reports; in an object store, its listener may extend the
-     *     newest backup meanwhile
-     */
-    public long deleteUnreferenced(ProgressCounter progress) throws IOException {
-        long bytes = 0;
-        for (boolean hasMore = true; hasMore; ) {
-            long head = catalog.chain().number();
-            var count = new AtomicInteger();
-            List<String> unused = unreferenced(head, count, progress);
-            if (!unused.isEmpty()) {
-                known = null;
-                long size = unused.stream().mapToLong(objects::forget).sum();
-                if (!delete(unused, progress)) {
-                    return bytes;
-                }
-                bytes += size;
-            }
-            hasMore = count.get() > DELETIONS_MAX;
-            if (!hasMore) {
-                catalog.chain().forgetBefore(head);
-            }
-        }
-        return bytes;
-    }
-
-    private boolean delete(List<String> unused, ProgressCounter progress) throws IOException {
-        if (objects.isLocal()) {
-            // Delete without committing a new generation first. The directory's lock excludes other
-            // writers, and a full disk may have no room for a commit.
-            return objects.tryDelete(unused);
-        }
-        catalog.endGeneration();
-        var isDeleted = new AtomicBoolean();
-        try (Transfers transfers = objects.transfers(progress)) {
-            transfers.submit(() -> objects.tryDelete(unused), isDeleted::set);
-            transfers.finish();
-        }
-        return isDeleted.get();
-    }
-
-    /**
-     * Returns the names of up to {@link #DELETIONS_MAX} obsolete objects: unreferenced data, and
-     * heads with a number below {@code head}.
-     *
-     * @param count incremented for every obsolete object, including those beyond the limit
-     */
-    private List<String> unreferenced(long head, AtomicInteger count, ProgressCounter progress)
-            throws IOException {
-        ObjectSizes referenced = referenced();
-        Predicate<String> isUnused =
-                name ->
-                        (Head.isName(name)
-                                        ? Head.number(name) < head
-                                        : referenced.get(name) == 0 && RepositoryFiles.isData(name))
-                                && count.incrementAndGet() <= DELETIONS_MAX;
-        if (objects.isLocal()) {
-            return objects.names("").stream().filter(isUnused).toList();
-        }
-        Set<String> unused = new HashSet<>(objects.refresh(progress, isUnused));
-        // Keep the chunks that were appended to the newest backup during the listing.
-        referencedNames().forEach(unused::remove);
-        return unused.stream().sorted().toList();
+    /** Drops the cached files, whose chunks may be about to be deleted. */
+    void forgetFiles() {
+        known = null;
     }
 
     @Override

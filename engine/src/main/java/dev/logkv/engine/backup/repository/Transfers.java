@@ -37,6 +37,16 @@ public final class Transfers implements AutoCloseable {
     }
 
     private record Request<T>(FutureTask<T> task, Scheduler.Errand errand, Sink<T> sink) {
+        <U> Request<T> andThen(U other, Sink<U> otherSink) {
+            return new Request<>(
+                    task,
+                    errand,
+                    result -> {
+                        sink.accept(result);
+                        otherSink.accept(other);
+                    });
+        }
+
         void deliver() throws IOException {
             if (task.state() == Future.State.SUCCESS) {
                 sink.accept(task.resultNow());
@@ -55,6 +65,7 @@ public final class Transfers implements AutoCloseable {
     private final ProgressCounter progress;
     private final Deque<Request<?>> running = new ArrayDeque<>(PARALLEL_MAX + 1);
     private int permits;
+    private volatile boolean isClosed;
 
     Transfers(Scheduler scheduler, ProgressCounter progress) {
         this.scheduler = scheduler;
@@ -66,16 +77,48 @@ public final class Transfers implements AutoCloseable {
      * sink.
      */
     public <T> void submit(Callable<T> request, Sink<T> sink) throws IOException {
-        while (running.size() > permits) {
-            if (running.size() < PARALLEL_MAX && EXTRA.tryAcquire()) {
-                permits++;
-            } else {
-                finishOldest();
-            }
+        while (!hasRoom()) {
+            finishOldest();
         }
         var task = new FutureTask<>(request);
         running.add(new Request<>(task, start(task), sink));
         while (!running.isEmpty() && running.getFirst().task.isDone()) {
+            finishOldest();
+        }
+    }
+
+    /** Returns whether {@link #submit} would start a request without waiting. */
+    public boolean hasRoom() {
+        while (running.size() > permits) {
+            if (running.size() == PARALLEL_MAX || !EXTRA.tryAcquire()) {
+                return false;
+            }
+            permits++;
+        }
+        return true;
+    }
+
+    /** Passes a result on in its place in the order, after those of the running requests. */
+    public <T> void deliver(T result, Sink<T> sink) throws IOException {
+        if (running.isEmpty()) {
+            sink.accept(result);
+        } else {
+            running.add(running.removeLast().andThen(result, sink));
+        }
+    }
+
+    boolean isIdle() {
+        return running.isEmpty();
+    }
+
+    /** Returns whether the results are no longer wanted. Any thread may call this. */
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    /** Waits briefly for the oldest request, and delivers its result if it has one. */
+    void awaitOldest() throws IOException {
+        if (!running.isEmpty() && running.getFirst().errand.await(REPORT_MILLIS)) {
             finishOldest();
         }
     }
@@ -115,6 +158,7 @@ public final class Transfers implements AutoCloseable {
     /** Waits for the requests that a failure has left running, and drops their results. */
     @Override
     public void close() {
+        isClosed = true;
         while (!running.isEmpty()) {
             if (running.getFirst().errand.await(REPORT_MILLIS)) {
                 running.removeFirst();

@@ -7,16 +7,20 @@ import dev.logkv.engine.backup.format.RepositoryListing;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredFile;
 import dev.logkv.engine.backup.format.StoredPart;
+import dev.logkv.engine.backup.repository.Job;
 import dev.logkv.engine.backup.repository.Ownership;
 import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
 import dev.logkv.engine.backup.repository.RepositoryPaths;
 import dev.logkv.engine.backup.repository.Takeover;
+import dev.logkv.engine.backup.repository.Transfers;
+import dev.logkv.engine.backup.repository.Transfers.Sink;
 import dev.logkv.engine.copy.StoredState;
 import dev.logkv.engine.copy.StoredState.LogPart;
 import dev.logkv.engine.entry.SegmentId;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.FullDevice;
+import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.table.TableFiles;
@@ -31,14 +35,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one incremental backup. It first copies the files that the repository lacks, and then
- * commits its metadata. A failure before the commit leaves earlier backups unaffected. Engine
- * threads only, with the repository locked.
+ * Writes one incremental backup. Its {@link #job} copies the files that the repository lacks, and
+ * {@link #commit} then adds its metadata. The previous backup may be extended meanwhile. A failure
+ * before the commit leaves earlier backups unaffected. Engine threads only, with the repository
+ * locked.
  */
-public final class BackupWriter {
+public final class BackupWriter implements AutoCloseable {
 
     private static final String GAP =
             "the backup is complete, but some points in time before it cannot be restored: ";
@@ -48,12 +53,36 @@ public final class BackupWriter {
                     + " the store. If it replaces that copy, back it up once with --adopt"
                     + " (Backup.adopting)";
 
-    private final RepositoryListing contents;
-    private final StoredState state;
+    private final RepositoryPaths places;
+    private final Path store;
     private final Repository repository;
-    private final LogIntake logs;
+    private final StoredState state;
+    private final Request request;
+    private final Ownership.Accepted accepted;
+    private final RepositoryListing contents;
     private final ProgressCounter progress;
-    private long fileBytes;
+    private final LogIntake logs;
+    private final Job job;
+    private final List<String> warnings = new ArrayList<>();
+
+    /** The names of the tables and value segments in the store, in the version's order. */
+    private final List<String> names = new ArrayList<>();
+
+    // The files that need no comparison, and the files that are done, by their names in the store.
+    private final Map<String, StoredFile> unchanged = new HashMap<>();
+    private final Map<String, StoredFile> taken = new HashMap<>();
+
+    private final List<StoredPart> parts = new ArrayList<>();
+
+    /**
+     * What kind of backup to make.
+     *
+     * @param isExtra see {@link StoredBackup#isExtra}
+     * @param caughtUpMillis see {@link Ownership#accept}
+     * @param lists whether to list the repository's objects first
+     */
+    public record Request(
+            long nowMillis, boolean isExtra, OptionalLong caughtUpMillis, boolean lists) {}
 
     /**
      * The result of a backup.
@@ -73,86 +102,132 @@ public final class BackupWriter {
     }
 
     private BackupWriter(
+            RepositoryPaths places,
+            Path store,
             Repository repository,
-            RepositoryListing contents,
             StoredState state,
-            ProgressCounter progress) {
+            Request request,
+            ProgressListener listener)
+            throws IOException {
+        this.places = places;
+        this.store = store;
         this.repository = repository;
-        this.contents = contents;
         this.state = state;
-        this.progress = progress;
-        this.logs = new LogIntake(repository, state.storeId(), state::newArena, progress);
+        this.request = request;
+        accepted =
+                Takeover.facts(places, store, state, repository.contents())
+                        .accept(request.caughtUpMillis);
+        if (accepted.isNewCopy()) {
+            warnings.add(accepted.lineage().location().text() + NEW_COPY);
+        }
+        BeforeLoad.add(
+                places.fileSystem(),
+                store,
+                state,
+                repository,
+                accepted,
+                request.nowMillis,
+                this::warnOfGap);
+        contents = repository.contents();
+        progress = new ProgressCounter(listener, bytes(state));
+        logs = new LogIntake(repository, state.storeId(), state::newArena, progress);
+        job = new Job(repository.objects(), progress);
     }
 
     /**
-     * Backs up the current state of a store. Files copied by a failed attempt are kept for the next
-     * one, unless the disk is full: the store or other programs may need the space.
+     * Makes a whole backup.
      *
-     * @param isExtra see {@link StoredBackup#isExtra}
-     * @param caughtUpMillis see {@link Ownership#accept}
-     * @param unchanged called once the state is open
-     * @param listener may extend the previous backup meanwhile
      * @throws IllegalArgumentException if the store is not accepted
      */
     public static Written backUp(
             RepositoryPaths places,
             Path store,
             Repository repository,
-            long nowMillis,
-            boolean isExtra,
-            OptionalLong caughtUpMillis,
-            UnchangedFiles unchanged,
+            Request request,
             ProgressListener listener)
             throws IOException {
-        try (StoredState state = StoredState.open(places.fileSystem(), store, nowMillis)) {
-            RepositoryListing contents = repository.contents();
-            Ownership.Accepted accepted =
-                    Takeover.facts(places, store, state, contents).accept(caughtUpMillis);
-            List<String> warnings = new ArrayList<>();
-            Consumer<LogKVException.Corruption> gaps =
-                    cause -> warnings.add(GAP + cause.getMessage());
-            if (accepted.isNewCopy()) {
-                warnings.add(accepted.lineage().location().text() + NEW_COPY);
-            }
-            contents =
-                    BeforeLoad.add(
-                            places.fileSystem(),
-                            store,
-                            state,
-                            repository,
-                            contents,
-                            accepted,
-                            nowMillis,
-                            gaps);
-            BackupWriter writer =
-                    new BackupWriter(
-                            repository,
-                            contents,
-                            state,
-                            new ProgressCounter(listener, bytes(state)));
-            StoredBackup backup =
-                    new StoredBackup(
-                            contents.nextNumber(),
-                            state.storeId(),
-                            state.hashSeed(),
-                            nowMillis,
-                            places.hold(store).bytes(),
-                            state.version(),
-                            writer.takeFiles(unchanged.find(state, accepted.previous())),
-                            writer.takeLog(gaps),
-                            accepted.lineage(),
-                            isExtra,
-                            places.feeds(store));
-            state.checkNotRecycled();
-            backup = caughtUp(backup, repository.contents());
-            repository.commit(backup);
-            repository.objects().warnings.addAll(warnings);
-            return new Written(backup, writer.fileBytes + writer.logs.newBytes());
+        try (BackupWriter writer = begin(places, store, repository, request, listener)) {
+            writer.job.finish();
+            return writer.commit();
         } catch (IOException e) {
-            if (FullDevice.isReasonOf(e)) {
-                Cleanup.after(e, () -> Sweep.unneeded(repository));
-            }
+            cleanUp(repository, e);
             throw e;
+        }
+    }
+
+    /**
+     * Captures the current state of a store, and plans its backup.
+     *
+     * @throws IllegalArgumentException if the store is not accepted
+     */
+    public static BackupWriter begin(
+            RepositoryPaths places,
+            Path store,
+            Repository repository,
+            Request request,
+            ProgressListener listener)
+            throws IOException {
+        StoredState state = StoredState.open(places.fileSystem(), store, request.nowMillis);
+        try {
+            var writer = new BackupWriter(places, store, repository, state, request, listener);
+            writer.plan();
+            return writer;
+        } catch (Throwable failure) {
+            Cleanup.after(failure, state::close);
+            throw failure;
+        }
+    }
+
+    /**
+     * Cleans up after a failed backup, whose writer is closed. The files that it has copied are
+     * kept for the next attempt, unless the disk is full: the store or other programs may need the
+     * space.
+     */
+    public static void cleanUp(Repository repository, Throwable failure) {
+        if (failure instanceof IOException e && FullDevice.isReasonOf(e)) {
+            Cleanup.after(e, () -> Sweep.unneeded(repository));
+        }
+    }
+
+    public Job job() {
+        return job;
+    }
+
+    /** Lets the backup share some of the files that it has not begun, without reading them. */
+    public void share(UnchangedFiles files) throws IOException {
+        for (StoredFile file : files.find(state, accepted.previous())) {
+            unchanged.put(RepositoryFiles.storeName(file.name()), file);
+        }
+    }
+
+    /** Commits the backup, once its job is done. */
+    public Written commit() throws IOException {
+        assert job.isDone();
+        var backup =
+                new StoredBackup(
+                        contents.nextNumber(),
+                        state.storeId(),
+                        state.hashSeed(),
+                        request.nowMillis,
+                        places.hold(store).bytes(),
+                        state.version(),
+                        names.stream().map(taken::get).map(Objects::requireNonNull).toList(),
+                        parts,
+                        accepted.lineage(),
+                        request.isExtra,
+                        places.feeds(store));
+        state.checkNotRecycled();
+        assert !repository.contents().has(backup.number()) : "only the previous backup may grow";
+        backup = caughtUp(backup, repository.contents());
+        repository.commit(backup);
+        repository.objects().warnings.addAll(warnings);
+        return new Written(backup, progress.newBytes());
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (state) {
+            job.close();
         }
     }
 
@@ -195,52 +270,57 @@ public final class BackupWriter {
         return bytes;
     }
 
-    private List<StoredFile> takeFiles(List<StoredFile> unchanged) throws IOException {
-        Map<String, StoredFile> taken = new HashMap<>();
-        for (StoredFile file : unchanged) {
-            if (repository.objects().hasAll(file)) {
-                taken.put(RepositoryFiles.storeName(file.name()), file);
+    private void plan() {
+        if (request.lists) {
+            job.add(repository.objects().listing());
+        }
+        var files = new FileIntake(repository, state, progress);
+        for (Run run : state.version().runs()) {
+            for (TableMeta table : run.tables()) {
+                planFile(
+                        TableFiles.name(table.number()),
+                        table.properties().fileBytes(),
+                        (ignored, file, sink) -> files.table(file, table.number(), sink));
             }
         }
-        List<String> names = new ArrayList<>();
-        try (var files = new FileIntake(repository, state, progress)) {
-            for (Run run : state.version().runs()) {
-                for (TableMeta table : run.tables()) {
-                    String name = TableFiles.name(table.number());
-                    names.add(name);
-                    if (taken.containsKey(name)) {
-                        progress.add(table.properties().fileBytes());
-                    } else {
-                        files.table(state.file(name), table.number());
-                    }
-                }
-            }
-            for (SegmentMeta segment : state.version().segments()) {
-                String name = SegmentFiles.name(segment.id());
-                names.add(name);
-                if (taken.containsKey(name)) {
-                    progress.add(segment.fileBytes());
-                } else if (SegmentId.isOfLog(segment.id())) {
-                    taken.put(name, logs.takeSealed(state.file(name), segment.id()));
-                } else {
-                    files.values(state.file(name), segment.id());
-                }
-            }
-            taken.putAll(files.finish());
-            fileBytes = files.newBytes();
+        for (SegmentMeta segment : state.version().segments()) {
+            planFile(
+                    SegmentFiles.name(segment.id()),
+                    segment.fileBytes(),
+                    (transfers, file, sink) ->
+                            SegmentId.isOfLog(segment.id())
+                                    ? logs.takeSealed(transfers, file, segment.id(), sink)
+                                    : files.values(file, segment.id(), sink));
         }
-        return names.stream().map(name -> Objects.requireNonNull(taken.get(name))).toList();
-    }
-
-    private List<StoredPart> takeLog(Consumer<LogKVException.Corruption> gaps) throws IOException {
-        List<StoredPart> parts = new ArrayList<>();
+        // A part of the log may be one of these segments, so wait until they are stored.
+        job.add(Job.afterRequests(ignored -> null));
         for (LogPart part : joining(state.kept())) {
-            join(part, parts, gaps);
+            job.add(transfers -> join(transfers, part));
         }
         for (LogPart part : state.log()) {
-            parts.add(logs.take(part));
+            job.add(transfers -> logs.take(transfers, part, parts::add));
         }
-        return parts;
+    }
+
+    /** Starts to copy one kind of file. */
+    private interface Intake {
+        Job.@Nullable Task take(Transfers transfers, StoreFile file, Sink<StoredFile> sink)
+                throws IOException;
+    }
+
+    private void planFile(String name, long bytes, Intake intake) {
+        names.add(name);
+        job.add(
+                transfers -> {
+                    StoredFile same = unchanged.get(name);
+                    if (same == null || !repository.objects().hasAll(same)) {
+                        return intake.take(
+                                transfers, state.file(name), file -> taken.put(name, file));
+                    }
+                    taken.put(name, same);
+                    progress.add(bytes);
+                    return null;
+                });
     }
 
     /**
@@ -248,15 +328,18 @@ public final class BackupWriter {
      * Corruption in it just leaves a gap: the store does not need the segment, and a power failure
      * may lose its tail if no hold covered it.
      */
-    private void join(
-            LogPart part, List<StoredPart> parts, Consumer<LogKVException.Corruption> gaps)
-            throws IOException {
+    private Job.@Nullable Task join(Transfers transfers, LogPart part) throws IOException {
         try {
-            parts.add(logs.takeUnread(part));
+            return logs.takeUnread(transfers, part, parts::add);
         } catch (LogKVException.Corruption damaged) {
-            gaps.accept(damaged);
-            parts.clear();
+            warnOfGap(damaged);
+            transfers.deliver(parts, List::clear);
+            return null;
         }
+    }
+
+    private void warnOfGap(LogKVException.Corruption cause) {
+        warnings.add(GAP + cause.getMessage());
     }
 
     /**

@@ -1,7 +1,6 @@
 package dev.logkv.engine.backup.writer;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.backup.format.RepositoryListing;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.repository.Ownership;
 import dev.logkv.engine.backup.repository.Repository;
@@ -30,28 +29,26 @@ final class BeforeLoad {
      *
      * @param state the state that is about to be backed up
      * @param gaps receives corruption that prevents the extra backup
-     * @return the updated contents of the repository
      */
-    static RepositoryListing add(
+    static void add(
             FileSystem fileSystem,
             Path store,
             StoredState state,
             Repository repository,
-            RepositoryListing contents,
             Ownership.Accepted accepted,
             long nowMillis,
             Consumer<LogKVException.Corruption> gaps)
             throws IOException {
         StoredBackup previous = accepted.previous();
         if (previous == null || !isLoadedAfter(previous, state)) {
-            return contents;
+            return;
         }
         try (LogTail tail =
                 LogTail.open(
                         fileSystem,
                         store,
                         repository,
-                        previous.asExtra(contents.nextNumber(), accepted.lineage()))) {
+                        previous.asExtra(repository.contents().nextNumber(), accepted.lineage()))) {
             if (tail != null) {
                 tail.copyToLoad(nowMillis);
             }
@@ -60,7 +57,6 @@ final class BeforeLoad {
         } catch (LogGap | LogTail.SegmentGone missed) {
             // the backup of the current state is complete without this part of the log
         }
-        return repository.contents();
     }
 
     private static boolean isLoadedAfter(StoredBackup backup, StoredState state) {

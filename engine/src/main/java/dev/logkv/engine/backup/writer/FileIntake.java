@@ -2,13 +2,13 @@ package dev.logkv.engine.backup.writer;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.ByteSource;
-import dev.logkv.engine.backup.format.Chunk;
 import dev.logkv.engine.backup.format.RepositoryFiles;
 import dev.logkv.engine.backup.format.StoredFile;
+import dev.logkv.engine.backup.repository.Job;
 import dev.logkv.engine.backup.repository.ObjectStore;
 import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
-import dev.logkv.engine.backup.repository.Transfers;
+import dev.logkv.engine.backup.repository.Transfers.Sink;
 import dev.logkv.engine.copy.StoredState;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.RecordScanner;
@@ -17,38 +17,28 @@ import dev.logkv.engine.table.Table;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Copies immutable files (tables and value segments) into a repository, with deduplication. A new
- * file is fully verified before a backup refers to it. A chunk is shared if its digest matches, and
- * rewritten if it is missing or known to be corrupt. Engine threads only.
+ * file is fully verified before a backup refers to it. Each method passes the stored file to a
+ * sink, and returns the task that uploads it, if any. Engine threads only.
  */
-final class FileIntake implements AutoCloseable {
+final class FileIntake {
 
     /** Verifies a file after it was copied. */
     private interface Check {
         void run(MemorySegment bytes) throws IOException;
     }
 
-    private record Uploaded(Chunk chunk, int newBytes) {}
-
     private final Repository repository;
     private final ObjectStore objects;
     private final StoredState state;
     private final UUID storeId;
     private final ProgressCounter progress;
-    private final Transfers transfers;
-
-    /** The finished files, by their names in the store. */
-    private final Map<String, StoredFile> taken = new HashMap<>();
-
-    private long newBytes;
 
     FileIntake(Repository repository, StoredState state, ProgressCounter progress) {
         this.repository = repository;
@@ -56,21 +46,25 @@ final class FileIntake implements AutoCloseable {
         this.state = state;
         this.storeId = state.storeId();
         this.progress = progress;
-        this.transfers = objects.transfers(progress);
     }
 
     /**
      * Starts to copy or share a table.
      *
-     * @throws LogKVException.Corruption if it or an earlier file is corrupt
+     * @throws LogKVException.Corruption if it is corrupt; the task may throw that too
      */
-    void table(StoreFile table, long number) throws IOException {
-        take(table, bytes -> Table.of(bytes, table.name(), number, storeId, null).checkSums());
+    Job.@Nullable Task table(StoreFile table, long number, Sink<StoredFile> sink)
+            throws IOException {
+        return take(
+                table,
+                sink,
+                bytes -> Table.of(bytes, table.name(), number, storeId, null).checkSums());
     }
 
     /** Starts to copy or share a value segment, like {@link #table}. */
-    void values(StoreFile segment, long id) throws IOException {
-        take(segment, bytes -> checkValues(bytes, segment.name(), id));
+    Job.@Nullable Task values(StoreFile segment, long id, Sink<StoredFile> sink)
+            throws IOException {
+        return take(segment, sink, bytes -> checkValues(bytes, segment.name(), id));
     }
 
     private void checkValues(MemorySegment bytes, String name, long id) throws IOException {
@@ -88,7 +82,8 @@ final class FileIntake implements AutoCloseable {
         }
     }
 
-    private void take(StoreFile file, Check check) throws IOException {
+    private Job.@Nullable Task take(StoreFile file, Sink<StoredFile> sink, Check check)
+            throws IOException {
         long bytes = file.size();
         if (bytes == 0) {
             throw new LogKVException.Corruption(file.name(), 0, "the file is empty");
@@ -98,49 +93,37 @@ final class FileIntake implements AutoCloseable {
             if (candidate.chunks().isEmpty()
                     && candidate.bytes() == bytes
                     && isSame(file, candidate)) {
-                taken.put(file.name(), candidate);
-                return;
+                sink.accept(candidate);
+                return null;
             }
         }
         for (StoredFile candidate : candidates) {
             if (candidate.chunks().isEmpty() && candidate.bytes() == bytes) {
                 verify(file, check);
                 if (UnchunkedRepair.file(objects, candidate, ByteSource.of(file)) > 0) {
-                    newBytes += bytes;
-                    taken.put(file.name(), candidate);
-                    return;
+                    progress.addNew(bytes);
+                    sink.accept(candidate);
+                    return null;
                 }
             }
         }
-        long generation = repository.generation();
-        CRC32C checksum = new CRC32C();
-        List<Chunk> chunks = new ArrayList<>();
-        for (long at = 0; at < bytes; at += Chunk.BYTES_MAX) {
-            long offset = at;
-            byte[] content = ByteSource.of(file).read(at, Chunk.bytesAt(at, bytes));
-            checksum.update(content);
-            transfers.submit(
-                    () -> upload(file.name(), offset, content, generation, candidates),
-                    uploaded -> {
-                        chunks.add(uploaded.chunk);
-                        newBytes += uploaded.newBytes;
-                        if (uploaded.chunk.end() == bytes) {
-                            int sum = (int) checksum.getValue();
-                            var stored =
-                                    new StoredFile(
-                                            RepositoryFiles.wholeName(file.name(), bytes, sum),
-                                            bytes,
-                                            sum,
-                                            chunks);
-                            int known = candidates.indexOf(stored);
-                            if (known < 0) {
-                                verify(file, check);
-                            }
-                            taken.put(file.name(), known < 0 ? stored : candidates.get(known));
-                        }
-                        progress.add(uploaded.chunk.bytes());
-                    });
-        }
+        return new ChunkUpload(
+                repository,
+                progress,
+                new ChunkUpload.Source(ByteSource.of(file), bytes, candidates),
+                new StoredFile(file.name(), 0, 0),
+                new CRC32C(),
+                uploaded -> {
+                    String name =
+                            RepositoryFiles.wholeName(file.name(), bytes, uploaded.checksum());
+                    var stored =
+                            new StoredFile(name, bytes, uploaded.checksum(), uploaded.chunks());
+                    int known = candidates.indexOf(stored);
+                    if (known < 0) {
+                        verify(file, check);
+                    }
+                    sink.accept(known < 0 ? stored : candidates.get(known));
+                });
     }
 
     private boolean isSame(StoreFile file, StoredFile unchunked) throws IOException {
@@ -154,44 +137,11 @@ final class FileIntake implements AutoCloseable {
                 && (int) checksum.getValue() == unchunked.checksum();
     }
 
-    /**
-     * Stores one chunk of a file, reusing a candidate's chunk if it has the same offset and digest.
-     * Runs on a {@link Transfers} thread.
-     */
-    private Uploaded upload(
-            String file, long offset, byte[] content, long generation, List<StoredFile> candidates)
-            throws IOException {
-        UUID digest = objects.digest(content);
-        Chunk chunk =
-                candidates.stream()
-                        .flatMap(candidate -> candidate.chunks().stream())
-                        .filter(known -> known.offset() == offset && known.digest().equals(digest))
-                        .findFirst()
-                        .orElse(new Chunk(offset, content.length, digest, generation));
-        return new Uploaded(chunk, objects.ensure(chunk.name(file), content));
-    }
-
     private void verify(StoreFile file, Check check) throws IOException {
         try (Arena arena = state.newArena()) {
             check.run(file.map(file.size(), false, arena));
         } catch (InternalError e) {
             throw new IOException("cannot read " + file.name(), e);
         }
-    }
-
-    /** Waits until all files are durable, and returns them by their names in the store. */
-    Map<String, StoredFile> finish() throws IOException {
-        transfers.finish();
-        return taken;
-    }
-
-    @Override
-    public void close() {
-        transfers.close();
-    }
-
-    /** Returns the number of bytes added to the repository. */
-    long newBytes() {
-        return newBytes;
     }
 }

@@ -4,6 +4,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.ByteSource;
 import dev.logkv.engine.backup.format.Chunk;
 import dev.logkv.engine.backup.format.StoredFile;
+import dev.logkv.engine.backup.repository.Job;
 import dev.logkv.engine.backup.repository.ObjectStore;
 import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
@@ -14,7 +15,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +43,6 @@ final class LogChunks {
     private final Repository repository;
     private final ObjectStore objects;
     private final ProgressCounter progress;
-    private final AtomicLong newBytes = new AtomicLong();
 
     /** The last segment copied, with its running checksum, so that copying can resume there. */
     private @Nullable Prefix last;
@@ -54,21 +53,41 @@ final class LogChunks {
         this.progress = progress;
     }
 
-    /** Makes the first bytes of a segment durable in the repository. */
-    StoredFile take(ByteSource segment, SegmentHeader header, long bytes) throws IOException {
+    /**
+     * Starts to make the first bytes of a segment durable in the repository, and returns the task
+     * that continues, if any. No other upload of that segment may be running.
+     */
+    Job.@Nullable Task take(
+            Transfers transfers,
+            ByteSource segment,
+            SegmentHeader header,
+            long bytes,
+            Transfers.Sink<StoredFile> sink)
+            throws IOException {
         Prefix prefix = last;
         last = null;
         if (prefix == null || !prefix.header.equals(header) || prefix.file.bytes() > bytes) {
-            newBytes.addAndGet(UnchunkedRepair.log(repository, segment, header, bytes));
+            progress.addNew(UnchunkedRepair.log(repository, segment, header, bytes));
             prefix = find(segment, header, bytes);
         }
-        StoredFile taken =
-                prefix.file.bytes() == bytes
-                        ? prefix.file
-                        : extend(segment, prefix.file, bytes, prefix.checksum);
-        repository.known().add(taken);
-        last = new Prefix(header, taken, prefix.checksum);
-        return taken;
+        CRC32C checksum = prefix.checksum;
+        Transfers.Sink<StoredFile> recorder =
+                taken -> {
+                    repository.known().add(taken);
+                    last = new Prefix(header, taken, checksum);
+                    sink.accept(taken);
+                };
+        if (prefix.file.bytes() == bytes) {
+            transfers.deliver(prefix.file, recorder);
+            return null;
+        }
+        return new ChunkUpload(
+                repository,
+                progress,
+                new ChunkUpload.Source(segment, bytes, List.of()),
+                kept(segment, prefix.file, bytes),
+                checksum,
+                recorder);
     }
 
     private Prefix find(ByteSource segment, SegmentHeader header, long bytes) throws IOException {
@@ -108,7 +127,7 @@ final class LogChunks {
                     return false;
                 }
             } else if (objects.digest(content).equals(chunk.digest())) {
-                newBytes.addAndGet(objects.ensure(chunk.name(file), content));
+                progress.addNew(objects.ensure(chunk.name(file), content));
             } else {
                 return false;
             }
@@ -126,46 +145,15 @@ final class LogChunks {
         }
     }
 
-    /**
-     * Extends a stored prefix to the given length by uploading chunks, and updates the checksum
-     * with the added bytes.
-     */
-    private StoredFile extend(ByteSource segment, StoredFile prefix, long bytes, CRC32C checksum)
-            throws IOException {
+    /** Returns a stored prefix without the chunks that its extension to a length replaces. */
+    private StoredFile kept(ByteSource segment, StoredFile prefix, long bytes) throws IOException {
         List<Chunk> chunks = new ArrayList<>(prefix.chunks());
         chunks.removeIf(chunk -> chunk.end() > prefix.bytes());
         List<Chunk> small = chunks.subList(firstReplaced(chunks, bytes), chunks.size());
         if (isUnchanged(segment, small)) {
             small.clear();
         }
-        long generation = repository.generation();
-        try (Transfers transfers = objects.transfers(progress)) {
-            for (long at = chunks.isEmpty() ? 0 : chunks.getLast().end();
-                    at < bytes;
-                    at += Chunk.BYTES_MAX) {
-                long offset = at;
-                byte[] content = segment.read(at, Chunk.bytesAt(at, bytes));
-                int old = Math.clamp(prefix.bytes() - at, 0, content.length);
-                checksum.update(content, old, content.length - old);
-                transfers.submit(
-                        () -> {
-                            var chunk =
-                                    new Chunk(
-                                            offset,
-                                            content.length,
-                                            objects.digest(content),
-                                            generation);
-                            newBytes.addAndGet(objects.ensure(chunk.name(prefix.name()), content));
-                            return chunk;
-                        },
-                        chunk -> {
-                            chunks.add(chunk);
-                            progress.add(chunk.bytes() - old);
-                        });
-            }
-            transfers.finish();
-        }
-        return new StoredFile(prefix.name(), bytes, (int) checksum.getValue(), chunks);
+        return new StoredFile(prefix.name(), prefix.bytes(), prefix.checksum(), chunks);
     }
 
     /**
@@ -200,10 +188,5 @@ final class LogChunks {
             }
         }
         return true;
-    }
-
-    /** Returns the number of bytes added to the repository or rewritten. */
-    long newBytes() {
-        return newBytes.get();
     }
 }

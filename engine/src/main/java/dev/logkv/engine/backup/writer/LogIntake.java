@@ -4,8 +4,11 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.ByteSource;
 import dev.logkv.engine.backup.format.StoredFile;
 import dev.logkv.engine.backup.format.StoredPart;
+import dev.logkv.engine.backup.repository.Job;
 import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
+import dev.logkv.engine.backup.repository.Transfers;
+import dev.logkv.engine.backup.repository.Transfers.Sink;
 import dev.logkv.engine.copy.StoredState.LogPart;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.LogAnchor;
@@ -19,10 +22,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies log segments, copies them with {@link LogChunks}, and describes them for a backup.
- * Engine threads only.
+ * Verifies log segments, copies them with {@link LogChunks}, and describes them for a backup. Each
+ * method passes its result to a sink, and returns the task that uploads the rest, if any. Engine
+ * threads only.
  */
 final class LogIntake {
 
@@ -43,14 +48,25 @@ final class LogIntake {
     }
 
     /** Copies the used part of a segment whose records have been verified. */
-    StoredPart take(LogPart part) throws IOException {
+    Job.@Nullable Task take(Transfers transfers, LogPart part, Sink<StoredPart> sink)
+            throws IOException {
+        return take(transfers, part, part.lastMillis(), sink);
+    }
+
+    private Job.@Nullable Task take(
+            Transfers transfers, LogPart part, long lastMillis, Sink<StoredPart> sink)
+            throws IOException {
         // The header of an empty segment may not be in its file yet.
         ByteSource source =
                 part.usedBytes() == SegmentHeader.BYTES
                         ? (ignored, unused) -> part.header().toBytes()
                         : ByteSource.of(part.file());
-        StoredFile taken = chunks.take(source, part.header(), part.usedBytes());
-        return describe(part, taken, part.lastMillis());
+        return chunks.take(
+                transfers,
+                source,
+                part.header(),
+                part.usedBytes(),
+                taken -> sink.accept(describe(part, taken, lastMillis)));
     }
 
     /**
@@ -59,17 +75,19 @@ final class LogIntake {
      *
      * @throws LogKVException.Corruption if it is corrupt, in which case nothing is written
      */
-    StoredPart takeUnread(LogPart part) throws IOException {
+    Job.@Nullable Task takeUnread(Transfers transfers, LogPart part, Sink<StoredPart> sink)
+            throws IOException {
         Sealed taken = sealed.get(part.header().number());
         if (taken != null && taken.file().bytes() == part.usedBytes()) {
-            return describe(part, taken.file(), taken.lastMillis());
+            transfers.deliver(describe(part, taken.file(), taken.lastMillis()), sink);
+            return null;
         }
         try (Arena arena = arenas.get()) {
             long bytes = Math.min(part.usedBytes(), part.file().size());
             RecordScanner records =
                     new RecordScanner(part.file().map(bytes, false, arena), part.header(), bytes);
             records.readTo(part.usedBytes(), part.file().name());
-            return describe(part, take(part).file(), records.timeMillis());
+            return take(transfers, part, records.timeMillis(), sink);
         }
     }
 
@@ -88,7 +106,9 @@ final class LogIntake {
      *
      * @throws LogKVException.Corruption if it is corrupt, in which case it is not added
      */
-    StoredFile takeSealed(StoreFile segment, long number) throws IOException {
+    Job.@Nullable Task takeSealed(
+            Transfers transfers, StoreFile segment, long number, Sink<StoredFile> sink)
+            throws IOException {
         try (Arena arena = arenas.get()) {
             MemorySegment bytes = segment.map(segment.size(), false, arena);
             ValueSegment values = ValueSegment.of(number, bytes, arena, null);
@@ -99,9 +119,16 @@ final class LogIntake {
             }
             SegmentHeader header = SegmentHeader.read(bytes, segment.name(), number);
             RecordScanner records = end(bytes, header);
-            StoredFile taken = chunks.take(ByteSource.of(segment), header, records.end());
-            sealed.put(number, new Sealed(taken, records.timeMillis()));
-            return taken;
+            long lastMillis = records.timeMillis();
+            return chunks.take(
+                    transfers,
+                    ByteSource.of(segment),
+                    header,
+                    records.end(),
+                    taken -> {
+                        sealed.put(number, new Sealed(taken, lastMillis));
+                        sink.accept(taken);
+                    });
         }
     }
 
@@ -111,10 +138,5 @@ final class LogIntake {
             // next() verifies each record
         }
         return records;
-    }
-
-    /** Returns the number of bytes added to the repository or rewritten. */
-    long newBytes() {
-        return chunks.newBytes();
     }
 }

@@ -3,8 +3,10 @@ package dev.logkv.engine.backup.writer;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredPart;
+import dev.logkv.engine.backup.repository.Job;
 import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
+import dev.logkv.engine.backup.repository.Transfers;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.copy.StoredState.LogPart;
 import dev.logkv.engine.fs.Cleanup;
@@ -12,6 +14,7 @@ import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.LogFiles;
+import dev.logkv.engine.log.LogPosition;
 import dev.logkv.engine.log.RecycleGuard;
 import dev.logkv.engine.log.SegmentHeader;
 import dev.logkv.engine.log.retention.LogGap;
@@ -22,12 +25,17 @@ import dev.logkv.engine.version.StoredManifest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tails a store's log and appends the new records to an existing backup, whose tables stay the
- * same. Engine threads only, with the repository locked; not thread-safe.
+ * same. It copies the log in <i>rounds</i>, and commits after each <i>stretch</i> of a round.
+ * Engine threads only, with the repository locked; not thread-safe.
  */
 public final class LogTail implements AutoCloseable {
 
@@ -56,12 +64,37 @@ public final class LogTail implements AutoCloseable {
         }
     }
 
+    /**
+     * A copy of the log up to its end.
+     *
+     * @param isLast whether to sync and copy the records that are not durable yet too
+     * @param recordsTime whether to commit the current time as restorable even if no {@linkplain
+     *     #heartbeatMillis heartbeat} is due
+     */
+    public record Round(boolean isLast, boolean recordsTime) {}
+
+    /**
+     * The batches that are read and not yet committed.
+     *
+     * @param parts the backup's log with these batches, once the job is done
+     * @param knownMillis the time up to which that log has all writes
+     */
+    private record Stretch(Job job, List<StoredPart> parts, long knownMillis, boolean isForced) {}
+
     private final Repository repository;
+    private final FileSystem fileSystem;
+    private final Path path;
     private final Directory store;
     private final LogFiles log;
     private final LogIntake intake;
     private final BatchReader batches;
+    private final ProgressCounter progress = ProgressCounter.none();
     private StoredBackup backup;
+    private @Nullable Round round;
+    private @Nullable Stretch stretch;
+
+    /** The segments that the stretch is reading. */
+    private final Set<StoreFile> files = new HashSet<>();
 
     /**
      * The time up to which the backup has all writes. The repository may record an earlier time.
@@ -78,15 +111,20 @@ public final class LogTail implements AutoCloseable {
      * @param store opened for reading, with the shared readers' lock; closed with this object
      * @throws LogGap if the store no longer has the log from the end of the backup
      */
-    private LogTail(Repository repository, Directory store, StoredBackup backup)
+    private LogTail(
+            Repository repository,
+            FileSystem fileSystem,
+            Path path,
+            Directory store,
+            StoredBackup backup)
             throws IOException {
         this.repository = repository;
+        this.fileSystem = fileSystem;
+        this.path = path;
         this.store = store;
         this.backup = backup;
         this.log = LogFiles.of(store);
-        this.intake =
-                new LogIntake(
-                        repository, backup.storeId(), store::newArena, ProgressCounter.none());
+        this.intake = new LogIntake(repository, backup.storeId(), store::newArena, progress);
         this.batches = BatchReader.open(log, backup.storeId(), backup.end());
         this.lastChecksum = backup.parts().getLast().lastChecksum();
         this.lastMillis = backup.lastMillis();
@@ -111,7 +149,7 @@ public final class LogTail implements AutoCloseable {
         Directory source = fileSystem.openDirectoryForReading(store);
         try {
             source.share();
-            return new LogTail(repository, source, backup);
+            return new LogTail(repository, fileSystem, store, source, backup);
         } catch (LogGap missed) {
             source.close();
             return null;
@@ -121,30 +159,59 @@ public final class LogTail implements AutoCloseable {
         }
     }
 
+    /** Begins a round, which {@link #advance} then runs. */
+    public void begin(Round next) {
+        assert round == null;
+        round = next;
+    }
+
+    /** Returns the running round, or null. */
+    public @Nullable Round round() {
+        return round;
+    }
+
     /**
-     * Copies the records that are durable by now, and returns the extended backup.
+     * Runs one step of the round, and returns whether it has ended a stretch.
      *
-     * @param isLast whether to sync and copy the records that are not durable yet too
-     * @param recordsTime whether to commit the current time as restorable even if no {@linkplain
-     *     #heartbeatMillis heartbeat} is due
      * @throws LogGap if the store has not retained all records since the end of the backup
      */
-    public StoredBackup copy(long nowMillis, boolean isLast, boolean recordsTime)
-            throws IOException {
-        boolean isLonger = readOn(nowMillis, isLast);
-        if (isLonger || !batches.isBeforeLoad()) {
-            write(
-                    isLonger,
-                    nowMillis,
-                    recordsTime
-                            || Math.abs(nowMillis - backup.madeMillis())
-                                    >= heartbeatMillis(nowMillis));
+    public boolean advance(long nowMillis) throws IOException {
+        Round present = Objects.requireNonNull(round);
+        if (stretch == null) {
+            checkPath();
+            boolean isLonger = readOn(nowMillis, present.isLast);
+            if (!isLonger && batches.isBeforeLoad()) {
+                round = null;
+                return false;
+            }
+            boolean isBeatDue =
+                    Math.abs(nowMillis - backup.madeMillis()) >= heartbeatMillis(nowMillis);
+            stretch = plan(isLonger, nowMillis, present.recordsTime || isBeatDue);
         }
-        if (batches.isBeforeLoad() && (isLast || !isLonger)) {
-            throw new IOException(
-                    "the log continues with a bulk load, which requires a new backup");
+        if (!stretch.job.isDone()) {
+            stretch.job.advance();
+            return false;
         }
+        commit(stretch);
+        round = null;
+        return true;
+    }
+
+    /** Returns whether a bulk load comes next, which requires a new backup. */
+    public boolean isBeforeLoad() {
+        return batches.isBeforeLoad();
+    }
+
+    /** Returns the backup as of the last stretch. */
+    public StoredBackup backup() {
         return backup;
+    }
+
+    /** Continues with another form of the backup, from which a prune has removed leading parts. */
+    public void rebase(StoredBackup pruned) {
+        assert round == null && pruned.number() == backup.number();
+        assert pruned.end().equals(backup.end());
+        backup = pruned;
     }
 
     /**
@@ -168,13 +235,13 @@ public final class LogTail implements AutoCloseable {
         boolean isLonger = readOn(nowMillis, false);
         if (batches.isBeforeLoad()
                 && (isLonger || batches.loadedMillis() - backup.madeMillis() > IDLE_MILLIS)) {
-            write(isLonger, nowMillis, true);
+            stretch = plan(isLonger, nowMillis, true);
+            stretch.job.finish();
+            commit(stretch);
         }
     }
 
-    /**
-     * Returns the time up to which the backup contains all writes, as of the last {@link #copy}.
-     */
+    /** Returns the time up to which the backup contains all writes, as of the last stretch. */
     public long completeMillis() {
         return completeMillis;
     }
@@ -187,20 +254,22 @@ public final class LogTail implements AutoCloseable {
         return !LiveManifest.read(store, StoredManifest::version).equals(backup.version());
     }
 
-    /** Returns whether a path still contains the store being tailed. */
-    public boolean isStoreAt(FileSystem fileSystem, Path path) {
+    /** Returns whether the path still contains the store being tailed. */
+    public boolean isSameStore() {
         try {
             refresh();
             checkNotReplaced();
-            checkPath(fileSystem, path);
+            checkPath();
             return true;
         } catch (IOException | LogKVException.Corruption | LogKVException.Io replaced) {
             return false;
         }
     }
 
-    /** Throws if a path no longer leads to the store's directory, as after a link was switched. */
-    public void checkPath(FileSystem fileSystem, Path path) throws IOException {
+    /**
+     * Throws if the path no longer leads to the store's directory, as after a link was switched.
+     */
+    private void checkPath() throws IOException {
         if (!fileSystem.realPath(store.path()).equals(fileSystem.realPath(path))) {
             throw new IOException(path + " now refers to another directory");
         }
@@ -230,29 +299,41 @@ public final class LogTail implements AutoCloseable {
     }
 
     /**
-     * Commits the backup.
+     * Plans the upload of the batches that were just read.
      *
      * @param recordsTime whether to record the time even if the log has not grown, because a
-     *     restore to that time needs it.
+     *     restore to that time needs it
      */
-    private void write(boolean isLonger, long nowMillis, boolean recordsTime) throws IOException {
+    private Stretch plan(boolean isLonger, long nowMillis, boolean recordsTime) throws IOException {
         // The backup lacks any batch that is written but not yet durable, so it is complete only
         // until just before the timestamp of the first such batch. That cannot move the end back: a
         // replica's own records repeat an old timestamp.
         long reachedMillis = Math.max(completeMillis, backup.madeMillis());
         long knownMillis = Math.min(nowMillis, Math.max(reachedMillis, batches.nextMillis() - 1));
+        var job = new Job(repository.objects(), progress);
+        List<StoredPart> parts = new ArrayList<>(backup.parts());
+        if (isLonger) {
+            long end = batches.position().segment();
+            LongStream.rangeClosed(parts.removeLast().number(), end)
+                    .forEach(number -> job.add(transfers -> take(transfers, number, parts)));
+        }
+        boolean isForced = isLonger || (recordsTime && knownMillis != backup.madeMillis());
+        return new Stretch(job, parts, knownMillis, isForced);
+    }
+
+    private void commit(Stretch uploaded) throws IOException {
+        stretch = null;
+        uploaded.job.close();
         List<String> feeds = LostFeeds.namesIn(store);
-        if (isLonger
-                || (recordsTime && knownMillis != backup.madeMillis())
+        if (uploaded.isForced
                 || !repository.contents().has(backup.number())
                 || !feeds.equals(backup.feeds())) {
-            StoredBackup longer =
-                    backup.with(isLonger ? parts() : backup.parts(), knownMillis, feeds);
+            StoredBackup longer = backup.with(uploaded.parts, uploaded.knownMillis, feeds);
             checkNotReplaced();
             repository.commit(longer);
             backup = longer;
         }
-        completeMillis = knownMillis;
+        completeMillis = uploaded.knownMillis;
     }
 
     /**
@@ -267,51 +348,59 @@ public final class LogTail implements AutoCloseable {
         }
     }
 
-    /**
-     * Copies the newly read log records to the repository, and returns the backup's updated list of
-     * log parts. A part is the copied portion of one log segment.
-     */
-    private List<StoredPart> parts() throws IOException {
-        List<StoredPart> parts = new ArrayList<>(backup.parts());
-        long end = batches.position().segment();
-        for (long number = parts.removeLast().number(); number <= end; number++) {
-            SegmentHeader header = log.header(number);
-            SegmentHeader next = number < end ? log.header(number + 1) : null;
-            try (StoreFile file = log.open(number)) {
-                if (file == null || header == null || (number < end && next == null)) {
-                    throw new SegmentGone(number);
-                }
-                LogPart part =
-                        next == null
-                                ? new LogPart(
-                                        header,
-                                        batches.position().offset(),
-                                        lastChecksum,
-                                        batches.position().nextSequence(),
-                                        lastMillis,
-                                        file)
-                                : new LogPart(
-                                        header,
-                                        next.previousBytes(),
-                                        next.previousChecksum(),
-                                        next.firstSequence(),
-                                        next.createdMillis(),
-                                        file);
-                parts.add(next == null ? intake.take(part) : intake.takeUnread(part));
-                RecycleGuard.check(file, number);
-            }
+    /** Starts to copy the part of one segment that has been read, and adds it to the parts. */
+    private Job.@Nullable Task take(Transfers transfers, long number, List<StoredPart> parts)
+            throws IOException {
+        LogPosition end = batches.position();
+        SegmentHeader header = log.header(number);
+        SegmentHeader next = number < end.segment() ? log.header(number + 1) : null;
+        boolean hasHeaders = header != null && (next != null || number == end.segment());
+        StoreFile file = hasHeaders ? log.open(number) : null;
+        if (header == null || file == null) {
+            throw new SegmentGone(number);
         }
-        return parts;
+        files.add(file);
+        Transfers.Sink<StoredPart> sink =
+                part -> {
+                    RecycleGuard.check(file, number);
+                    parts.add(part);
+                    files.remove(file);
+                    file.close();
+                };
+        if (next == null) {
+            var part =
+                    new LogPart(
+                            header,
+                            end.offset(),
+                            lastChecksum,
+                            end.nextSequence(),
+                            lastMillis,
+                            file);
+            return intake.take(transfers, part, sink);
+        }
+        var part =
+                new LogPart(
+                        header,
+                        next.previousBytes(),
+                        next.previousChecksum(),
+                        next.firstSequence(),
+                        next.createdMillis(),
+                        file);
+        return intake.takeUnread(transfers, part, sink);
     }
 
     /** Returns the number of bytes copied. */
     public long newBytes() {
-        return intake.newBytes();
+        return progress.newBytes();
     }
 
     @Override
     public void close() throws IOException {
         Cleanup cleanup = new Cleanup();
+        if (stretch != null) {
+            cleanup.run(stretch.job::close);
+        }
+        files.forEach(file -> cleanup.run(file::close));
         cleanup.run(batches::close);
         cleanup.run(store::close);
         cleanup.finish();

@@ -4,7 +4,9 @@ import dev.logkv.Backup;
 import dev.logkv.engine.backup.format.RepositoryListing;
 import dev.logkv.engine.backup.format.Series;
 import dev.logkv.engine.backup.format.StoredBackup;
+import dev.logkv.engine.backup.repository.Deletion;
 import dev.logkv.engine.backup.repository.FileRequirement;
+import dev.logkv.engine.backup.repository.Job;
 import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
 import java.io.IOException;
@@ -19,51 +21,66 @@ import java.util.TreeSet;
  * garbage that the next sweep deletes. Engine threads only, with the repository locked.
  */
 public final class Sweep {
+    private final Repository repository;
+    private final Deletion deletion;
+    private final Job job;
+    private int removedCount;
+    private boolean isDeferred;
 
-    /**
-     * The slow second phase of a prune, which deletes the unreferenced objects and changes no
-     * backup.
-     */
-    public interface Deletion {
-        Backup.Pruned finish(ProgressCounter progress) throws IOException;
+    private Sweep(Repository repository, ProgressCounter progress) {
+        this.repository = repository;
+        this.deletion = new Deletion(repository);
+        this.job = new Job(repository.objects(), progress);
     }
-
-    private Sweep() {}
 
     /**
      * Deletes the files that no backup needs, unless a restore is running. A restore that starts
      * later needs none of them.
      */
     public static void unneeded(Repository repository) throws IOException {
-        prune(repository, new RetentionRule.ByCount(Integer.MAX_VALUE))
-                .finish(ProgressCounter.none());
+        prune(repository, new RetentionRule.ByCount(Integer.MAX_VALUE));
+    }
+
+    /** Runs a whole prune; see {@link #begin}. */
+    public static Backup.Pruned prune(Repository repository, RetentionRule rule)
+            throws IOException {
+        var sweep = new Sweep(repository, ProgressCounter.none());
+        try (Job job = sweep.begin(rule)) {
+            job.finish();
+        }
+        return new Backup.Pruned(sweep.removedCount, sweep.deletion.bytes(), sweep.isDeferred);
     }
 
     /**
-     * Removes the backups of each series that a rule does not keep. The returned {@link Deletion}
-     * deletes the files that only the removed backups needed. Does nothing while a restore from a
-     * directory is running.
+     * Removes the backups of each series that a rule does not keep. The returned job deletes the
+     * files that only the removed backups needed, and changes no backup. Does nothing while a
+     * restore from a directory is running.
      */
-    public static Deletion prune(Repository repository, RetentionRule rule) throws IOException {
+    public static Job begin(Repository repository, RetentionRule rule, ProgressCounter progress)
+            throws IOException {
+        return new Sweep(repository, progress).begin(rule);
+    }
+
+    private Job begin(RetentionRule rule) throws IOException {
         List<Long> expired = expired(repository.contents(), rule);
         if (!repository.remove(expired)) {
-            return ignored -> new Backup.Pruned(0, 0, !expired.isEmpty());
+            isDeferred = !expired.isEmpty();
+            return job;
         }
+        removedCount = expired.size();
         if (!repository.contents().damaged().isEmpty()) {
             // Delete no objects, because a corrupt backup may need any of them.
-            return progress -> {
-                repository.objects().refresh(progress);
-                return new Backup.Pruned(expired.size(), 0);
-            };
+            job.add(repository.objects().listing());
+            return job;
         }
-        // In a directory, delete first, because a full disk has no room to rewrite the backups.
-        long bytes =
-                repository.objects().isLocal()
-                        ? repository.deleteUnreferenced(ProgressCounter.none())
-                        : 0;
+        if (repository.objects().isLocal()) {
+            // Delete first, because a full disk has no room to rewrite the backups.
+            job.add(deletion);
+            job.finish();
+        }
         separate(repository);
-        return progress ->
-                new Backup.Pruned(expired.size(), bytes + repository.deleteUnreferenced(progress));
+        job.add(deletion);
+        return job;
     }
 
     /**

@@ -1,0 +1,104 @@
+package dev.logkv.engine.backup.continuous;
+
+/**
+ * A step of a {@link BackupFollower}, and the pure function that picks the next one. A <i>base</i>
+ * is a new backup with the store's current tables, which the log then extends. No step uploads more
+ * than one chunk and the metadata.
+ */
+enum Step {
+    /** Starts a round, which copies the log that exists by now. With a gap, it only heartbeats. */
+    BEGIN_COPY,
+    /** Continues the round, which commits as it goes. */
+    COPY,
+    /** Captures the store's state, unless an unchanged store needs no base. */
+    BEGIN_BASE,
+    UPLOAD,
+    COMMIT_BASE,
+    /** Removes the expired backups from the catalog. */
+    PRUNE,
+    /** Continues the deletion of unreferenced objects, and finally audits the rest. */
+    DELETE,
+    /** Ends the cycle. */
+    DONE;
+
+    /** The state of the copy of the log. */
+    enum Log {
+        /** The latest backup can be extended, and no round is running. */
+        TAILED,
+        COPYING,
+        /** No backup can be extended, so only a base can save new writes. */
+        GAP
+    }
+
+    /** How far the cycle's base and the prune after it have come. */
+    enum Work {
+        NONE,
+        UPLOADING,
+        UPLOADED,
+        COMMITTED,
+        DELETING,
+        FINISHED
+    }
+
+    /** The progress of a request to stop. */
+    enum Stop {
+        NONE,
+        /** Writes from before the request may be missing in the repository. */
+        PENDING,
+        /** All these writes are committed. */
+        COVERED,
+        /** The caller has given up waiting. */
+        EXPIRED
+    }
+
+    /**
+     * What the choice depends on.
+     *
+     * @param isCopyDue whether a cycle has begun, or an interval has passed since the last round
+     * @param isBaseDue whether the schedule or a long log calls for a base
+     * @param isBaseOwed whether a stop must wait for the base and its prune. Otherwise a program
+     *     that only runs briefly would never get them
+     * @param isAuditDue whether objects may have been lost since the last prune
+     */
+    record Facts(
+            Log log,
+            Work work,
+            Stop stop,
+            boolean isCopyDue,
+            boolean isBaseDue,
+            boolean isBaseOwed,
+            boolean isAuditDue) {}
+
+    /**
+     * Picks the next step. The newest writes come first. A base still finishes whenever the link is
+     * faster than the writer, because it gets a whole interval between two rounds.
+     */
+    static Step next(Facts facts) {
+        boolean isPending = facts.stop == Stop.PENDING;
+        if (facts.stop == Stop.EXPIRED || (facts.stop == Stop.COVERED && !facts.isBaseOwed)) {
+            return DONE;
+        } else if (facts.log == Log.COPYING) {
+            return COPY;
+        } else if (isPending && facts.log == Log.TAILED) {
+            return BEGIN_COPY;
+        } else if (facts.isCopyDue && facts.stop == Stop.NONE && facts.work != Work.FINISHED) {
+            return BEGIN_COPY;
+        }
+        // A stop that is still pending here has a gap, and cannot wait for a prune.
+        return switch (facts.work) {
+            case UPLOADING -> UPLOAD;
+            case UPLOADED -> COMMIT_BASE;
+            case COMMITTED -> isPending ? BEGIN_BASE : PRUNE;
+            case DELETING -> isPending ? BEGIN_BASE : DELETE;
+            case FINISHED -> isPending ? BEGIN_BASE : DONE;
+            case NONE -> {
+                // The audit comes last, because its prune deletes what an interrupted base has
+                // uploaded.
+                if (facts.log == Log.GAP || facts.isBaseDue || facts.stop != Stop.NONE) {
+                    yield BEGIN_BASE;
+                }
+                yield facts.isAuditDue ? PRUNE : DONE;
+            }
+        };
+    }
+}

@@ -1,0 +1,102 @@
+package dev.logkv.engine.backup.repository;
+
+import dev.logkv.engine.backup.format.Head;
+import dev.logkv.engine.backup.format.RepositoryFiles;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deletes the objects that no backup refers to; a failure is a warning. It must not run while a
+ * backup is unreadable or in progress, but the newest backup may be extended between its steps.
+ * Engine threads only; not thread-safe.
+ */
+public final class Deletion implements Job.Task {
+    /**
+     * The maximum number of objects deleted in one pass. It limits the heap that their names take
+     * if deletions keep failing and garbage accumulates.
+     */
+    private static final int DELETIONS_MAX = 100_000;
+
+    private final Repository repository;
+    private final ObjectStore objects;
+    private long bytes;
+
+    /** The number of the head at the start of the current pass. Earlier heads are obsolete. */
+    private long head;
+
+    /** The obsolete objects that the pass has found, including those beyond the limit. */
+    private final AtomicInteger count = new AtomicInteger();
+
+    private boolean hasFailed;
+
+    public Deletion(Repository repository) {
+        this.repository = repository;
+        this.objects = repository.objects();
+    }
+
+    /** Returns the size of the objects deleted so far. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /** Begins a pass with a listing. */
+    @Override
+    public Job.Task run(Transfers transfers) throws IOException {
+        long obsoleteBefore = repository.catalog().chain().number();
+        head = obsoleteBefore;
+        count.set(0);
+        ObjectSizes referenced = repository.referenced();
+        Predicate<String> isUnused =
+                name ->
+                        (Head.isName(name)
+                                        ? Head.number(name) < obsoleteBefore
+                                        : referenced.get(name) == 0 && RepositoryFiles.isData(name))
+                                && count.incrementAndGet() <= DELETIONS_MAX;
+        Set<String> unused = new TreeSet<>();
+        if (objects.isLocal()) {
+            objects.names("").stream().filter(isUnused).forEach(unused::add);
+        } else {
+            objects.refresh(transfers, isUnused, unused::addAll);
+        }
+        return Job.afterRequests(ignored -> delete(transfers, unused));
+    }
+
+    private Job.Task delete(Transfers transfers, Set<String> found) throws IOException {
+        // Keep the chunks that were appended to the newest backup during the listing.
+        repository.referencedNames().forEach(found::remove);
+        List<String> unused = List.copyOf(found);
+        if (!unused.isEmpty()) {
+            repository.forgetFiles();
+            long size = unused.stream().mapToLong(objects::forget).sum();
+            Transfers.Sink<Boolean> outcome =
+                    isDeleted -> {
+                        bytes += isDeleted ? size : 0;
+                        hasFailed = !isDeleted;
+                    };
+            if (objects.isLocal()) {
+                // Delete without committing a new generation first. The directory's lock excludes
+                // other writers, and a full disk may have no room for a commit.
+                outcome.accept(objects.tryDelete(unused));
+            } else {
+                repository.catalog().endGeneration();
+                transfers.submit(() -> objects.tryDelete(unused), outcome);
+            }
+        }
+        return Job.afterRequests(ignored -> endPass());
+    }
+
+    private Job.@Nullable Task endPass() {
+        if (hasFailed) {
+            return null;
+        } else if (count.get() > DELETIONS_MAX) {
+            return this;
+        }
+        repository.catalog().chain().forgetBefore(head);
+        return null;
+    }
+}
