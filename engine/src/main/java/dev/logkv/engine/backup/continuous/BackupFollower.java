@@ -497,6 +497,7 @@ public final class BackupFollower implements AutoCloseable {
     void resume() throws IOException {
         closeWork();
         closeTail();
+        repository.expectLeftovers();
         RepositoryListing contents = repository.reload();
         Ownership.Accepted accepted =
                 Takeover.accept(places, store, contents, clock.millis(), forkMillis);

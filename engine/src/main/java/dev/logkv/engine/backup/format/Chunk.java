@@ -79,14 +79,18 @@ public record Chunk(long offset, int bytes, UUID digest, long generation) {
 
     /** Returns the name of the object, given the name of its file in the store or in a backup. */
     public String name(String file) {
-        return file.substring(0, 12)
-                + "-"
+        return prefixOf(file)
                 + offset
                 + "-"
                 + hex(digest)
                 + "-"
                 + generation
                 + file.substring(file.indexOf('.'));
+    }
+
+    /** Returns the prefix of the names of a file's chunks. */
+    public static String prefixOf(String file) {
+        return file.substring(0, 12) + "-";
     }
 
     private static String hex(UUID digest) {

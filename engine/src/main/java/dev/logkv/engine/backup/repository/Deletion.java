@@ -69,6 +69,7 @@ public final class Deletion implements Job.Task {
     private Job.Task delete(Transfers transfers, Set<String> found) throws IOException {
         // Keep the chunks that were appended to the newest backup during the listing.
         repository.referencedNames().forEach(found::remove);
+        repository.forgetLeftovers();
         List<String> unused = List.copyOf(found);
         if (!unused.isEmpty()) {
             repository.forgetFiles();

@@ -17,7 +17,9 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Queue;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -40,6 +42,10 @@ public final class ObjectStore {
     private final BackupStorage storage;
     private final @Nullable BackupCipher cipher;
     private final Scheduler scheduler;
+    private final Uplink uplink;
+
+    /** Whether the last chunk given to {@link #ensure} has needed no upload. */
+    private volatile boolean isSharing;
 
     /** The objects of the last listing, and the chunks written since. */
     private volatile ObjectSizes sizes = new ObjectSizes();
@@ -77,6 +83,8 @@ public final class ObjectStore {
         this.storage = storage;
         this.cipher = cipher;
         this.scheduler = scheduler;
+        // A directory's chunks always have the full size, so that they resume without a listing.
+        uplink = new Uplink(storage, scheduler, isLocal() ? Chunk.BYTES_MAX : Pace.CHUNK_BYTES_MIN);
     }
 
     public BackupStorage storage() {
@@ -94,6 +102,38 @@ public final class ObjectStore {
 
     public Transfers transfers(ProgressCounter progress) {
         return new Transfers(scheduler, progress);
+    }
+
+    public Pace pace() {
+        return uplink.pace();
+    }
+
+    /**
+     * Returns whether the last chunk has needed no upload. If it has, as after a change of the key,
+     * the next one may need an upload although its file seems to be stored.
+     */
+    public boolean isSharing() {
+        return isSharing;
+    }
+
+    /** Lists the chunks of one file and generation, and returns their stored sizes by offset. */
+    NavigableMap<Long, Long> chunksOf(String file, long generation) throws Failure {
+        NavigableMap<Long, Long> chunks = new TreeMap<>();
+        try {
+            for (var object : storage.list(Chunk.prefixOf(file)).entrySet()) {
+                String name = object.getKey();
+                Chunk chunk = Chunk.isName(name) ? Chunk.named(name, 0) : null;
+                if (chunk != null
+                        && chunk.generation() == generation
+                        && chunk.name(file).equals(name)) {
+                    record(name, object.getValue());
+                    chunks.merge(chunk.offset(), object.getValue(), Math::max);
+                }
+            }
+        } catch (IOException e) {
+            throw new Failure(e);
+        }
+        return chunks;
     }
 
     /** Returns the sorted names with a prefix. */
@@ -168,7 +208,7 @@ public final class ObjectStore {
     }
 
     /** Returns whether an object is known to exist, and is not archived. */
-    boolean isListed(String name) {
+    public boolean isListed(String name) {
         return sizes.get(name) > 0;
     }
 
@@ -234,17 +274,20 @@ public final class ObjectStore {
      * 0.
      */
     public int ensure(String name, byte[] content) throws Failure {
-        if (has(name, content)) {
+        boolean exists = has(name, content);
+        isSharing = exists;
+        if (exists) {
             return 0;
         }
         Inheritance from = inheritance;
         try {
             if (from != null && from.copy(name)) {
                 record(name, content.length);
+                isSharing = true;
                 return 0;
             }
             byte[] stored = seal(name, content);
-            storage.put(name, stored);
+            uplink.put(name, stored);
             record(name, stored.length);
             return content.length;
         } catch (IOException e) {
@@ -252,7 +295,7 @@ public final class ObjectStore {
         }
     }
 
-    private void record(String name, int bytes) {
+    private void record(String name, long bytes) {
         // In this order, because a listing may replace the first table by the second meanwhile.
         nextSizes.put(name, bytes);
         sizes.put(name, bytes);

@@ -7,7 +7,12 @@ import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredFile;
 import dev.logkv.engine.fs.Directory;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +33,9 @@ public final class Repository implements AutoCloseable {
     private @Nullable RepositoryListing contents;
     private @Nullable KnownFiles known;
     private List<StoredFile> inherited = List.of();
+
+    /** The results of {@link #leftovers} by file name; null if no upload has been interrupted. */
+    private @Nullable Map<String, NavigableMap<Long, Long>> leftovers;
 
     /** Opens a repository, which may be empty. */
     Repository(ObjectStore objects) {
@@ -111,6 +119,7 @@ public final class Repository implements AutoCloseable {
     /** Becomes the writer, and lists the objects unless that {@linkplain #isSlowToList is slow}. */
     public void claim(Head.Claim claim) throws IOException {
         catalog.claim(claim);
+        expectLeftovers();
         contents = null;
         known = null;
         if (isSlowToList()) {
@@ -188,9 +197,34 @@ public final class Repository implements AutoCloseable {
         }
     }
 
+    /** Notes that an upload may have been interrupted, by a failure or the end of a process. */
+    public void expectLeftovers() {
+        leftovers = objects.isLocal() ? null : new HashMap<>();
+    }
+
+    /**
+     * Returns the chunks of a file that an interrupted upload may have left, as their stored sizes
+     * by offset. An upload resumes by cutting the file at the same offsets.
+     *
+     * @param file the file's name in the store
+     */
+    public NavigableMap<Long, Long> leftovers(String file) throws IOException {
+        if (leftovers != null && !leftovers.containsKey(file)) {
+            leftovers.put(file, objects.chunksOf(file, generation()));
+        }
+        return leftovers == null
+                ? Collections.emptyNavigableMap()
+                : Objects.requireNonNull(leftovers.get(file));
+    }
+
     /** Drops the cached files, whose chunks may be about to be deleted. */
     void forgetFiles() {
         known = null;
+    }
+
+    /** Notes that a {@link Deletion} has found all unreferenced chunks. */
+    void forgetLeftovers() {
+        leftovers = null;
     }
 
     @Override

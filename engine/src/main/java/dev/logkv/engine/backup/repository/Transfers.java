@@ -36,11 +36,13 @@ public final class Transfers implements AutoCloseable {
         void accept(T result) throws IOException;
     }
 
-    private record Request<T>(FutureTask<T> task, Scheduler.Errand errand, Sink<T> sink) {
+    private record Request<T>(
+            FutureTask<T> task, Scheduler.Errand errand, long bytes, Sink<T> sink) {
         <U> Request<T> andThen(U other, Sink<U> otherSink) {
             return new Request<>(
                     task,
                     errand,
+                    bytes,
                     result -> {
                         sink.accept(result);
                         otherSink.accept(other);
@@ -77,11 +79,16 @@ public final class Transfers implements AutoCloseable {
      * sink.
      */
     public <T> void submit(Callable<T> request, Sink<T> sink) throws IOException {
+        submit(request, 0, sink);
+    }
+
+    /** Starts a request that is expected to upload this many bytes. */
+    public <T> void submit(Callable<T> request, long bytes, Sink<T> sink) throws IOException {
         while (!hasRoom()) {
             finishOldest();
         }
         var task = new FutureTask<>(request);
-        running.add(new Request<>(task, start(task), sink));
+        running.add(new Request<>(task, start(task), bytes, sink));
         while (!running.isEmpty() && running.getFirst().task.isDone()) {
             finishOldest();
         }
@@ -96,6 +103,11 @@ public final class Transfers implements AutoCloseable {
             permits++;
         }
         return true;
+    }
+
+    /** Returns the bytes that the running requests are expected to upload. */
+    public long bytes() {
+        return running.stream().mapToLong(Request::bytes).sum();
     }
 
     /** Passes a result on in its place in the order, after those of the running requests. */

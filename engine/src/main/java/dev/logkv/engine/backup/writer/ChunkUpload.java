@@ -5,6 +5,7 @@ import dev.logkv.engine.backup.format.Chunk;
 import dev.logkv.engine.backup.format.StoredFile;
 import dev.logkv.engine.backup.repository.Job;
 import dev.logkv.engine.backup.repository.ObjectStore;
+import dev.logkv.engine.backup.repository.Pace;
 import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
 import dev.logkv.engine.backup.repository.Transfers;
@@ -12,31 +13,40 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the rest of a file as chunks, one in each step. A chunk is shared if its digest matches,
- * and written again if it is missing or known to be corrupt. Engine threads only.
+ * and written again if it is missing or known to be corrupt. The file is therefore cut like its
+ * stored copy, or like an interrupted upload, and otherwise by the {@link Pace}. Engine threads
+ * only.
  */
 final class ChunkUpload implements Job.Task {
 
     /**
      * The bytes to store.
      *
+     * @param name the file's name in the store
      * @param candidates the stored files whose chunks the source may share
      */
-    record Source(ByteSource content, long bytes, List<StoredFile> candidates) {}
+    record Source(String name, ByteSource content, long bytes, List<StoredFile> candidates) {}
 
     private record Stored(Chunk chunk, int newBytes) {}
 
+    /** The size of the next chunk, and how much of it will probably be uploaded. */
+    private record Cut(int bytes, int uploadedBytes) {}
+
     private final Repository repository;
+    private final ObjectStore objects;
     private final ProgressCounter progress;
     private final Source source;
     private final StoredFile prefix;
     private final CRC32C checksum;
     private final Transfers.Sink<StoredFile> sink;
     private final List<Chunk> chunks;
+    private final long start;
     private long offset;
 
     /**
@@ -55,44 +65,75 @@ final class ChunkUpload implements Job.Task {
             CRC32C checksum,
             Transfers.Sink<StoredFile> sink) {
         this.repository = repository;
+        this.objects = repository.objects();
         this.progress = progress;
         this.source = source;
         this.prefix = prefix;
         this.checksum = checksum;
         this.sink = sink;
         chunks = new ArrayList<>(prefix.chunks());
-        offset = chunks.isEmpty() ? 0 : chunks.getLast().end();
+        start = chunks.isEmpty() ? 0 : chunks.getLast().end();
+        offset = start;
         assert offset <= prefix.bytes() && prefix.bytes() < source.bytes;
     }
 
     @Override
-    public boolean isReady(Transfers transfers) {
-        return transfers.hasRoom();
+    public boolean isReady(Transfers transfers) throws IOException {
+        int bytes = cut().uploadedBytes;
+        return (bytes == 0 || transfers.bytes() + bytes <= objects.pace().windowBytes())
+                && transfers.hasRoom();
     }
 
     @Override
     public Job.@Nullable Task run(Transfers transfers) throws IOException {
         long at = offset;
-        byte[] content = source.content.read(at, Chunk.bytesAt(at, source.bytes));
+        Cut cut = cut();
+        byte[] content = source.content.read(at, cut.bytes);
         int old = Math.clamp(prefix.bytes() - at, 0, content.length);
         checksum.update(content, old, content.length - old);
         offset += content.length;
         long generation = repository.generation();
-        transfers.submit(() -> store(at, content, generation), stored -> add(stored, old));
+        transfers.submit(
+                () -> store(at, content, generation),
+                cut.uploadedBytes,
+                stored -> add(stored, old));
         return offset < source.bytes ? this : null;
+    }
+
+    private Cut cut() throws IOException {
+        int bytesMax = Chunk.bytesAt(offset, source.bytes);
+        int bytes = Math.min(bytesMax, objects.pace().chunkBytes());
+        Chunk known = knownAt(offset).findFirst().orElse(null);
+        if (known != null) {
+            boolean isShared = objects.isSharing() && objects.isListed(known.name(source.name));
+            return new Cut(known.bytes(), isShared ? 0 : known.bytes());
+        }
+        if (source.bytes - start > objects.pace().chunkBytes()) {
+            long storedBytes = repository.leftovers(source.name).getOrDefault(offset, 0L);
+            if (storedBytes >= Pace.CHUNK_BYTES_MIN) {
+                // Encryption adds a little to the size, which is a power of two or ends the file.
+                bytes = storedBytes >= bytesMax ? bytesMax : (int) Long.highestOneBit(storedBytes);
+            }
+        }
+        return new Cut(bytes, bytes);
+    }
+
+    private Stream<Chunk> knownAt(long at) {
+        return source.candidates.stream()
+                .filter(candidate -> candidate.bytes() == source.bytes)
+                .flatMap(candidate -> candidate.chunks().stream())
+                .filter(chunk -> chunk.offset() == at);
     }
 
     /** Runs on a {@link Transfers} thread. */
     private Stored store(long at, byte[] content, long generation) throws IOException {
-        ObjectStore objects = repository.objects();
         UUID digest = objects.digest(content);
         Chunk chunk =
-                source.candidates.stream()
-                        .flatMap(candidate -> candidate.chunks().stream())
-                        .filter(known -> known.offset() == at && known.digest().equals(digest))
+                knownAt(at)
+                        .filter(known -> known.digest().equals(digest))
                         .findFirst()
                         .orElse(new Chunk(at, content.length, digest, generation));
-        return new Stored(chunk, objects.ensure(chunk.name(prefix.name()), content));
+        return new Stored(chunk, objects.ensure(chunk.name(source.name), content));
     }
 
     private void add(Stored stored, int oldBytes) throws IOException {

@@ -110,7 +110,7 @@ final class FileIntake {
         return new ChunkUpload(
                 repository,
                 progress,
-                new ChunkUpload.Source(ByteSource.of(file), bytes, candidates),
+                new ChunkUpload.Source(file.name(), ByteSource.of(file), bytes, candidates),
                 new StoredFile(file.name(), 0, 0),
                 new CRC32C(),
                 uploaded -> {

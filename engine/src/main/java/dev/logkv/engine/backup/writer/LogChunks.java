@@ -6,6 +6,7 @@ import dev.logkv.engine.backup.format.Chunk;
 import dev.logkv.engine.backup.format.StoredFile;
 import dev.logkv.engine.backup.repository.Job;
 import dev.logkv.engine.backup.repository.ObjectStore;
+import dev.logkv.engine.backup.repository.Pace;
 import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
 import dev.logkv.engine.backup.repository.Transfers;
@@ -30,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogChunks {
     /**
-     * The size of the largest chunk that may be merged into a new chunk. Larger chunks are never
-     * replaced, so a fast writer's log is uploaded only once.
+     * The size from which a chunk is never merged into a new chunk, so that a fast writer's log and
+     * a backlog are uploaded only once.
      */
-    private static final int SMALL_BYTES = 256 << 10;
+    private static final int LARGE_BYTES = Pace.CHUNK_BYTES_MIN;
 
     /** A chunk is replaced only by one that is this many times larger. */
     private static final int GROWTH = 16;
@@ -84,7 +85,8 @@ final class LogChunks {
         return new ChunkUpload(
                 repository,
                 progress,
-                new ChunkUpload.Source(segment, bytes, List.of()),
+                new ChunkUpload.Source(
+                        SegmentFiles.name(header.number()), segment, bytes, List.of()),
                 kept(segment, prefix.file, bytes),
                 checksum,
                 recorder);
@@ -166,7 +168,7 @@ final class LogChunks {
         for (int i = chunks.size() - 1; i >= 0; i--) {
             largest = Math.max(largest, chunks.get(i).bytes());
             long merged = end - chunks.get(i).offset();
-            if (largest > SMALL_BYTES || merged > Chunk.BYTES_MAX) {
+            if (largest >= LARGE_BYTES || merged > Chunk.BYTES_MAX) {
                 break;
             }
             if (merged >= GROWTH * largest && chunks.size() - i >= GROWTH / 2) {

@@ -15,7 +15,9 @@ import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.LogFiles;
 import dev.logkv.engine.log.LogPosition;
+import dev.logkv.engine.log.RecordFormat;
 import dev.logkv.engine.log.RecycleGuard;
+import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.SegmentHeader;
 import dev.logkv.engine.log.retention.LogGap;
 import dev.logkv.engine.log.retention.LostFeeds;
@@ -27,6 +29,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.LongStream;
@@ -34,8 +37,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tails a store's log and appends the new records to an existing backup, whose tables stay the
- * same. It copies the log in <i>rounds</i>, and commits after each <i>stretch</i> of a round.
- * Engine threads only, with the repository locked; not thread-safe.
+ * same. It copies the log in <i>rounds</i>, and commits after each <i>stretch</i> of a round, which
+ * takes a few seconds of the link. Engine threads only, with the repository locked; not
+ * thread-safe.
  */
 public final class LogTail implements AutoCloseable {
 
@@ -92,6 +96,15 @@ public final class LogTail implements AutoCloseable {
     private StoredBackup backup;
     private @Nullable Round round;
     private @Nullable Stretch stretch;
+
+    /** Whether the last stretch has ended because of its size. */
+    private boolean isCut;
+
+    /**
+     * The newest segment when the round's first stretch was cut, or 0. The round ends after that
+     * segment, even if the writer is faster than the link.
+     */
+    private long lastSegment;
 
     /** The segments that the stretch is reading. */
     private final Set<StoreFile> files = new HashSet<>();
@@ -163,6 +176,7 @@ public final class LogTail implements AutoCloseable {
     public void begin(Round next) {
         assert round == null;
         round = next;
+        lastSegment = 0;
     }
 
     /** Returns the running round, or null. */
@@ -193,7 +207,9 @@ public final class LogTail implements AutoCloseable {
             return false;
         }
         commit(stretch);
-        round = null;
+        if (!isCut || batches.position().segment() > lastSegment) {
+            round = null;
+        }
         return true;
     }
 
@@ -232,7 +248,10 @@ public final class LogTail implements AutoCloseable {
      * @throws LogGap if the store has not retained all of them
      */
     void copyToLoad(long nowMillis) throws IOException {
-        boolean isLonger = readOn(nowMillis, false);
+        boolean isLonger = false;
+        do {
+            isLonger |= readOn(nowMillis, false);
+        } while (isCut);
         if (batches.isBeforeLoad()
                 && (isLonger || batches.loadedMillis() - backup.madeMillis() > IDLE_MILLIS)) {
             stretch = plan(isLonger, nowMillis, true);
@@ -275,21 +294,49 @@ public final class LogTail implements AutoCloseable {
         }
     }
 
-    /** Reads the batches that are durable by now; returns whether there were any. */
+    /** Reads a stretch of the batches that are durable by now; returns whether there were any. */
     private boolean readOn(long nowMillis, boolean isLast) throws IOException {
         refresh();
-        if (isLast) {
-            batches.syncTail();
-        } else {
-            batches.syncAbandonedTail(store, nowMillis);
-        }
         long before = batches.position().nextSequence();
-        while (batches.next()) {
+        long bytesLeft = read(repository.objects().pace().stretchBytes());
+        // Look for batches to sync only at the end, because that search reads all of a backlog.
+        if (!isCut) {
+            if (isLast) {
+                batches.syncTail();
+            } else {
+                batches.syncAbandonedTail(store, nowMillis);
+            }
+            read(bytesLeft);
+        }
+        if (isCut && lastSegment == 0) {
+            lastSegment = log.numbers().stream().max(Long::compare).orElse(0L);
+        }
+        return batches.position().nextSequence() > before;
+    }
+
+    /** Reads durable batches up to about the given size, and returns what is left of it. */
+    private long read(long bytesMax) throws IOException {
+        long bytesLeft = bytesMax;
+        for (isCut = false; !isCut && batches.next(); ) {
             lastChecksum =
                     batches.bytes().get(Layouts.U32, batches.operationsFrom() - CHECKSUM_BEFORE);
             lastMillis = batches.timeMillis();
+            bytesLeft -=
+                    batches.operationsTo() - batches.operationsFrom() + RecordFormat.HEADER_BYTES;
+            isCut = bytesLeft <= 0 && !isWithinLeftovers();
         }
-        return batches.position().nextSequence() > before;
+        return bytesLeft;
+    }
+
+    /**
+     * Returns whether an interrupted upload has stored bytes after the last batch read. A stretch
+     * that ended here would cut the file differently, and could not use them.
+     */
+    private boolean isWithinLeftovers() throws IOException {
+        LogPosition end = batches.position();
+        Map.Entry<Long, Long> last =
+                repository.leftovers(SegmentFiles.name(end.segment())).lastEntry();
+        return last != null && end.offset() < last.getKey() + last.getValue();
     }
 
     private void refresh() throws IOException {
