@@ -65,8 +65,13 @@ public interface ContinuousBackup extends AutoCloseable {
          * Returns how often the replica has caught up after exceeding {@link #STALENESS_MAX}, and
          * has given the missed writes a late timestamp. Each lapse leaves a period that cannot be
          * restored.
+         *
+         * @deprecated give the log the leader's timestamps, and implement {@link #completeUntil}
          */
-        long lapses();
+        @Deprecated(since = "0.7.0")
+        default long lapses() {
+            return 0;
+        }
 
         /**
          * Returns a time before which the store has every acknowledged write, if the replica's log
@@ -96,8 +101,8 @@ public interface ContinuousBackup extends AutoCloseable {
     /**
      * The settings of a continuous backup.
      *
-     * @param retention how long each point in time stays restorable. The two newest backups are
-     *     kept regardless
+     * @param retention how long a state stays restorable after it was last current. The two newest
+     *     backups are kept regardless
      * @param every the interval between backups of the tables, which shorten the log that a restore
      *     replays. They are more frequent under heavy writes, and an unchanged store gets only one
      *     after each start

@@ -144,11 +144,6 @@ final class BackupDuty implements ContinuousBackup.Replica {
     }
 
     @Override
-    public long lapses() {
-        return 0;
-    }
-
-    @Override
     public synchronized Optional<Instant> completeUntil() {
         return Optional.of(Instant.ofEpochMilli(completeMillis));
     }

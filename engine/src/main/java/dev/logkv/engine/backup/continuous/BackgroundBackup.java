@@ -239,7 +239,7 @@ public final class BackgroundBackup implements ContinuousBackup {
             }
             return true;
         }
-        long lapses = role.replica().lapses();
+        long lapses = role.lapses();
         if (caughtUp == null || caughtUp.lapses() != lapses) {
             caughtUp = new BackupFollower.CatchUp(role.completeMillis(clock), lapses);
             if (current != null) {
@@ -425,9 +425,7 @@ public final class BackgroundBackup implements ContinuousBackup {
                 text += "lacks the latest writes";
                 closeProblem = text;
             }
-            SystemLog.logNow(
-                    Level.WARNING,
-                    text + ". If this recurs, run 'logkv backup' (Backup.create) once");
+            SystemLog.logNow(Level.WARNING, text + ". The next start continues the upload");
         }
     }
 }

@@ -443,7 +443,7 @@ public final class BackupFollower implements AutoCloseable {
         ShardRole role = places.role();
         if (role != null
                 && !role.hasLeaderTimes()
-                && (role.isBehind() || role.replica().lapses() != lapses)) {
+                && (role.isBehind() || role.lapses() != lapses)) {
             // The caller must call fork before the next cycle.
             throw new CancellationException();
         }

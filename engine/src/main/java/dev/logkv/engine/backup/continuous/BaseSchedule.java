@@ -90,7 +90,9 @@ final class BaseSchedule {
 
     /**
      * Returns whether a base would only repeat the last one. Such a base is made only to displace
-     * an outdated backup with other files, which may contain erased values, from the two newest.
+     * an outdated backup with other files, which may contain erased values, from the two newest. It
+     * is also made if the newest backup's begin is unknown, since its predecessor is then kept for
+     * as long as it grows.
      */
     boolean isRedundant(Series series, RetentionRule.ByAge rule) {
         int second = series.backups().size() - 2;
@@ -101,7 +103,9 @@ final class BaseSchedule {
                                 .get(second)
                                 .allFiles()
                                 .equals(series.newest().allFiles());
-        return series.newest().sequence() == baseSequence && !displaces;
+        return series.newest().sequence() == baseSequence
+                && !displaces
+                && RetentionRule.Dated.hasKnownBegin(series.newest());
     }
 
     void begin(long nowMillis, boolean hasGap) {

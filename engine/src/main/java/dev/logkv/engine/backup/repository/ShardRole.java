@@ -18,6 +18,12 @@ public record ShardRole(RepositoryPaths root, ContinuousBackup.Replica replica) 
         return replica.staleness().compareTo(ContinuousBackup.Replica.STALENESS_MAX) > 0;
     }
 
+    /** See {@link ContinuousBackup.Replica#lapses}. */
+    @SuppressWarnings("deprecation") // a replica of an earlier release may still count them
+    public long lapses() {
+        return replica.lapses();
+    }
+
     /** Returns whether the replica's log has the timestamps of the shard's leader. */
     public boolean hasLeaderTimes() {
         return replica.completeUntil().isPresent();
@@ -43,11 +49,6 @@ public record ShardRole(RepositoryPaths root, ContinuousBackup.Replica replica) 
         @Override
         public Duration staleness() {
             return Duration.ZERO;
-        }
-
-        @Override
-        public long lapses() {
-            return 0;
         }
 
         @Override

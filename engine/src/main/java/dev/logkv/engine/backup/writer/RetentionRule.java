@@ -1,8 +1,8 @@
 package dev.logkv.engine.backup.writer;
 
+import dev.logkv.engine.backup.format.Lineage;
 import dev.logkv.engine.backup.format.Series;
 import dev.logkv.engine.backup.format.StoredBackup;
-import dev.logkv.engine.backup.format.StoredPart;
 import java.util.List;
 
 /**
@@ -21,21 +21,34 @@ public sealed interface RetentionRule {
      * What a rule needs to know of a backup.
      *
      * @param endMillis see {@link StoredBackup#knownMillis}
-     * @param baseMillis the time before which the backup's log needs the tables of the previous
-     *     backup, or {@link Long#MIN_VALUE} if the backup has no such log
+     * @param beginMillis the time from which the backup's own tables and log have the store's
+     *     states. Until then, the previous backup's last state may have been current
      */
-    record Dated(long number, boolean isExtra, long endMillis, long baseMillis) {
+    record Dated(long number, boolean isExtra, long endMillis, long beginMillis) {
         public static List<Dated> of(Series series) {
             return series.backups().stream().map(Dated::of).toList();
         }
 
         private static Dated of(StoredBackup backup) {
-            List<StoredPart> log = backup.log();
-            long baseMillis =
-                    log.size() < backup.parts().size()
-                            ? log.getFirst().createdMillis()
-                            : Long.MIN_VALUE;
-            return new Dated(backup.number(), backup.isExtra(), backup.knownMillis(), baseMillis);
+            // A restored store's log is older than the restore, which has ended the previous state.
+            long beginMillis =
+                    hasKnownBegin(backup)
+                            ? Math.max(
+                                    backup.log().getFirst().createdMillis(),
+                                    backup.lineage().fork().millis())
+                            : backup.knownMillis();
+            return new Dated(backup.number(), backup.isExtra(), backup.knownMillis(), beginMillis);
+        }
+
+        /**
+         * Returns false for the first backup of a store that has replaced another at an unknown
+         * time, as when older files were put back. Its end then stands in for its begin.
+         */
+        public static boolean hasKnownBegin(StoredBackup backup) {
+            Lineage.Fork fork = backup.lineage().fork();
+            return fork.isExact()
+                    || fork.number() != backup.number()
+                    || fork.millis() == Long.MIN_VALUE;
         }
     }
 
@@ -54,8 +67,9 @@ public sealed interface RetentionRule {
     }
 
     /**
-     * Keeps the backups that a restore to any time in the retention period needs. It also keeps the
-     * two newest, so that a clock that jumps ahead cannot expire all but one.
+     * Keeps every state that was current at some time in the retention period. A backup's last
+     * state stays current after the backup ends, until the next one begins. The rule also keeps the
+     * two newest backups, so that a clock that jumps ahead cannot expire all but one.
      */
     record ByAge(long nowMillis, long periodMillis) implements RetentionRule {
         @Override
@@ -93,7 +107,7 @@ public sealed interface RetentionRule {
             boolean needsPrevious =
                     first > 0
                             && first < backups.size()
-                            && backups.get(first).baseMillis > nowMillis - periodMillis;
+                            && backups.get(first).beginMillis > nowMillis - periodMillis;
             return needsPrevious ? first - 1 : first;
         }
     }

@@ -173,7 +173,7 @@ public final class BackupFixture {
         }
     }
 
-    static void delete(SimulatedFileSystem fs, Path path) throws IOException {
+    public static void delete(SimulatedFileSystem fs, Path path) throws IOException {
         try (Directory directory = fs.openDirectory(path)) {
             for (String name : directory.list()) {
                 directory.delete(name);

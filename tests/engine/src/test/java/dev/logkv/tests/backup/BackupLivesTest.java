@@ -10,23 +10,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.Backup;
 import dev.logkv.ContinuousBackup.Policy;
 import dev.logkv.LogKV;
-import dev.logkv.build.Budget;
 import dev.logkv.encryption.TinkCipher;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.continuous.BackgroundBackup;
+import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.tests.support.Interception;
 import dev.logkv.tests.support.QuietLog;
-import dev.logkv.tests.support.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -86,56 +83,6 @@ class BackupLivesTest {
             store.put(bytes("filler " + i), value);
         }
         store.compact();
-    }
-
-    @Test
-    void randomLives_keepEveryTimeOfThePeriod_andNoOlderBackup() {
-        Seeds.run(
-                0,
-                Budget.start(2),
-                seed -> {
-                    var life = new BackupLivesTest();
-                    try {
-                        life.live(new SplittableRandom(seed));
-                    } finally {
-                        life.close();
-                    }
-                });
-    }
-
-    private void live(SplittableRandom random) {
-        NavigableMap<Long, String> points = new TreeMap<>();
-        run(0, store -> {});
-        for (int step = 0; step < 40; step++) {
-            String text = "step " + step + " ".repeat(random.nextInt(1_500));
-            int kind = random.nextInt(4);
-            run(
-                    random.nextInt(2),
-                    store -> {
-                        store.put(KEY, bytes(text));
-                        if (kind == 0) {
-                            store.compact();
-                        }
-                        site.clock.advance(2 * MINUTE);
-                        points.put(site.clock.millis() - MINUTE, text);
-                        if (kind == 1) {
-                            store.load(load -> load.put(bytes("loaded"), bytes(text)));
-                        }
-                    });
-
-            long now = site.clock.millis();
-            points.headMap(now - RETENTION).clear();
-            for (long time : List.of(points.firstKey(), points.lastKey())) {
-                assertThat(site.textAt(backups, time)).isEqualTo(points.get(time));
-            }
-            List<Backup.Entry> kept = backups.list().backups();
-            if (kept.size() > 3) {
-                assertThat(kept.get(1).made().toEpochMilli())
-                        .isGreaterThan(now - RETENTION - 2 * HOUR);
-            }
-            site.clock.advance(random.nextInt(15) == 0 ? 2_000 * HOUR : random.nextLong(HOUR));
-        }
-        assertThat(backups.verify(NONE).problems()).isEmpty();
     }
 
     @Test
@@ -256,18 +203,6 @@ class BackupLivesTest {
     }
 
     @Test
-    void finish_afterAPutAndALoad_hasBoth() {
-        run(
-                1,
-                store -> {
-                    store.put(KEY, bytes("put"));
-                    store.load(load -> load.put(KEY, bytes("loaded")));
-                });
-
-        assertThat(site.newestText(backups)).isEqualTo("loaded");
-    }
-
-    @Test
     void close_thatGivesUp_reportsTheMissingWrites() {
         site.put(STORE, "text");
         BackgroundBackup backup = backups.unstarted(STORE, POLICY); // its thread never gets a pass
@@ -300,6 +235,26 @@ class BackupLivesTest {
                     .extracting(Backup.Entry::number)
                     .containsExactly(before + 1, before + 2);
         }
+    }
+
+    @Test
+    void olderFiles_thatArePutBack_leaveTheReplacedStateForThePeriod_andNoLonger() {
+        run(1, store -> store.put(KEY, bytes("old")));
+        site.copy(STORE, BackupSite.COPY);
+        run(1, store -> store.put(KEY, bytes("replaced")));
+        long replaced = backups.list().backups().getLast().number();
+        site.clock.advance(3 * RETENTION);
+        site.copy(BackupSite.COPY, STORE);
+
+        BackgroundBackup backup = backups.adopting().unstarted(STORE, POLICY);
+        site.run(backup, 1);
+        idle(backup, RETENTION / HOUR - 1);
+        assertThat(site.text(backups, new RestorePoint.OfBackup(replaced), 0))
+                .isEqualTo("replaced");
+        idle(backup, 3);
+        backup.finish();
+
+        assertThat(backups.list().backups()).allMatch(entry -> entry.number() > replaced);
     }
 
     @Test

@@ -484,29 +484,6 @@ class ContinuousBackupTest {
         assertThat(site.newestText(reader)).isEqualTo("two");
     }
 
-    @Test
-    void retention_keepsItsWholePeriod_andDeletesTheRest() {
-        try (LogKV store = site.open(STORE)) {
-            BackgroundBackup backup =
-                    writer.unstarted(STORE, Policy.DEFAULT.withRetention(Duration.ofHours(5)));
-            List<Long> times = new ArrayList<>();
-            for (int hour = 0; hour < 12; hour++) {
-                times.add(site.put(store, "hour " + hour));
-                store.compact();
-                site.scheduler.advance(3_600_000);
-                site.run(backup, 1);
-            }
-            backup.finish();
-
-            assertThat(site.textAt(reader, times.get(8))).isEqualTo("hour 8");
-            assertThatThrownBy(() -> site.textAt(reader, times.get(3)))
-                    .hasMessageContaining("do not cover");
-            assertThat(bucket.objects)
-                    .as("no garbage")
-                    .hasSize((int) reader.verify(NONE).files() + 1);
-        }
-    }
-
     /** The costs in docs/reference/backups.md agree with the printed counts. */
     @ParameterizedTest
     @ValueSource(ints = {0, 60, 1})

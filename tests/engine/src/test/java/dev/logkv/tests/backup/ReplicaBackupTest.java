@@ -82,6 +82,7 @@ class ReplicaBackupTest {
         }
 
         @Override
+        @SuppressWarnings("deprecation") // released replicas may still count them
         public long lapses() {
             return lapses;
         }

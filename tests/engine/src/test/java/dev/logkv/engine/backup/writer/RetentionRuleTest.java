@@ -63,7 +63,7 @@ class RetentionRuleTest {
     }
 
     @Test
-    void oldestKept_withALogThatNeedsEarlierTables_includesThem() {
+    void oldestKept_withABackupThatBeginsWithinThePeriod_includesItsPredecessor() {
         Dated first = ended(1, NOW - 3 * WEEK);
         Dated second = ended(2, NOW - 2 * WEEK);
         Dated last = ended(4, NOW);

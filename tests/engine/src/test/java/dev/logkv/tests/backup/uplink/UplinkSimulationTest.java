@@ -1,0 +1,321 @@
+package dev.logkv.tests.backup.uplink;
+
+import static dev.logkv.ProgressListener.NONE;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.Backup;
+import dev.logkv.build.Budget;
+import dev.logkv.build.Effort;
+import dev.logkv.engine.backup.restore.RestorePoint;
+import dev.logkv.tests.backup.uplink.Application.State;
+import dev.logkv.tests.support.QuietLog;
+import dev.logkv.tests.support.Seeds;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests a continuous backup over links from 1 Mbit/s to 1 Gbit/s. Each seed runs all episodes in a
+ * random order. An episode begins and ends with a running backup that has all writes, and checks
+ * what a user was promised. {@code -Dlogkv.only} selects episodes by name.
+ */
+@Tag("slow")
+class UplinkSimulationTest {
+    private static final List<Integer> MEGABITS = List.of(1, 1_000, 10, 2, 100, 4);
+    private static final long RETENTION = Application.POLICY.retention().toMillis();
+    private static final long EVERY = Application.POLICY.every().toMillis();
+
+    /** The most that a new write may lag while the link is much faster than the writer. */
+    private static final long LAG_MILLIS_MAX = 15_000;
+
+    /** What an upload may lose to the pause after an outage, and to its last, unfinished commit. */
+    private static final long SLACK_MILLIS = 25_000;
+
+    /** Limits the work on a fast link. */
+    private static final long BULK_BYTES_MAX = 8 << 20;
+
+    private enum Episode {
+        OUTAGE(Life::outage),
+        FAST_WRITER(Life::fastWriter),
+        SHORT_RUNS_AFTER_WRITES(
+                life -> life.shortRuns(() -> life.app.fill(life.bulkBytes, 100_000))),
+        SHORT_RUNS_AFTER_A_HUGE_VALUE(
+                life -> life.shortRuns(() -> life.app.write((int) life.bulkBytes))),
+        SHORT_RUNS_AFTER_A_LOAD(life -> life.shortRuns(() -> life.app.load(life.bulkBytes))),
+        WRITES_DURING_A_BASE(life -> life.base(false)),
+        STOP_DURING_A_BASE(life -> life.base(true)),
+        STOP_AFTER_A_LOAD(Life::stopAfterALoad),
+        BAD_LOADS_AFTER_A_PAUSE(Life::badLoads),
+        ROLLBACK_AFTER_A_PAUSE(Life::rollback),
+        LOST_MACHINE(Life::lostMachine),
+        ERASURE(Life::erasure);
+
+        private final Consumer<Life> steps;
+
+        Episode(Consumer<Life> steps) {
+            this.steps = steps;
+        }
+    }
+
+    @Test
+    void backup_onAnyLink_makesProgress_andKeepsTheStatesOfThePeriod() {
+        try (var ignored = new QuietLog()) {
+            Seeds.run(0, Budget.start(2), UplinkSimulationTest::simulate);
+        }
+    }
+
+    private static void simulate(long seed) {
+        var random = new SplittableRandom(seed);
+        int megabits = MEGABITS.get(Math.floorMod(seed, MEGABITS.size()));
+        var episodes = new ArrayList<>(List.of(Episode.values()));
+        Collections.shuffle(episodes, random);
+        episodes.removeIf(episode -> !Effort.selects(episode.name()));
+        boolean isEncrypted = seed % 5 == 2;
+        try (var app = new Application(random, megabits * 125_000L, isEncrypted)) {
+            var life = new Life(app, random);
+            app.start();
+            life.catchUp();
+            for (Episode episode : episodes) {
+                try {
+                    episode.steps.accept(life);
+                    life.catchUp();
+                    life.checkPeriod();
+                } catch (AssertionError e) {
+                    throw new AssertionError(
+                            episode + " at " + megabits + " Mbit/s: " + e.getMessage(), e);
+                }
+            }
+            assertThat(app.reader().verify(NONE).problems()).isEmpty();
+        }
+    }
+
+    /** The episodes of one application. */
+    private static final class Life {
+        final Application app;
+        final SplittableRandom random;
+
+        /** A size that takes 40 seconds of a slow link. */
+        final long bulkBytes;
+
+        Life(Application app, SplittableRandom random) {
+            this.app = app;
+            this.random = random;
+            bulkBytes = Math.min(40 * app.bytesPerSecond, BULK_BYTES_MAX);
+        }
+
+        void outage() {
+            State before = app.current();
+            app.link().setDown(true);
+            app.run(random.nextInt(3_000, 30_000), 100);
+            app.fill(3 * bulkBytes / 2, 100_000);
+            app.link().setDown(false);
+            long millis = random.nextInt(35_000, 50_000);
+            app.run(millis, 0);
+            checkProgress(before, millis);
+        }
+
+        void fastWriter() {
+            State before = app.current();
+            app.run(40_000, Math.min(3 * app.bytesPerSecond / 2, BULK_BYTES_MAX / 20));
+            app.run(3_000, 0);
+            checkProgress(before, 43_000);
+        }
+
+        /** Checks that a lost machine would have lost only what the link could not carry. */
+        private void checkProgress(State before, long millis) {
+            long carried = app.bytesPerSecond * (millis - SLACK_MILLIS) / 1_000 * 4 / 5;
+            assertThat(app.restoreNewest().writtenBytes)
+                    .as("the bytes that a restore yields after %,d ms", millis)
+                    .isGreaterThanOrEqualTo(
+                            Math.min(app.current().writtenBytes, before.writtenBytes + carried));
+        }
+
+        /** Each run stops at once, so that it has only the ten seconds of its close. */
+        void shortRuns(Runnable work) {
+            awaitBase();
+            work.run();
+            // A base may have to upload the whole store. Half of each close must count.
+            long runsMax = 2 + (storeBytes() + bulkBytes) / (5 * app.bytesPerSecond);
+            for (int runs = 1; !app.stop(); runs++) {
+                assertThat((long) runs).as("the runs that have not finished").isLessThan(runsMax);
+                app.start();
+                app.write(100);
+            }
+            assertThat(app.restoreNewest()).isSameAs(app.current());
+            app.start();
+        }
+
+        /** Rewrites the tables, so that the next scheduled base has to upload them. */
+        void base(boolean stops) {
+            app.fill(bulkBytes / 2, 900);
+            catchUp();
+            awaitBase();
+            app.db().compact();
+            long bases = newestBase();
+            long rate =
+                    Math.min(app.bytesPerSecond, BULK_BYTES_MAX / 100) * random.nextInt(1, 6) / 10;
+            long millisMax = 2 * EVERY + 2_000 * storeBytes() / (app.bytesPerSecond - rate);
+            long millis = stops ? EVERY + random.nextInt(1_000, 12_000) : millisMax;
+            for (long left = millis; left > 0 && newestBase() == bases; left -= 1_000) {
+                app.run(1_000, stops ? 1_000 : rate);
+                assertThat(
+                                app.clock.millis()
+                                        - Math.min(app.reported().untilMillis, app.clock.millis()))
+                        .as("the age of the oldest write that is not backed up")
+                        .isLessThan(LAG_MILLIS_MAX);
+            }
+            if (stops) {
+                app.write(100);
+                assertThat(app.stop()).as("the close has copied all writes").isTrue();
+                assertThat(app.restoreNewest()).isSameAs(app.current());
+                app.start();
+            } else {
+                assertThat(newestBase()).as("the newest scheduled backup").isGreaterThan(bases);
+            }
+        }
+
+        void stopAfterALoad() {
+            awaitBase();
+            app.write(100);
+            State before = app.current();
+            app.load(1_000);
+
+            assertThat(app.stop()).as("the close has copied the load").isTrue();
+
+            assertThat(app.restoreNewest()).isSameAs(app.current());
+            assertThat(app.isRestorable(before)).as("the state before the load").isTrue();
+            app.start();
+        }
+
+        /** A job that runs rarely replaces its data twice, which makes two new backups. */
+        void badLoads() {
+            pause();
+            if (random.nextBoolean()) {
+                app.moveTo(new RestorePoint.Newest());
+            }
+            app.load(1_000);
+            app.start();
+            catchUp();
+            app.load(1_000);
+            catchUp();
+            waitMostOfThePeriod();
+        }
+
+        void rollback() {
+            State earlier = app.current();
+            app.run(5_000, 1_000);
+            catchUp();
+            pause();
+            app.moveTo(new RestorePoint.AtSequence(earlier.sequence));
+            app.start();
+            waitMostOfThePeriod();
+        }
+
+        void lostMachine() {
+            app.run(random.nextInt(1_000, 10_000), bulkBytes / 20);
+            State reported = app.reported();
+            app.kill();
+            app.moveTo(new RestorePoint.Newest());
+            assertThat(app.current().sequence).isGreaterThanOrEqualTo(reported.sequence);
+            app.start();
+        }
+
+        void erasure() {
+            byte[] secret = ("secret " + random.nextLong()).getBytes(ISO_8859_1);
+            app.db().put(new byte[] {1}, secret);
+            app.write(0);
+            awaitBase();
+            app.db().delete(new byte[] {1});
+            app.write(0);
+            State erased = app.current();
+            app.db().compact();
+
+            // The bound excludes the time in which a base uploads the rewritten tables.
+            app.run(
+                    RETENTION + 2 * EVERY + 2_000 * storeBytes() / app.bytesPerSecond + 5_000,
+                    random.nextBoolean() ? 0 : 100);
+
+            String text = new String(secret, ISO_8859_1);
+            assertThat(app.bucket.objects.values())
+                    .noneMatch(object -> new String(object, ISO_8859_1).contains(text));
+            assertThat(app.reader().list().spans())
+                    .singleElement()
+                    .matches(span -> span.firstSequence() >= erased.sequence);
+        }
+
+        /** Stops the program for less than the retention period, or for longer. */
+        private void pause() {
+            assertThat(app.stop()).isTrue();
+            app.clock.advance(RETENTION * (random.nextInt(4) == 0 ? 6 : 21) / 7);
+        }
+
+        private void waitMostOfThePeriod() {
+            State replaced = app.states.get(app.states.size() - 2);
+            app.run(replaced.untilMillis + RETENTION - app.clock.millis() - 10_000, 100);
+            checkPeriod();
+        }
+
+        /** Waits for two scheduled bases, because the first may have captured older tables. */
+        private void awaitBase() {
+            catchUp();
+            for (int i = 0; i < 2; i++) {
+                long bases = newestBase();
+                app.write(0);
+                for (long left = allowedMillis(); newestBase() == bases; left -= 1_000) {
+                    assertThat(left).as("the time left for a scheduled backup").isPositive();
+                    app.run(1_000, 0);
+                }
+            }
+        }
+
+        void catchUp() {
+            assertThat(
+                            app.run(
+                                    allowedMillis(),
+                                    0,
+                                    () ->
+                                            app.reported() == app.current()
+                                                    && app.current().isPromised))
+                    .as("the backup catches up")
+                    .isTrue();
+        }
+
+        private long allowedMillis() {
+            return 3 * EVERY + 3_000 * (storeBytes() + 2 * bulkBytes) / app.bytesPerSecond;
+        }
+
+        private long storeBytes() {
+            return app.db().stats().diskBytes();
+        }
+
+        private long newestBase() {
+            return app.reader().list().backups().stream()
+                    .filter(entry -> !entry.isExtra())
+                    .mapToLong(Backup.Entry::number)
+                    .max()
+                    .orElse(0);
+        }
+
+        /** Checks the oldest state that was current within the period, and a random one. */
+        void checkPeriod() {
+            List<State> promised =
+                    app.states.stream()
+                            .filter(state -> state.isPromised)
+                            .filter(state -> state.untilMillis > app.clock.millis() - RETENTION)
+                            .toList();
+            for (State state :
+                    List.of(promised.getFirst(), promised.get(random.nextInt(promised.size())))) {
+                assertThat(app.isRestorable(state))
+                        .as(
+                                "the state that was current until %,d ms ago",
+                                app.clock.millis() - state.untilMillis)
+                        .isTrue();
+            }
+        }
+    }
+}
