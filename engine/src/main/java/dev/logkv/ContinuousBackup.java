@@ -23,7 +23,8 @@ public interface ContinuousBackup extends AutoCloseable {
      * program that runs only briefly stays bounded.
      *
      * <p>This waits for at most ten seconds. If the repository then lacks writes, a warning is
-     * logged and {@link Status#problem} is present. The store may be open or closed. Idempotent.
+     * logged and {@link Status#problem} is present. The next backup of the store continues an
+     * unfinished upload. The store may be open or closed. Idempotent.
      */
     @Override
     void close();

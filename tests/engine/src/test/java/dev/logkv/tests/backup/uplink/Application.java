@@ -10,6 +10,7 @@ import dev.logkv.ContinuousBackup;
 import dev.logkv.ContinuousBackup.Policy;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
+import dev.logkv.Range;
 import dev.logkv.encryption.TinkCipher;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.restore.RestorePoint;
@@ -175,6 +176,13 @@ final class Application implements AutoCloseable {
         add(states.size(), bytes);
     }
 
+    /** Deletes all values, which keeps the store small. */
+    void clear() {
+        db().deleteRange(Range.all());
+        write(0);
+        db().compact();
+    }
+
     /** Writes at a rate, until a condition holds or the time has passed. */
     boolean run(long millis, long writtenPerSecond, BooleanSupplier isDone) {
         for (long left = millis; left > 0 && !isDone.getAsBoolean(); left -= TICK_MILLIS) {
@@ -189,6 +197,10 @@ final class Application implements AutoCloseable {
 
     void run(long millis, long writtenPerSecond) {
         run(millis, writtenPerSecond, () -> false);
+    }
+
+    long uploadedBytes() {
+        return requireNonNull(backup).status().uploadedBytes();
     }
 
     /** Returns the newest state that the running backup reports, or else the first. */

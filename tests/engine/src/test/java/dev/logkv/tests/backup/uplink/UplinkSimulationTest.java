@@ -26,6 +26,9 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class UplinkSimulationTest {
+    /** One Mbit/s in bytes per second. */
+    private static final long MEGABIT = 125_000;
+
     private static final List<Integer> MEGABITS = List.of(1, 1_000, 10, 2, 100, 4);
     private static final long RETENTION = Application.POLICY.retention().toMillis();
     private static final long EVERY = Application.POLICY.every().toMillis();
@@ -36,8 +39,8 @@ class UplinkSimulationTest {
     /** What an upload may lose to the pause after an outage, and to its last, unfinished commit. */
     private static final long SLACK_MILLIS = 25_000;
 
-    /** Limits the work on a fast link. */
-    private static final long BULK_BYTES_MAX = 8 << 20;
+    /** Limits the work on a link of over 1 Mbit/s. */
+    private static final long BULK_BYTES_MAX = Effort.of(2 << 20, 50 << 20);
 
     private enum Episode {
         OUTAGE(Life::outage),
@@ -47,8 +50,8 @@ class UplinkSimulationTest {
         SHORT_RUNS_AFTER_A_HUGE_VALUE(
                 life -> life.shortRuns(() -> life.app.write((int) life.bulkBytes))),
         SHORT_RUNS_AFTER_A_LOAD(life -> life.shortRuns(() -> life.app.load(life.bulkBytes))),
-        WRITES_DURING_A_BASE(life -> life.base(false)),
-        STOP_DURING_A_BASE(life -> life.base(true)),
+        WRITES_DURING_A_BASE(Life::writesDuringABase),
+        STOP_DURING_A_BASE(Life::stopDuringABase),
         STOP_AFTER_A_LOAD(Life::stopAfterALoad),
         BAD_LOADS_AFTER_A_PAUSE(Life::badLoads),
         ROLLBACK_AFTER_A_PAUSE(Life::rollback),
@@ -76,7 +79,7 @@ class UplinkSimulationTest {
         Collections.shuffle(episodes, random);
         episodes.removeIf(episode -> !Effort.selects(episode.name()));
         boolean isEncrypted = seed % 5 == 2;
-        try (var app = new Application(random, megabits * 125_000L, isEncrypted)) {
+        try (var app = new Application(random, megabits * MEGABIT, isEncrypted)) {
             var life = new Life(app, random);
             app.start();
             life.catchUp();
@@ -85,6 +88,8 @@ class UplinkSimulationTest {
                     episode.steps.accept(life);
                     life.catchUp();
                     life.checkPeriod();
+                    app.clear();
+                    life.catchUp();
                 } catch (AssertionError e) {
                     throw new AssertionError(
                             episode + " at " + megabits + " Mbit/s: " + e.getMessage(), e);
@@ -99,13 +104,16 @@ class UplinkSimulationTest {
         final Application app;
         final SplittableRandom random;
 
-        /** A size that takes 40 seconds of a slow link. */
+        /** A size that takes 30 seconds of a slow link. */
         final long bulkBytes;
 
         Life(Application app, SplittableRandom random) {
             this.app = app;
             this.random = random;
-            bulkBytes = Math.min(40 * app.bytesPerSecond, BULK_BYTES_MAX);
+            bulkBytes =
+                    app.bytesPerSecond == MEGABIT
+                            ? 30 * MEGABIT
+                            : Math.min(30 * app.bytesPerSecond, BULK_BYTES_MAX);
         }
 
         void outage() {
@@ -121,7 +129,7 @@ class UplinkSimulationTest {
 
         void fastWriter() {
             State before = app.current();
-            app.run(40_000, Math.min(3 * app.bytesPerSecond / 2, BULK_BYTES_MAX / 20));
+            app.run(40_000, bulkBytes / 20);
             app.run(3_000, 0);
             checkProgress(before, 43_000);
         }
@@ -150,33 +158,41 @@ class UplinkSimulationTest {
             app.start();
         }
 
-        /** Rewrites the tables, so that the next scheduled base has to upload them. */
-        void base(boolean stops) {
-            app.fill(bulkBytes / 2, 900);
-            catchUp();
+        void writesDuringABase() {
+            long bases = rewriteTables();
+            long rate = bulkBytes / 30 * random.nextInt(1, 8) / 10;
+            long millisMax = 2 * EVERY + 3_000 * storeBytes() / (app.bytesPerSecond - rate);
+            app.run(EVERY - 10_000, 0);
+            for (long left = millisMax; newestBase() == bases; left -= 1_000) {
+                assertThat(left).as("the time left for the base").isPositive();
+                app.run(1_000, rate);
+                assertThat(app.reported().untilMillis)
+                        .as("the time of the oldest write that is not backed up")
+                        .isGreaterThan(app.clock.millis() - LAG_MILLIS_MAX);
+            }
+        }
+
+        void stopDuringABase() {
+            rewriteTables();
+            long before = app.uploadedBytes();
+            assertThat(app.run(2 * EVERY, 0, () -> app.uploadedBytes() > before + 200_000))
+                    .isTrue();
+            app.run(random.nextInt(5_000), 1_000);
+            app.write(100);
+
+            assertThat(app.stop()).as("the close has copied all writes").isTrue();
+
+            assertThat(app.restoreNewest()).isSameAs(app.current());
+            app.start();
+        }
+
+        /** Makes new tables for the next scheduled base, and returns the number of the last one. */
+        private long rewriteTables() {
+            app.load(bulkBytes);
             awaitBase();
+            app.write(0);
             app.db().compact();
-            long bases = newestBase();
-            long rate =
-                    Math.min(app.bytesPerSecond, BULK_BYTES_MAX / 100) * random.nextInt(1, 6) / 10;
-            long millisMax = 2 * EVERY + 2_000 * storeBytes() / (app.bytesPerSecond - rate);
-            long millis = stops ? EVERY + random.nextInt(1_000, 12_000) : millisMax;
-            for (long left = millis; left > 0 && newestBase() == bases; left -= 1_000) {
-                app.run(1_000, stops ? 1_000 : rate);
-                assertThat(
-                                app.clock.millis()
-                                        - Math.min(app.reported().untilMillis, app.clock.millis()))
-                        .as("the age of the oldest write that is not backed up")
-                        .isLessThan(LAG_MILLIS_MAX);
-            }
-            if (stops) {
-                app.write(100);
-                assertThat(app.stop()).as("the close has copied all writes").isTrue();
-                assertThat(app.restoreNewest()).isSameAs(app.current());
-                app.start();
-            } else {
-                assertThat(newestBase()).as("the newest scheduled backup").isGreaterThan(bases);
-            }
+            return newestBase();
         }
 
         void stopAfterALoad() {
