@@ -112,6 +112,10 @@ public final class Branch implements Transport {
         return held;
     }
 
+    boolean hasUnsentReplies() {
+        return unsentReplies > 0;
+    }
+
     void countQueued(int bytes) {
         unsentReplies++;
         unsentBytes += bytes;

@@ -557,13 +557,15 @@ public final class Client implements Transport.Receiver {
 
     /**
      * Returns whether the current request waits for a reason that {@linkplain Reason#endsWithInput
-     * ends with the input}, and has not run on any shard yet.
+     * ends with the input}. What the server itself has divided still finishes: a request that has
+     * run on some shards, and a turn that its replies have interrupted.
      */
     boolean mayDropRequest() {
         Gather gather = input.gather();
         return state instanceof Waiting waiting
                 && waiting.reason().endsWithInput()
-                && (gather == null || !gather.hasBegun());
+                && (gather == null || !gather.hasBegun())
+                && !(waiting.reason() == Reason.REPLY_MEMORY && input.turn().isInterrupted());
     }
 
     private void countWaiting(Reason reason, int difference) {

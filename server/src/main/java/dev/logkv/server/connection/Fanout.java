@@ -4,7 +4,6 @@ import dev.logkv.server.connection.ClientState.Reason;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -128,13 +127,16 @@ public final class Fanout {
     }
 
     /**
-     * Returns whether a branch {@linkplain Client#mayDropRequest may drop its request}, and no
-     * other branch is in the middle of a turn.
+     * Returns whether all earlier replies are written, and the next request {@linkplain
+     * Client#mayDropRequest may be dropped}. No other branch may be in the middle of a turn.
      */
     boolean mayDropRequests() {
-        List<Client> runners = byShard.values().stream().map(Branch::runner).toList();
-        return runners.stream().anyMatch(Client::mayDropRequest)
-                && runners.stream().allMatch(each -> each.mayDropRequest() || !each.isMidTurn());
+        Branch next = order.peek();
+        return next != null
+                && !next.hasUnsentReplies()
+                && next.runner().mayDropRequest()
+                && byShard.values().stream()
+                        .noneMatch(other -> !other.equals(next) && other.runner().isMidTurn());
     }
 
     void resumePostponed() {

@@ -29,6 +29,9 @@ public final class TurnBounds {
 
     private long end;
 
+    /** The end of the last turn that was interrupted because of its replies. */
+    private long interruptedEnd;
+
     /** Returns the size of the turn's requests that have not been taken yet; 0 or less if none. */
     public long bytesLeft() {
         return end - takenTo;
@@ -42,6 +45,16 @@ public final class TurnBounds {
     /** Returns the size of all input so far. */
     public long received() {
         return received;
+    }
+
+    /** Notes that the current turn has begun, and that its rest runs later. */
+    public void interrupt() {
+        interruptedEnd = end;
+    }
+
+    /** Returns whether the most recently taken request belongs to an interrupted turn. */
+    boolean isInterrupted() {
+        return takenFrom < interruptedEnd;
     }
 
     /** Counts one read from the socket. */

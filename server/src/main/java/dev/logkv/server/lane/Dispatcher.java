@@ -2,6 +2,7 @@ package dev.logkv.server.lane;
 
 import dev.logkv.CacheMiss;
 import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Wait;
 import dev.logkv.server.connection.AwaitedData;
 import dev.logkv.server.connection.Branch;
@@ -93,6 +94,12 @@ final class Dispatcher {
                 // The shard has split since the request was routed, so route it again.
                 client.input().hold(new Pending(run, null));
                 return false;
+            }
+            case Run run
+                    when client.output().isClosing()
+                            && run.command().has(Flag.READONLY)
+                            && run.gather() == null -> {
+                // The turn of a closed connection finishes without a bound, so skip its reads.
             }
             case Run run -> {
                 return run(client, run, null);

@@ -126,9 +126,11 @@ final class Turns {
     void interrupt(Client client) {
         if (isOpen(client)) {
             closeTurn();
+            client.input().turn().interrupt();
             hadLongTurn = true;
             work.statistics().add(Counter.TOTAL_INTERRUPTED_PIPELINES, 1);
-            if (work.lookups().turnMayWrite(client)) {
+            // A pipeline over several shards is never contiguous, and MULTI cannot replace it.
+            if (client.branch() == null && work.lookups().turnMayWrite(client)) {
                 work.failures().logInterruptedWrite(client);
             }
         }

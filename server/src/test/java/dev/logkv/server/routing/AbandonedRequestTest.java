@@ -46,18 +46,20 @@ class AbandonedRequestTest {
         node.expect("EXISTS b", ":1");
     }
 
-    @Test
-    void request_thatBeginsToWaitAfterTheClose_isDropped() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"LPOP b; PING; LPOP c", "LPOP b; LPOP c"})
+    void request_thatWaits_isDroppedAfterTheEarlierReplies(String pipeline) throws Exception {
+        String[] commands = pipeline.split("; ");
         node.replica(1).setLeading(false);
         node.replica(0).holdNextCommit();
-        RespClient client = node.send("LPOP b", "PING", "LPOP c");
+        RespClient client = node.send(commands);
         var commit = node.replica(0).awaitCommit();
         client.socket().shutdownOutput();
         node.expect("PING", "+PONG");
 
         commit.succeed();
 
-        assertThat(client.read(3)).containsExactly("job", "+PONG", "closed");
+        assertThat(client.read(commands.length)).startsWith("job").endsWith("closed");
         node.replica(1).setLeading(true);
         node.expect("EXISTS c", ":1");
     }

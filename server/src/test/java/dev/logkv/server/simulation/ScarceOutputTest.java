@@ -201,7 +201,10 @@ class ScarceOutputTest {
         Peer peer = server.connect(Peer.PAUSED);
         server.onCommit(peer::disconnect);
 
-        peer.send(List.of("INCR n", "GETEX 2MB", "GETEX 2MB", "GETEX 2MB", "INCR n"), _ -> {});
+        var commands = new ArrayList<>(List.of("INCR n", "GETEX 2MB", "GETEX 2MB", "GETEX 2MB"));
+        commands.addAll(Collections.nCopies(1000, "GET 1MB")); // a round each, unless skipped
+        commands.add("INCR n");
+        peer.send(commands, _ -> {});
         server.runFor(20);
 
         assertThat(server.call("INCR n")).containsExactly(":3");
@@ -221,6 +224,18 @@ class ScarceOutputTest {
         assertThat(gone.isClosed()).isTrue();
         server.runFor(16_000);
         assertThat(server.call("EXISTS 2MB")).containsExactly(":1");
+    }
+
+    @Test
+    void turn_thatHasBegun_finishesAfterItsWaitForMemory_althoughItsClientHasClosed() {
+        crowdOfPausedClients(20);
+        Peer peer = send(Peer.PROMPT, "SET lock 1", "GETEX 2MB", "DEL lock");
+        assertThat(server.call("EXISTS lock")).containsExactly(":1");
+
+        peer.endInput();
+        server.runWhile(() -> !peer.isClosed(), 16_000);
+
+        assertThat(server.call("EXISTS lock")).containsExactly(":0");
     }
 
     @Test
