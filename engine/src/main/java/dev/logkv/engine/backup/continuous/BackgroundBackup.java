@@ -177,7 +177,7 @@ public final class BackgroundBackup implements ContinuousBackup {
                 problem = isStandingBy ? null : problem;
                 return PAUSE_MILLIS_MIN;
             }
-            if (problem != null && !current.hasFailedBase()) {
+            if (problem != null && !isAbandoned && !current.hasFailedBase()) {
                 problem = null;
                 SystemLog.logNow(
                         Level.INFO, "the backup to " + places.site().text() + " works again");
@@ -425,7 +425,10 @@ public final class BackgroundBackup implements ContinuousBackup {
                 text += "lacks the latest writes";
                 closeProblem = text;
             }
-            SystemLog.logNow(Level.WARNING, text + ". The next start continues the upload");
+            SystemLog.logNow(
+                    Level.WARNING,
+                    text
+                            + ". The next start continues the upload. If this keeps recurring, run 'logkv backup' (Backup.create) once");
         }
     }
 }

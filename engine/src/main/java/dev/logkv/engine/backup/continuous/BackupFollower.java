@@ -371,8 +371,9 @@ public final class BackupFollower implements AutoCloseable {
     }
 
     private void prune(ProgressListener listener) throws IOException {
+        boolean precedesBase = work == Work.NONE;
         work = Work.DELETING;
-        deletion = Sweep.begin(repository, rule(), new ProgressCounter(listener, 0));
+        deletion = Sweep.begin(repository, rule(), precedesBase, new ProgressCounter(listener, 0));
         if (tail != null) {
             tail.rebase(repository.contents().backups().getLast());
         }

@@ -2,8 +2,8 @@ package dev.logkv.engine.backup.continuous;
 
 /**
  * A step of a {@link BackupFollower}, and the pure function that picks the next one. A <i>base</i>
- * is a new backup with the store's current tables, which the log then extends. No step uploads more
- * than one chunk and the metadata.
+ * is a new backup with the store's current tables, which the log then extends. A step uploads one
+ * chunk, or the metadata. Only one that repairs a log segment uploads more.
  */
 enum Step {
     /** Starts a round, which copies the log that exists by now. With a gap, it only heartbeats. */
@@ -92,8 +92,6 @@ enum Step {
             case DELETING -> isPending ? BEGIN_BASE : DELETE;
             case FINISHED -> isPending ? BEGIN_BASE : DONE;
             case NONE -> {
-                // The audit comes last, because its prune deletes what an interrupted base has
-                // uploaded.
                 if (facts.log == Log.GAP || facts.isBaseDue || facts.stop != Stop.NONE) {
                     yield BEGIN_BASE;
                 }

@@ -1,5 +1,6 @@
 package dev.logkv.engine.backup.repository;
 
+import dev.logkv.engine.backup.format.Chunk;
 import dev.logkv.engine.backup.format.Head;
 import dev.logkv.engine.backup.format.RepositoryFiles;
 import java.io.IOException;
@@ -24,6 +25,7 @@ public final class Deletion implements Job.Task {
 
     private final Repository repository;
     private final ObjectStore objects;
+    private final boolean sparesUploads;
     private long bytes;
 
     /** The number of the head at the start of the current pass. Earlier heads are obsolete. */
@@ -34,7 +36,14 @@ public final class Deletion implements Job.Task {
 
     private boolean hasFailed;
 
-    public Deletion(Repository repository) {
+    /**
+     * Creates the task.
+     *
+     * @param sparesUploads whether to delete nothing if an interrupted backup seems to have left
+     *     chunks, with which the next backup can resume
+     */
+    public Deletion(Repository repository, boolean sparesUploads) {
+        this.sparesUploads = sparesUploads;
         this.repository = repository;
         this.objects = repository.objects();
     }
@@ -66,9 +75,12 @@ public final class Deletion implements Job.Task {
         return Job.afterRequests(ignored -> delete(transfers, unused));
     }
 
-    private Job.Task delete(Transfers transfers, Set<String> found) throws IOException {
+    private Job.@Nullable Task delete(Transfers transfers, Set<String> found) throws IOException {
         // Keep the chunks that were appended to the newest backup during the listing.
         repository.referencedNames().forEach(found::remove);
+        if (sparesUploads && found.stream().anyMatch(this::isOfInterruptedBackup)) {
+            return null;
+        }
         repository.forgetLeftovers();
         List<String> unused = List.copyOf(found);
         if (!unused.isEmpty()) {
@@ -89,6 +101,13 @@ public final class Deletion implements Job.Task {
             }
         }
         return Job.afterRequests(ignored -> endPass());
+    }
+
+    /** The chunks of a log do not count, because merges leave those behind all the time. */
+    private boolean isOfInterruptedBackup(String name) {
+        return Chunk.isName(name)
+                && (name.endsWith(".table") || name.endsWith(".values"))
+                && Chunk.named(name, 0).generation() == repository.generation();
     }
 
     private Job.@Nullable Task endPass() {

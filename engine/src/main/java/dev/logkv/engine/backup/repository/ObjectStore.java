@@ -83,8 +83,11 @@ public final class ObjectStore {
         this.storage = storage;
         this.cipher = cipher;
         this.scheduler = scheduler;
-        // A directory's chunks always have the full size, so that they resume without a listing.
-        uplink = new Uplink(storage, scheduler, isLocal() ? Chunk.BYTES_MAX : Pace.CHUNK_BYTES_MIN);
+        uplink =
+                new Uplink(
+                        storage,
+                        scheduler,
+                        isLocal() ? Pace.Medium.DIRECTORY : Pace.Medium.OBJECT_STORE);
     }
 
     public BackupStorage storage() {
@@ -109,11 +112,17 @@ public final class ObjectStore {
     }
 
     /**
-     * Returns whether the last chunk has needed no upload. If it has, as after a change of the key,
-     * the next one may need an upload although its file seems to be stored.
+     * Returns whether the last chunk has needed no upload. If it has needed one, as after a change
+     * of the key, the next chunk may too, although it seems to be stored.
      */
     public boolean isSharing() {
         return isSharing;
+    }
+
+    /** Returns whether a chunk is known to exist, here or in the repository of a parent shard. */
+    public boolean isAvailable(String name) {
+        Inheritance from = inheritance;
+        return isListed(name) || (from != null && from.chunks().contains(name));
     }
 
     /** Lists the chunks of one file and generation, and returns their stored sizes by offset. */
@@ -208,7 +217,7 @@ public final class ObjectStore {
     }
 
     /** Returns whether an object is known to exist, and is not archived. */
-    public boolean isListed(String name) {
+    boolean isListed(String name) {
         return sizes.get(name) > 0;
     }
 

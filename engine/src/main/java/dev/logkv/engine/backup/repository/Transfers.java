@@ -15,7 +15,7 @@ import java.util.concurrent.Semaphore;
  * thread reports progress while it waits. Engine threads only; not thread-safe.
  */
 public final class Transfers implements AutoCloseable {
-    private static final int PARALLEL_MAX = 8;
+    static final int PARALLEL_MAX = 8;
     private static final long REPORT_MILLIS = 50;
 
     /**

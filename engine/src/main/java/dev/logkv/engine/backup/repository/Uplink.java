@@ -8,18 +8,18 @@ import java.io.IOException;
 final class Uplink {
     private final BackupStorage storage;
     private final Scheduler scheduler;
-    private final int chunkBytesMin;
+    private final Pace.Medium medium;
     private volatile Pace pace;
 
     // The uploads in flight. Guarded by this object.
     private int requests;
     private long loadBytes;
 
-    Uplink(BackupStorage storage, Scheduler scheduler, int chunkBytesMin) {
+    Uplink(BackupStorage storage, Scheduler scheduler, Pace.Medium medium) {
         this.storage = storage;
         this.scheduler = scheduler;
-        this.chunkBytesMin = chunkBytesMin;
-        pace = new Pace(chunkBytesMin, chunkBytesMin);
+        this.medium = medium;
+        pace = medium.slowest();
     }
 
     Pace pace() {
@@ -45,9 +45,7 @@ final class Uplink {
                 long bytes = Math.max(bytesBefore, loadBytes);
                 loadBytes -= stored.length;
                 Pace next =
-                        pace.after(
-                                new Pace.Sample(stored.length, millis, count, bytes),
-                                chunkBytesMin);
+                        pace.after(new Pace.Sample(stored.length, millis, count, bytes), medium);
                 // A timeout lowers the pace, but a quick failure does not raise it.
                 pace = isStored || next.windowBytes() < pace.windowBytes() ? next : pace;
             }

@@ -102,20 +102,25 @@ final class ChunkUpload implements Job.Task {
 
     private Cut cut() throws IOException {
         int bytesMax = Chunk.bytesAt(offset, source.bytes);
-        int bytes = Math.min(bytesMax, objects.pace().chunkBytes());
+        int pacedBytes = objects.pace().chunkBytes();
         Chunk known = knownAt(offset).findFirst().orElse(null);
         if (known != null) {
-            boolean isShared = objects.isSharing() && objects.isListed(known.name(source.name));
-            return new Cut(known.bytes(), isShared ? 0 : known.bytes());
+            return cut(known.bytes(), objects.isAvailable(known.name(source.name)));
         }
-        if (source.bytes - start > objects.pace().chunkBytes()) {
-            long storedBytes = repository.leftovers(source.name).getOrDefault(offset, 0L);
-            if (storedBytes >= Pace.CHUNK_BYTES_MIN) {
-                // Encryption adds a little to the size, which is a power of two or ends the file.
-                bytes = storedBytes >= bytesMax ? bytesMax : (int) Long.highestOneBit(storedBytes);
-            }
+        long storedBytes =
+                source.bytes - start > pacedBytes
+                        ? repository.leftovers(source.name).getOrDefault(offset, 0L)
+                        : 0;
+        if (storedBytes < Pace.CHUNK_BYTES_MIN) {
+            return cut(Math.min(bytesMax, pacedBytes), false);
         }
-        return new Cut(bytes, bytes);
+        // Encryption adds a little to the size, which is a power of two or ends the file.
+        return cut(
+                storedBytes >= bytesMax ? bytesMax : (int) Long.highestOneBit(storedBytes), true);
+    }
+
+    private Cut cut(int bytes, boolean seemsStored) {
+        return new Cut(bytes, seemsStored && objects.isSharing() ? 0 : bytes);
     }
 
     private Stream<Chunk> knownAt(long at) {

@@ -162,13 +162,16 @@ final class LogChunks {
      * Returns the index of the first chunk to merge into a new chunk that ends at {@code end}, or
      * {@code chunks.size()} if no chunks should be merged.
      */
-    private static int firstReplaced(List<Chunk> chunks, long end) {
+    private int firstReplaced(List<Chunk> chunks, long end) {
         int first = chunks.size();
         long largest = 0;
         for (int i = chunks.size() - 1; i >= 0; i--) {
             largest = Math.max(largest, chunks.get(i).bytes());
             long merged = end - chunks.get(i).offset();
-            if (largest >= LARGE_BYTES || merged > Chunk.BYTES_MAX) {
+            // The new bytes come last, so they wait for the ones that are uploaded again.
+            boolean isSlow =
+                    chunks.getLast().end() - chunks.get(i).offset() > objects.pace().stretchBytes();
+            if (largest >= LARGE_BYTES || merged > Chunk.BYTES_MAX || isSlow) {
                 break;
             }
             if (merged >= GROWTH * largest && chunks.size() - i >= GROWTH / 2) {

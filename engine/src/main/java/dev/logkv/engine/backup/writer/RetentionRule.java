@@ -20,7 +20,7 @@ public sealed interface RetentionRule {
     /**
      * What a rule needs to know of a backup.
      *
-     * @param endMillis see {@link StoredBackup#knownMillis}
+     * @param endMillis the last time at which the backup's state is known to have been current
      * @param beginMillis the time from which the backup's own tables and log have the store's
      *     states. Until then, the previous backup's last state may have been current
      */
@@ -30,14 +30,15 @@ public sealed interface RetentionRule {
         }
 
         private static Dated of(StoredBackup backup) {
+            long endMillis = Math.max(backup.madeMillis(), backup.lastMillis());
             // A restored store's log is older than the restore, which has ended the previous state.
             long beginMillis =
                     hasKnownBegin(backup)
                             ? Math.max(
                                     backup.log().getFirst().createdMillis(),
                                     backup.lineage().fork().millis())
-                            : backup.knownMillis();
-            return new Dated(backup.number(), backup.isExtra(), backup.knownMillis(), beginMillis);
+                            : endMillis;
+            return new Dated(backup.number(), backup.isExtra(), endMillis, beginMillis);
         }
 
         /**

@@ -27,9 +27,9 @@ public final class Sweep {
     private int removedCount;
     private boolean isDeferred;
 
-    private Sweep(Repository repository, ProgressCounter progress) {
+    private Sweep(Repository repository, boolean sparesUploads, ProgressCounter progress) {
         this.repository = repository;
-        this.deletion = new Deletion(repository);
+        this.deletion = new Deletion(repository, sparesUploads);
         this.job = new Job(repository.objects(), progress);
     }
 
@@ -44,7 +44,7 @@ public final class Sweep {
     /** Runs a whole prune; see {@link #begin}. */
     public static Backup.Pruned prune(Repository repository, RetentionRule rule)
             throws IOException {
-        var sweep = new Sweep(repository, ProgressCounter.none());
+        var sweep = new Sweep(repository, false, ProgressCounter.none());
         try (Job job = sweep.begin(rule)) {
             job.finish();
         }
@@ -55,10 +55,16 @@ public final class Sweep {
      * Removes the backups of each series that a rule does not keep. The returned job deletes the
      * files that only the removed backups needed, and changes no backup. Does nothing while a
      * restore from a directory is running.
+     *
+     * @param sparesUploads see {@link Deletion#Deletion}
      */
-    public static Job begin(Repository repository, RetentionRule rule, ProgressCounter progress)
+    public static Job begin(
+            Repository repository,
+            RetentionRule rule,
+            boolean sparesUploads,
+            ProgressCounter progress)
             throws IOException {
-        return new Sweep(repository, progress).begin(rule);
+        return new Sweep(repository, sparesUploads, progress).begin(rule);
     }
 
     private Job begin(RetentionRule rule) throws IOException {

@@ -79,12 +79,12 @@ final class Application implements AutoCloseable {
     final MemoryBucket bucket = new MemoryBucket();
     final List<State> states = new ArrayList<>();
     final long bytesPerSecond;
+    final boolean isEncrypted;
 
     private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
     private final Lockstep time = new Lockstep(clock);
     private final SplittableRandom random;
     private final long latencyMillis;
-    private final boolean isEncrypted;
 
     /** The states that led to the current one, by sequence number. */
     private final NavigableMap<Long, State> ancestry = new TreeMap<>();

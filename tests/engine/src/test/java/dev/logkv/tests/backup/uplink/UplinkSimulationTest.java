@@ -14,8 +14,10 @@ import dev.logkv.tests.support.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +46,7 @@ class UplinkSimulationTest {
 
     private enum Episode {
         OUTAGE(Life::outage),
+        STEADY_WRITER(Life::steadyWriter),
         FAST_WRITER(Life::fastWriter),
         SHORT_RUNS_AFTER_WRITES(
                 life -> life.shortRuns(() -> life.app.fill(life.bulkBytes, 100_000))),
@@ -78,7 +81,7 @@ class UplinkSimulationTest {
         var episodes = new ArrayList<>(List.of(Episode.values()));
         Collections.shuffle(episodes, random);
         episodes.removeIf(episode -> !Effort.selects(episode.name()));
-        boolean isEncrypted = seed % 5 == 2;
+        boolean isEncrypted = seed % 5 == 1;
         try (var app = new Application(random, megabits * MEGABIT, isEncrypted)) {
             var life = new Life(app, random);
             app.start();
@@ -95,7 +98,7 @@ class UplinkSimulationTest {
                             episode + " at " + megabits + " Mbit/s: " + e.getMessage(), e);
                 }
             }
-            assertThat(app.reader().verify(NONE).problems()).isEmpty();
+            life.checkNoGarbage();
         }
     }
 
@@ -127,6 +130,21 @@ class UplinkSimulationTest {
             checkProgress(before, millis);
         }
 
+        void steadyWriter() {
+            for (int second = 0; second < Effort.of(100, 400); second++) {
+                writeForASecond(12_000);
+            }
+            catchUp();
+            checkTime(app.clock.millis() - random.nextInt(20_000, 100_000));
+        }
+
+        private void writeForASecond(long bytes) {
+            app.run(1_000, bytes);
+            assertThat(app.reported().untilMillis)
+                    .as("the time of the oldest write that is not backed up")
+                    .isGreaterThan(app.clock.millis() - LAG_MILLIS_MAX);
+        }
+
         void fastWriter() {
             State before = app.current();
             app.run(40_000, bulkBytes / 20);
@@ -137,10 +155,24 @@ class UplinkSimulationTest {
         /** Checks that a lost machine would have lost only what the link could not carry. */
         private void checkProgress(State before, long millis) {
             long carried = app.bytesPerSecond * (millis - SLACK_MILLIS) / 1_000 * 4 / 5;
-            assertThat(app.restoreNewest().writtenBytes)
+            State newest = app.restoreNewest();
+            checkTime(app.reader().list().spans().getFirst().last().toEpochMilli() - 1);
+            assertThat(newest.writtenBytes)
                     .as("the bytes that a restore yields after %,d ms", millis)
                     .isGreaterThanOrEqualTo(
                             Math.min(app.current().writtenBytes, before.writtenBytes + carried));
+        }
+
+        /** Checks that a restore to a time yields a state that was current then. */
+        private void checkTime(long millis) {
+            int id = app.restore(new RestorePoint.AtTime(millis), RestorePoint.ANY_LINE);
+            assertThat(app.states)
+                    .as("the states at %,d ms ago", app.clock.millis() - millis)
+                    .anyMatch(
+                            state ->
+                                    state.id == id
+                                            && state.fromMillis <= millis
+                                            && millis < state.untilMillis);
         }
 
         /** Each run stops at once, so that it has only the ten seconds of its close. */
@@ -165,11 +197,9 @@ class UplinkSimulationTest {
             app.run(EVERY - 10_000, 0);
             for (long left = millisMax; newestBase() == bases; left -= 1_000) {
                 assertThat(left).as("the time left for the base").isPositive();
-                app.run(1_000, rate);
-                assertThat(app.reported().untilMillis)
-                        .as("the time of the oldest write that is not backed up")
-                        .isGreaterThan(app.clock.millis() - LAG_MILLIS_MAX);
+                writeForASecond(rate);
             }
+            checkTime(app.reader().list().spans().getFirst().last().toEpochMilli() - 1);
         }
 
         void stopDuringABase() {
@@ -177,13 +207,27 @@ class UplinkSimulationTest {
             long before = app.uploadedBytes();
             assertThat(app.run(2 * EVERY, 0, () -> app.uploadedBytes() > before + 200_000))
                     .isTrue();
-            app.run(random.nextInt(5_000), 1_000);
+            app.run(random.nextInt(10_000), 1_000);
             app.write(100);
 
             assertThat(app.stop()).as("the close has copied all writes").isTrue();
 
             assertThat(app.restoreNewest()).isSameAs(app.current());
+            Set<String> uploaded = tables();
             app.start();
+            app.run(20_000, 0);
+            assertThat(tables()).as("the chunks of the interrupted base").containsAll(uploaded);
+        }
+
+        /** Returns the chunks of the newest table in the repository. */
+        private Set<String> tables() {
+            List<String> all =
+                    app.bucket.objects.keySet().stream()
+                            .filter(name -> name.endsWith(".table"))
+                            .toList();
+            return all.stream()
+                    .filter(name -> name.regionMatches(0, all.getLast(), 0, 12))
+                    .collect(Collectors.toSet());
         }
 
         /** Makes new tables for the next scheduled base, and returns the number of the last one. */
@@ -246,6 +290,7 @@ class UplinkSimulationTest {
             app.db().put(new byte[] {1}, secret);
             app.write(0);
             awaitBase();
+            assertThat(isStored(secret)).isNotEqualTo(app.isEncrypted);
             app.db().delete(new byte[] {1});
             app.write(0);
             State erased = app.current();
@@ -256,12 +301,28 @@ class UplinkSimulationTest {
                     RETENTION + 2 * EVERY + 2_000 * storeBytes() / app.bytesPerSecond + 5_000,
                     random.nextBoolean() ? 0 : 100);
 
-            String text = new String(secret, ISO_8859_1);
-            assertThat(app.bucket.objects.values())
-                    .noneMatch(object -> new String(object, ISO_8859_1).contains(text));
+            assertThat(isStored(secret)).isFalse();
+            checkTime(app.clock.millis() - RETENTION + 1_000);
             assertThat(app.reader().list().spans())
                     .singleElement()
                     .matches(span -> span.firstSequence() >= erased.sequence);
+        }
+
+        private boolean isStored(byte[] value) {
+            String text = new String(value, ISO_8859_1);
+            return app.bucket.objects.values().stream()
+                    .anyMatch(object -> new String(object, ISO_8859_1).contains(text));
+        }
+
+        /** Checks that a prune leaves only what the backups need, besides the head and its hint. */
+        void checkNoGarbage() {
+            awaitBase();
+            app.run(5_000, 0);
+            Backup.Verified verified = app.reader().verify(NONE);
+            assertThat(verified.problems()).isEmpty();
+            assertThat(app.bucket.objects.keySet())
+                    .filteredOn(name -> !name.matches("(?i)head.*"))
+                    .hasSize((int) verified.files());
         }
 
         /** Stops the program for less than the retention period, or for longer. */
