@@ -3,7 +3,8 @@ package dev.logkv;
 /**
  * Thrown when two records of a {@link TypedBucket} would have the same key in a {@linkplain
  * Index#unique unique} index. The message names that key and the keys of both records. A write that
- * throws this has changed nothing, and its transaction can continue.
+ * throws this has changed nothing, and its transaction can continue. The build of an index counts
+ * all duplicates, and names the first twenty.
  */
 public final class DuplicateKey extends RuntimeException {
 

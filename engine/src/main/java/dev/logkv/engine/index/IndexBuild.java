@@ -2,6 +2,7 @@ package dev.logkv.engine.index;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.logkv.DuplicateKey;
 import dev.logkv.Entry;
 import dev.logkv.ProgressListener;
 import dev.logkv.Range;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds some of a bucket's indexes from its records, in short transactions ({@link Steps}), while
  * writes continue. Not thread-safe.
+ *
+ * <p>After a violation of a unique index, the build continues in order to find all duplicates, but
+ * saves no more progress. The next build therefore resumes before the first duplicate.
  */
 final class IndexBuild implements Steps.Work {
 
@@ -29,6 +33,10 @@ final class IndexBuild implements Steps.Work {
 
     /** Whether a record could not be decoded, and was left out. */
     private boolean hasOmitted;
+
+    // The duplicates that the committed steps have found, and those of the current attempt.
+    private final Duplicates duplicates = new Duplicates();
+    private Duplicates inAttempt = new Duplicates();
 
     /**
      * Prepares a build, which resumes at the lowest record key that any of the indexes has saved as
@@ -53,8 +61,17 @@ final class IndexBuild implements Steps.Work {
         return steps.isDone();
     }
 
+    /**
+     * Runs the next step.
+     *
+     * @throws DuplicateKey after the last step, if the records violate a unique index
+     */
     void step() {
         steps.step(this);
+        duplicates.addAll(inAttempt);
+        if (isDone() && !duplicates.isEmpty()) {
+            throw duplicates.failure();
+        }
     }
 
     void report(ProgressListener progress) {
@@ -63,11 +80,17 @@ final class IndexBuild implements Steps.Work {
     }
 
     @Override
+    public void begin() {
+        inAttempt = new Duplicates();
+    }
+
+    @Override
     public long visit(Transaction transaction, Entry record) {
         var value = new RecordValue(record.key(), record.value());
         String problem = value.problem(indexes);
         if (problem == null) {
-            return new IndexedWriter(bucket, indexes, transaction).index(value, record.expiry());
+            return new IndexedWriter(bucket, indexes, transaction)
+                    .index(value, record.expiry(), inAttempt);
         }
         if (!hasOmitted) {
             hasOmitted = true;
@@ -83,7 +106,10 @@ final class IndexBuild implements Steps.Work {
             // Update the stored metadata row, not the cached copy: a concurrent untyped write may
             // have marked the index as untrusted.
             byte[] stored = requireNonNull(transaction.get(bucket.types(), rowKey));
-            IndexRow row = Rows.INDEXES.decode(stored).withNext(next);
+            IndexRow row = Rows.INDEXES.decode(stored);
+            if (duplicates.isEmpty() && inAttempt.isEmpty()) {
+                row = row.withNext(next);
+            }
             if (hasOmitted) {
                 row = active.declared().fingerprinted(row, false);
             }

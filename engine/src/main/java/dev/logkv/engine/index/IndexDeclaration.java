@@ -236,16 +236,16 @@ final class IndexDeclaration {
     }
 
     DuplicateKey duplicate(byte[] term, byte[] owner, byte[] key) {
+        return new DuplicateKey(
+                this + " is unique, but " + describeDuplicate(term, owner, key), name());
+    }
+
+    /** Names two records and the index key that they share, for messages. */
+    String describeDuplicate(byte[] term, byte[] owner, byte[] key) {
         Object indexKey =
                 single == null ? index.codec().decode(term) : single.decode(term).getFirst();
-        return new DuplicateKey(
-                "%s is unique, but the records %s and %s both have the key %s"
-                        .formatted(
-                                this,
-                                codecs.show(owner),
-                                codecs.show(key),
-                                RecordCodecs.text(indexKey)),
-                name());
+        return "the records %s and %s both have the key %s"
+                .formatted(codecs.show(owner), codecs.show(key), RecordCodecs.text(indexKey));
     }
 
     @Override

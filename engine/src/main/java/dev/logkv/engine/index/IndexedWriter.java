@@ -176,14 +176,30 @@ final class IndexedWriter {
         }
     }
 
-    /** Adds the entries of a stored record, and returns their size in bytes. */
-    long index(RecordValue stored, @Nullable Instant expiry) {
+    /**
+     * Adds the entries of a stored record, and returns their size in bytes.
+     *
+     * @param duplicates receives the entries that would violate a unique index, which are omitted
+     */
+    long index(RecordValue stored, @Nullable Instant expiry, Duplicates duplicates) {
         long bytes = 0;
+        byte[] key = stored.key();
         for (ActiveIndex active : indexes) {
-            for (byte[] term : stored.termsOfRecord(active.declared())) {
-                Write entry = claim(active, term, stored.key());
-                write(transaction, bucket.entries(), entry.key, entry.value, expiry);
-                bytes += term.length + stored.key().length;
+            IndexDeclaration declared = active.declared();
+            for (byte[] term : stored.termsOfRecord(declared)) {
+                byte[] entryKey = declared.entryKey(active.prefix(), term, key);
+                byte[] owner = otherOwner(declared, entryKey, key);
+                if (owner == null) {
+                    write(
+                            transaction,
+                            bucket.entries(),
+                            entryKey,
+                            declared.entryValue(key),
+                            expiry);
+                } else {
+                    duplicates.add(declared, term, owner, key);
+                }
+                bytes += term.length + key.length;
             }
         }
         return bytes;
@@ -204,13 +220,18 @@ final class IndexedWriter {
     private Write claim(ActiveIndex active, byte[] term, byte[] key) {
         IndexDeclaration declared = active.declared();
         byte[] entryKey = declared.entryKey(active.prefix(), term, key);
-        if (declared.index().isUnique()) {
-            byte[] owner = transaction.get(bucket.entries(), entryKey);
-            if (owner != null && !Arrays.equals(owner, key)) {
-                throw declared.duplicate(term, owner, key);
-            }
+        byte[] owner = otherOwner(declared, entryKey, key);
+        if (owner != null) {
+            throw declared.duplicate(term, owner, key);
         }
         return new Write(entryKey, declared.entryValue(key));
+    }
+
+    /** Returns the key of another record that has an entry of a unique index, or null. */
+    private byte @Nullable [] otherOwner(IndexDeclaration declared, byte[] entryKey, byte[] key) {
+        byte[] owner =
+                declared.index().isUnique() ? transaction.get(bucket.entries(), entryKey) : null;
+        return Arrays.equals(owner, key) ? null : owner;
     }
 
     /**

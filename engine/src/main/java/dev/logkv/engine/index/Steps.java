@@ -27,6 +27,9 @@ final class Steps {
      */
     interface Work {
 
+        /** Starts an attempt of a step. The previous attempt may not have committed. */
+        default void begin() {}
+
         /** Handles a record, and returns the size of its writes in bytes. */
         long visit(Transaction transaction, Entry record);
 
@@ -109,6 +112,7 @@ final class Steps {
      */
     private byte @Nullable [] attempt(Work work, Transaction transaction, Range rest) {
         host.enterPass();
+        work.begin();
         stepRecords = Math.max(1, stepRecords / 2);
         byte[] next = null;
         long bytes = 0;

@@ -538,6 +538,30 @@ class IndexTrustTest {
     }
 
     @Test
+    void build_withDuplicatesInSeveralSteps_countsAllAndListsTwenty() {
+        var plain = db.bucket("many", KEYS, VALUES);
+        plain.load(Users.numbered(MANY));
+        plain.put(3, user("u2"));
+        for (int i = 10; i < 34; i++) {
+            plain.put(MANY + i, user("u" + i));
+        }
+        var many = db.bucket("many", KEYS, VALUES, List.of(BY_EMAIL.deferred()));
+
+        assertThatThrownBy(() -> many.buildIndexes(ProgressListener.NONE))
+                .isInstanceOf(DuplicateKey.class)
+                .hasMessageContainingAll("25 duplicates", "'2' and '3'", "'u28'", "logkv delete")
+                .hasMessageNotContaining("'u29'");
+
+        many.delete(2); // the records that own the entries, so that the others must get them
+        for (int i = 10; i < 34; i++) {
+            many.delete(i);
+        }
+        many.buildIndexes(ProgressListener.NONE);
+        assertThat(many.query(BY_EMAIL).equalTo("u2").keys()).containsExactly(3);
+        assertThat(many.verifyIndexes()).isEmpty();
+    }
+
+    @Test
     void open_thatFailsToBuild_leavesTheOtherHandlesAsTheyWere() {
         Index<User, String> byCity = Index.of("city", KeyCodec.ofString(), User::city).unique();
 
