@@ -68,8 +68,9 @@ public final class Schemas {
                     new Scalar("int", Scalars.INT, Integer::valueOf),
                     new Scalar("long", Scalars.LONG, Long::valueOf),
                     new Scalar("counter", Scalars.COUNTER, Long::valueOf),
-                    new Scalar("float", Scalars.FLOAT, Float::valueOf),
-                    new Scalar("double", Scalars.DOUBLE, Double::valueOf),
+                    new Scalar("float", Scalars.FLOAT, text -> Float.valueOf(withoutSuffix(text))),
+                    new Scalar(
+                            "double", Scalars.DOUBLE, text -> Double.valueOf(withoutSuffix(text))),
                     new Scalar("bigInteger", Scalars.BIG_INTEGER, BigInteger::new),
                     new Scalar("decimal", Scalars.BIG_DECIMAL, BigDecimal::new),
                     new Scalar("decimalKey", Scalars.DECIMAL_KEY, BigDecimal::new),
@@ -121,6 +122,15 @@ public final class Schemas {
     /** Returns the built-in scalar type with the given kind name, or null if there is none. */
     static @Nullable Scalar scalar(String kind) {
         return BY_KIND.get(kind);
+    }
+
+    /** Refuses the suffix of a Java literal, which the JDK's parser ignores: 72F is no number. */
+    private static String withoutSuffix(String number) {
+        String text = number.trim();
+        if (!text.isEmpty() && "dDfF".indexOf(text.charAt(text.length() - 1)) >= 0) {
+            throw new NumberFormatException(number);
+        }
+        return text;
     }
 
     private Schema describe(Codec<?> codec) {
