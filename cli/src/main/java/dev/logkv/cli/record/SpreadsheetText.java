@@ -26,15 +26,19 @@ final class SpreadsheetText {
     private static final Pattern PLAIN_NUMBER =
             Pattern.compile("-?(0|[1-9][0-9]{0,10})(\\.[0-9]+)?");
 
-    /** Matches the negative zero, and more decimal places than LibreOffice saves. */
-    private static final Pattern ROUNDED = Pattern.compile("-[0.]+|.*\\.\\d{21,}");
+    /**
+     * Matches the negative zero, more decimal places than LibreOffice saves, and three decimal
+     * places, which are a group of thousands in locales such as German and Brazilian.
+     */
+    private static final Pattern CHANGED_NUMBER = Pattern.compile("-[0.]+|.*\\.(\\d{3}|\\d{21,})");
 
     private static final Pattern NEGATIVE_NUMBER_OR_DASH =
             Pattern.compile("-[0-9.,]*+([eE][-+]?[0-9]++)?%?");
 
     /**
-     * Matches the start of text that a spreadsheet would convert in some locale. A false match only
-     * protects text needlessly.
+     * Matches the start of text that a spreadsheet would convert in some locale. Any word before a
+     * number may be a month, a weekday or a currency there. A false match only protects text
+     * needlessly.
      */
     private static final Pattern CONVERTED =
             Pattern.compile(
@@ -42,10 +46,11 @@ final class SpreadsheetText {
                     [\\t\\r] | [\\s\\p{Z}]*+ (
                         [-=+@'\\#\\uff1d\\uff0b\\uff0d\\uff20\\u2212]   # formulas, signs, error values
                       | [\\p{Sc}(.,%\\s\\p{Z}]*+ \\p{Nd}               # numbers, dates, times
-                      | (jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec
-                        |m\\u00e4r|mrz|mai|okt|dez|ene|abr|ago|dic|f\\u00e9v|avr|jui|ao\\u00fb|d\\u00e9c)
-                        \\p{L}*+ [-./,\\s]*+ \\p{Nd}                   # SEPT1, March 3
-                      | (true|false) \\s*+ $ )
+                      | (?![^@]*+@) ([\\p{L}\\p{M}\\p{Sc}]++ [-./,\\s\\p{Z}]*+){1,3}
+                        \\p{Nd}                                      # SEPT1, Mon Jan 5, R$ 5
+                      | (true|false|wahr|falsch|vrai|faux|verdadei?ro|vero|falso|(on)?waar|sant|sand
+                        |u?sann|falskt?|(ep\\u00e4)?tosi|prawda|fa\\u0142sz|(ne)?pravda|igaz|hamis|do\\u011fru|yanl\\u0131\\u015f
+                        |\\u0438\\u0441\\u0442\\u0438\\u043d\\u0430|\\u043b\\u043e\\u0436\\u044c) \\s*+ $ )
                     """,
                     Pattern.COMMENTS | Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
 
@@ -73,7 +78,7 @@ final class SpreadsheetText {
     static boolean needsProtection(String text, boolean isText) {
         if (PLAIN_NUMBER.matcher(text).matches()) {
             return isText
-                    || ROUNDED.matcher(text).matches()
+                    || CHANGED_NUMBER.matcher(text).matches()
                     || text.chars().filter(Character::isDigit).dropWhile(c -> c == '0').count()
                             > DIGITS_MAX;
         }

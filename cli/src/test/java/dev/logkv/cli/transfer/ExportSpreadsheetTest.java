@@ -38,6 +38,14 @@ class ExportSpreadsheetTest {
                     "12:30",
                     "SEPT1",
                     "March 3",
+                    "0.415",
+                    "-1234.567",
+                    "wahr",
+                    "VRAI",
+                    "Ложь",
+                    "out 2020",
+                    "Mon Jan 5 2020",
+                    "R$ 5",
                     "5%",
                     "$5",
                     "(5)",
@@ -48,7 +56,16 @@ class ExportSpreadsheetTest {
                     " =1",
                     "'a");
     private static final List<String> UNCHANGED =
-            List.of("", "0", "-5", "-0.25", "4411.99", "12345678901", "a=b", "visit/42", "May");
+            List.of(
+                    "",
+                    "0",
+                    "-5",
+                    "-0.25",
+                    "4411.99",
+                    "12345678901",
+                    "a=b",
+                    "user42@example.com",
+                    "May");
 
     @TempDir Path temp;
 
