@@ -73,7 +73,7 @@ public final class PutCommand implements Callable<Integer> {
             byte[] keyBytes = text.key(keyField, true);
             Instant oldExpiry = Expiries.of(target, keyBytes);
             put(target, keyBytes, text.merged(keyBytes, valueField), oldExpiry);
-            text.warnIfIncomplete(context.streams());
+            text.warnIfIncomplete(context.streams()::say);
             ttl.warnIfDropped(key, oldExpiry, context.streams());
         }
         return ExitCodes.OK;

@@ -82,7 +82,7 @@ final class BatchFile {
                     ? CommandFailure.of(bad, message)
                     : CommandFailure.badInput(message);
         } finally {
-            writer.overwrites().report(streams);
+            writer.overwrites().report(streams::say);
         }
         String problem = writer.incompleteness();
         if (problem != null) {

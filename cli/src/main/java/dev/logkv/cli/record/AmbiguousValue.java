@@ -11,4 +11,11 @@ public final class AmbiguousValue extends IllegalArgumentException {
     public AmbiguousValue(String message) {
         super(message);
     }
+
+    /** Returns a failure with another message, which is ambiguous if its cause is. */
+    static IllegalArgumentException reworded(String message, IllegalArgumentException cause) {
+        return cause instanceof AmbiguousValue
+                ? new AmbiguousValue(message)
+                : new IllegalArgumentException(message, cause);
+    }
 }

@@ -8,14 +8,17 @@ import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Range;
 import dev.logkv.cli.console.KeyText;
-import dev.logkv.cli.console.Streams;
 import dev.logkv.engine.tool.IndexReader;
 import dev.logkv.engine.tool.StoredCodecs;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -117,6 +120,12 @@ public final class BucketText {
 
     private boolean hasCreatedIncomplete;
 
+    /** The top-level components that the incomplete records lack. */
+    private final Set<String> lacking = new LinkedHashSet<>();
+
+    /** The components of the last incomplete record, which spare a search for the next one. */
+    private @Nullable Set<?> lastGiven;
+
     /** The key of the last value that omitted components. */
     private byte @Nullable [] lastCompleted;
 
@@ -197,7 +206,7 @@ public final class BucketText {
      * components that the field omits are copied from the key's current value.
      */
     public byte[] merged(byte[] key, Field field) {
-        return convert(field, false, (type, tree) -> type.merge(tree, () -> toComplete(key)));
+        return convert(field, false, (type, tree) -> type.merge(tree, () -> toComplete(key, tree)));
     }
 
     /**
@@ -209,7 +218,7 @@ public final class BucketText {
         StoredCodecs.Type values = requireNonNull(codecs()).values();
         lastCompleted = isPartial ? key : null;
         try {
-            return values.merge(tree, () -> toComplete(key));
+            return values.merge(tree, () -> toComplete(key, tree));
         } catch (IllegalStateException e) {
             throw unusable(e);
         } catch (IllegalArgumentException e) {
@@ -246,10 +255,21 @@ public final class BucketText {
      * Returns the key's current value, which supplies the components that the input omits. If the
      * key is absent, returns null and notes that the new record stays incomplete.
      */
-    private byte @Nullable [] toComplete(byte[] key) {
+    private byte @Nullable [] toComplete(byte[] key, Object tree) {
         lastCompleted = key;
         byte[] stored = overwritten.apply(key);
         hasCreatedIncomplete |= stored == null;
+        StoredCodecs.Type values = requireNonNull(codecs).values();
+        if (stored == null
+                && values.isRecord()
+                && tree instanceof Map<?, ?> given
+                && !given.keySet().equals(lastGiven)) {
+            lastGiven = given.keySet();
+            var names = new ArrayList<String>();
+            values.components().forEach(component -> names.add(component.name()));
+            lastGiven.forEach(name -> names.remove(values.currentName(String.valueOf(name))));
+            lacking.addAll(names);
+        }
         return stored;
     }
 
@@ -267,10 +287,11 @@ public final class BucketText {
      * Prints a warning if {@link #takeIncomplete} is true. A partial update of an absent key may
      * mean that the key was mistyped.
      */
-    public void warnIfIncomplete(Streams streams) {
+    public void warnIfIncomplete(Consumer<String> warnings) {
         if (takeIncomplete()) {
-            streams.say(
-                    "a key had no record, so one was created without the components that the input omits");
+            warnings.accept(
+                    "a key had no record, so one was created without the components that the input omits"
+                            + (lacking.isEmpty() ? "" : ": " + Excerpt.quoted(lacking)));
         }
     }
 

@@ -10,44 +10,104 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.temporal.TemporalAccessor;
 import java.time.temporal.TemporalQueries;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The user's options for a typed bucket's table, and the parser of its cells, which takes the forms
- * that databases and spreadsheets write.
- *
- * @param zone the zone of times that have none, or null to refuse them
- * @param timeFormat parses the user's own format of times, or null
- * @param nullText the text of a cell that means null, or null
- * @param ignored the columns that are not imported
+ * Parses the cells of one file for a typed bucket, in the forms that databases and spreadsheets
+ * write. Throws {@link AmbiguousValue} for a cell with two readings that neither the file nor an
+ * option settles. Not thread-safe.
  */
-public record CellParser(
-        @Nullable ZoneId zone,
-        @Nullable Function<String, TemporalAccessor> timeFormat,
-        @Nullable String nullText,
-        List<String> ignored) {
-    /** The parser without options. */
-    public static final CellParser DEFAULT = new CellParser(null, null, null, List.of());
+final class CellParser {
 
-    /** Part of the message for a local time that no format can make unambiguous. */
-    static final String CLOCK_CHANGE = "is skipped or repeated by a clock change";
+    private static final Set<String> INTEGERS =
+            Set.of("byte", "short", "int", "long", "counter", "bigInteger");
+    private static final Set<String> FRACTIONS = Set.of("float", "double", "decimal", "decimalKey");
 
+    /** Matches a time that only the type's parser knows, such as one with a region. */
+    private static final Pattern OTHER_ISO = Pattern.compile("[+-]?\\d{4,}-\\d\\d-\\d\\d([Tt].*)?");
+
+    /** The forms that need no rewriting, by scalar kind. Parsing a time is slow. */
+    private static final Map<String, Pattern> USUAL_TIMES =
+            Map.of(
+                    "date", Pattern.compile("\\d{4}-\\d\\d-\\d\\d"),
+                    "instant", Pattern.compile("[\\d-]{10}T\\d\\d:\\d\\d:[\\d.]+Z"));
+
+    private static final Pattern COUNT = Pattern.compile("\\d+([.,][\\deE+]+)?");
     private static final Pattern TIME =
             Pattern.compile(
                     "(\\d{4}-\\d\\d-\\d\\d)(?:[ T](\\d\\d?:[\\d:.]+) ?(Z|UTC|[+-][\\d:]+)?)?");
     private static final Pattern INTERVAL =
             Pattern.compile("(?:(-?\\d+) days? ?)?(?:([+-]?)(\\d+):(\\d\\d):([\\d.]+))?");
 
-    /** Returns a cell as a node of a tree for the type's codec. */
-    Object parse(StoredCodecs.Type type, String text) {
+    private final CellOptions options;
+    private final NumberParser numbers;
+    private final Function<String, LaterValues> later;
+
+    /** The converters of the columns that have had counts since 1970. */
+    private final Map<String, ColumnForm> epochCounts = new LinkedHashMap<>();
+
+    /**
+     * Creates a parser.
+     *
+     * @param laterNumbers the cells of all numeric columns, from the current row on
+     * @param later returns the following values of a column
+     */
+    CellParser(
+            CellOptions options,
+            NumberParser.Origin origin,
+            LaterValues laterNumbers,
+            Function<String, LaterValues> later) {
+        this.options = options;
+        this.later = later;
+        numbers = new NumberParser(options.decimalMark(), origin, laterNumbers);
+    }
+
+    static boolean isNumber(StoredCodecs.Type type) {
+        String kind = type.scalarKind();
+        return INTEGERS.contains(kind) || FRACTIONS.contains(kind);
+    }
+
+    CellOptions options() {
+        return options;
+    }
+
+    /** Describes the formats that were detected in the cells so far. */
+    List<String> remarks() {
+        return epochCounts.entrySet().stream()
+                .filter(each -> each.getValue().remark() != null)
+                .map(
+                        each ->
+                                "column '%s' has %s"
+                                        .formatted(each.getKey(), each.getValue().remark()))
+                .toList();
+    }
+
+    /** Converts a key column's value by a form that the user has chosen. */
+    String apply(ColumnForm form, String column, String value, boolean isLiteral) {
+        boolean isLocal = form.isNumber() && !isLiteral;
+        return form.apply(
+                isLocal ? numbers.normalize(value.strip(), false) : value, later.apply(column));
+    }
+
+    /** Returns a cell as a node of a tree for the type's codec; see {@link #normalize}. */
+    Object parse(String column, StoredCodecs.Type type, String text, boolean isLiteral) {
         if (!type.scalarKind().isEmpty()) {
-            return type.parse(normalize(type, text));
+            return type.parse(normalize(column, type, text, isLiteral));
+        }
+        if (text.startsWith("{") && (type.kind().equals("list") || type.kind().equals("set"))) {
+            throw new IllegalArgumentException(
+                    "'%s' is not a JSON array; export an array of PostgreSQL with to_json(%s)"
+                            .formatted(Excerpt.of(text), Excerpt.of(column)));
         }
         try {
             return Json.tree(text);
@@ -57,9 +117,20 @@ public record CellParser(
         }
     }
 
-    /** Rewrites a scalar in the form that its type parses. Text in no known form stays as it is. */
-    String normalize(StoredCodecs.Type type, String cell) {
-        String text = cell.strip();
+    /** Rewrites the decimal mark and the grouping if the type is a number. */
+    String number(StoredCodecs.Type type, String cell) {
+        return isNumber(type)
+                ? numbers.normalize(cell, INTEGERS.contains(type.scalarKind()))
+                : cell;
+    }
+
+    /**
+     * Rewrites a scalar in the form that its type parses. Text in no known form stays as it is.
+     *
+     * @param isLiteral whether a number has a decimal point in every locale, as in JSON
+     */
+    String normalize(String column, StoredCodecs.Type type, String cell, boolean isLiteral) {
+        String text = isLiteral ? cell.strip() : number(type, cell.strip());
         return switch (type.scalarKind()) {
             case "string" -> type.constants().isEmpty() ? cell : constant(text, type.constants());
             case "char" ->
@@ -83,7 +154,7 @@ public record CellParser(
             case "time" -> text.indexOf(':') == 1 ? "0" + text : text;
             case "duration" -> duration(text);
             case "date", "dateTime", "instant", "offsetDateTime", "zonedDateTime" ->
-                    time(type.scalarKind(), text);
+                    time(column, type, text);
             default -> text;
         };
     }
@@ -111,12 +182,26 @@ public record CellParser(
         return "P" + Objects.requireNonNullElse(parts.group(1), "0") + "D" + time;
     }
 
-    /** Rewrites a date or a time in the form of a scalar kind. */
-    String time(String kind, String text) {
+    private String time(String column, StoredCodecs.Type type, String text) {
+        Pattern usual = USUAL_TIMES.get(type.scalarKind());
+        if (usual != null && options.timeFormat() == null && usual.matcher(text).matches()) {
+            return text;
+        }
+        String iso = time(column, type.scalarKind(), text);
+        if (iso == null && !OTHER_ISO.matcher(text).matches()) {
+            throw new IllegalArgumentException(
+                    "'%s' is in no known form; write it like %s, or give its --time-format"
+                            .formatted(Excerpt.of(text), type.example()));
+        }
+        return iso == null ? text : iso;
+    }
+
+    /** Rewrites a date or a time in the form of a scalar kind. Returns null for an unknown form. */
+    @Nullable String time(String column, String kind, String text) {
         try {
             TemporalAccessor fields = fields(text);
             if (fields == null) {
-                return text;
+                return kind.startsWith("date") ? null : epochCount(column, text);
             }
             LocalTime time =
                     Objects.requireNonNullElse(
@@ -138,7 +223,17 @@ public record CellParser(
         }
     }
 
+    private @Nullable String epochCount(String column, String text) {
+        Supplier<ColumnForm> forms = options.epochCounts();
+        return forms == null || !COUNT.matcher(text).matches()
+                ? null
+                : epochCounts
+                        .computeIfAbsent(column, _ -> forms.get())
+                        .apply(text, later.apply(column));
+    }
+
     private @Nullable TemporalAccessor fields(String text) {
+        Function<String, TemporalAccessor> timeFormat = options.timeFormat();
         Matcher iso = TIME.matcher(text);
         try {
             if (timeFormat != null) {
@@ -160,7 +255,7 @@ public record CellParser(
     }
 
     private ZonedDateTime zoned(LocalDateTime local, @Nullable ZoneId own, String text) {
-        ZoneId known = own == null ? zone : own;
+        ZoneId known = own == null ? options.zone() : own;
         if (known == null) {
             throw new AmbiguousValue(
                     "'%s' has no time zone; give the zone of such times, like --zone UTC or --zone Europe/Berlin"
@@ -168,13 +263,8 @@ public record CellParser(
         }
         if (known.getRules().getValidOffsets(local).size() != 1) {
             throw new IllegalArgumentException(
-                    "'%s' %s in %s; add its offset, like %s%s"
-                            .formatted(
-                                    text,
-                                    CLOCK_CHANGE,
-                                    known,
-                                    local,
-                                    known.getRules().getOffset(local)));
+                    "'%s' is skipped or repeated by a clock change in %s; add its offset, like %s%s"
+                            .formatted(text, known, local, known.getRules().getOffset(local)));
         }
         return local.atZone(known);
     }

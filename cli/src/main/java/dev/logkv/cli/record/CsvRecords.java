@@ -10,7 +10,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,12 +39,11 @@ public final class CsvRecords implements RecordReader {
                                             .map(value -> List.of(key, value)))
                     .toList();
 
-    /** Matches a backslash escape in the tab-separated output of databases. */
-    private static final Pattern ESCAPE = Pattern.compile("\\\\[\\\\nrt]");
-
     private final CsvLayout layout;
     private final QuoteCheck quotes;
     private final CsvRows rows;
+    private final ReadAhead<CsvRow> ahead;
+    private final EscapeCheck escapes;
     private final KeyRule rule;
 
     /** Whether rows with too few fields are padded instead of rejected. */
@@ -60,7 +60,16 @@ public final class CsvRecords implements RecordReader {
     private final boolean isMarked;
 
     private BucketText text = BucketText.RAW;
-    private CellParser cells = CellParser.DEFAULT;
+    private CellParser cells;
+
+    /** The columns whose cells are read as numbers. */
+    private final List<String> numberColumns = new ArrayList<>();
+
+    /** The type of the values if the bucket maps a whole row's columns to numbers, or else null. */
+    private StoredCodecs.@Nullable Type mappedNumbers;
+
+    /** The fields of the current row. */
+    private List<String> current = List.of();
 
     /** Encodes rows for a typed bucket; null if they are stored as JSON, or are pairs. */
     private @Nullable TypedRows typed;
@@ -69,7 +78,6 @@ public final class CsvRecords implements RecordReader {
     private boolean isOwnTable;
 
     private boolean hasQuotedHeader;
-    private boolean hasEscapes;
     private @Nullable Instant expiry;
     private boolean hasUnnamedValues;
     private byte[] key = {};
@@ -107,6 +115,9 @@ public final class CsvRecords implements RecordReader {
         quotes = new QuoteCheck(options, layout.separator());
         var input = new CsvText(start.all(), RecordLimits.TEXT_RECORD_BYTES_MAX);
         rows = new CsvRows(input, layout, options.quote(), quotes);
+        ahead = new ReadAhead<>(rows::next, rows::place, CsvRow::copy, CsvRow::heapBytes);
+        escapes = new EscapeCheck(layout.separator());
+        cells = parser(CellOptions.NONE);
         header = options.hasHeader() ? readHeader() : countColumns();
         headerPlace = options.hasHeader() && rows.line() > 1 ? rows.place() : "the first line";
         columns = header.requiredNames();
@@ -159,21 +170,28 @@ public final class CsvRecords implements RecordReader {
     public boolean next() throws IOException, BadRecordException {
         CsvRow row;
         do {
-            row = rows.next();
+            row = ahead.next();
             if (row == null) {
                 return false;
             }
         } while (isNothing(row));
-        quotes.check(row, rows.line(), header);
+        quotes.check(row, ahead::place, header);
         int width = row.size();
         checkWidth(row);
         List<String> fields = fields(row);
+        current = fields;
+        // Copy the cells first, because a conversion may read ahead, which reuses the row.
+        Map<String, @Nullable Object> byName =
+                typed == null ? Map.of() : byName(row, fields, Math.min(width, fields.size()));
         try {
             if (keyColumns.length > 0 && !isOwnTable) {
-                key = rule.convert(rows::place, keyParts(fields), text, cells);
+                escapes.check(fields);
+                key = rule.convert(ahead::place, keyParts(fields), _ -> false, text, cells);
             }
             if (typed != null) {
-                readTyped(typed, row, fields, Math.min(width, fields.size()));
+                key = isOwnTable ? typed.key(byName) : key;
+                expiry = typed.expiry(byName);
+                value = typed.value(key, byName);
             } else if (keyColumns.length > 0) {
                 value = text.merged(key, new Field(Source.CELL, value(fields)));
             } else {
@@ -187,12 +205,18 @@ public final class CsvRecords implements RecordReader {
     }
 
     @Override
-    public boolean convertWith(BucketText text, CellParser cells, boolean isJson)
+    public boolean convertWith(BucketText text, CellOptions options, boolean isJson)
             throws BadRecordException {
         this.text = text;
-        this.cells = cells;
+        cells = parser(options);
         boolean needsCodecs = keyColumns.length == 0 && TypedColumns.hasKey(columns);
         StoredCodecs codecs = needsCodecs || keyColumns.length > 0 ? text.codecs() : null;
+        numberColumns.addAll(rule.numberColumns(codecs));
+        if (!needsCodecs && keyColumns.length == 0) {
+            columns.stream()
+                    .filter(name -> numberType(columns.indexOf(name)) != null)
+                    .forEach(numberColumns::add);
+        }
         if (codecs == null) {
             check(
                     !needsCodecs,
@@ -206,26 +230,54 @@ public final class CsvRecords implements RecordReader {
                                 ? own.keyNames()
                                 : IntStream.of(keyColumns).mapToObj(columns::get).toList());
         if (!needsCodecs && !TypedRows.splits(codecs, columns)) {
+            if (codecs.values().kind().equals("map")
+                    && CellParser.isNumber(codecs.values().components().getLast())) {
+                mappedNumbers = codecs.values().components().getLast();
+                numberColumns.addAll(columns);
+            }
             return false;
         }
         isOwnTable = others.equals(own.keyNames()) && rule.forms().isEmpty();
         check(
                 columns.containsAll(others),
                 "the key of this bucket needs the columns " + Excerpt.list(others));
-        for (String name : cells.ignored()) {
+        for (String name : options.ignored()) {
             check(
                     TypedRows.find(name, columns) != null,
                     "there is no column '%s' to ignore; the columns are: %s"
                             .formatted(name, Excerpt.list(columns)));
         }
         others.add(own.expiryName());
-        typed = new TypedRows(text, codecs, cells, isOwnTable);
+        // A quoted header suggests that all text is quoted. An export with tabs is the exception.
+        boolean quotesAll = hasQuotedHeader && (layout.separator() != '\t' || !isOwnTable);
+        cells = parser(options); // again, since an export has other rules for numbers
+        typed = new TypedRows(text, codecs, cells, isOwnTable, quotesAll);
         try {
             typed.bind(columns, others);
         } catch (IllegalArgumentException e) {
             check(false, String.valueOf(e.getMessage()));
         }
+        numberColumns.addAll(typed.numberColumns());
         return true;
+    }
+
+    private CellParser parser(CellOptions options) {
+        return new CellParser(
+                options,
+                NumberParser.Origin.ofTable(layout.separator(), isOwnTable),
+                test -> anyCell(numberColumns, test),
+                column -> test -> anyCell(List.of(column), test));
+    }
+
+    /** Returns whether a cell of the named columns passes a test, from the current row on. */
+    private boolean anyCell(List<String> names, Predicate<String> test) {
+        List<Integer> indexes = names.stream().map(this::indexOf).toList();
+        Predicate<@Nullable List<String>> inRow =
+                fields ->
+                        fields != null
+                                && fields.size() >= columns.size()
+                                && indexes.stream().anyMatch(i -> test.test(fields.get(i).strip()));
+        return inRow.test(current) || ahead.anyMatch(row -> inRow.test(row.fields()));
     }
 
     private void check(boolean headerFits, String problem) throws BadRecordException {
@@ -234,20 +286,13 @@ public final class CsvRecords implements RecordReader {
         }
     }
 
-    /** Encodes a row for a typed bucket. The columns from {@code width} on only pad a short row. */
-    private void readTyped(TypedRows target, CsvRow row, List<String> fields, int width) {
-        // A quoted header suggests that all text is quoted. An export with tabs is the exception.
-        boolean quotesAll = hasQuotedHeader && (layout.separator() != '\t' || !isOwnTable);
+    /** Returns a row's cells by column. The columns from {@code width} on only pad a short row. */
+    private Map<String, @Nullable Object> byName(CsvRow row, List<String> fields, int width) {
         var byName = new HashMap<String, @Nullable Object>();
         for (int i = 0; i < width; i++) {
-            String field = fields.get(i);
-            boolean isQuoted = row.isQuoted(i) && (field.isEmpty() || !quotesAll);
-            byName.put(columns.get(i), new TypedRows.Cell(field, isQuoted));
-            hasEscapes |= !isOwnTable && layout.separator() == '\t' && ESCAPE.matcher(field).find();
+            byName.put(columns.get(i), new TypedRows.Cell(fields.get(i), row.isQuoted(i)));
         }
-        key = isOwnTable ? target.key(byName) : key;
-        expiry = target.expiry(byName);
-        value = target.value(key, byName, quotesAll);
+        return byName;
     }
 
     /**
@@ -278,6 +323,11 @@ public final class CsvRecords implements RecordReader {
     }
 
     private byte[] value(List<String> fields) {
+        StoredCodecs.Type numbers = mappedNumbers;
+        if (numbers != null) {
+            current = List.copyOf(fields);
+            fields.replaceAll(field -> cells.number(numbers, field));
+        }
         if (fields.size() == columns.size()) {
             return Columns.encode(columns, fields);
         }
@@ -325,7 +375,8 @@ public final class CsvRecords implements RecordReader {
     private Field field(List<String> fields, int column) throws BadRecordException {
         String field = fields.get(column);
         if (columns.get(column).equalsIgnoreCase(TEXT_HEADER.get(column))) {
-            return Field.of(Source.CELL, field);
+            StoredCodecs.Type type = numberColumns.isEmpty() ? null : numberType(column);
+            return Field.of(Source.CELL, type == null ? field : cells.number(type, field));
         }
         try {
             return new Field(Source.BYTES, HexFormat.of().parseHex(field));
@@ -334,14 +385,24 @@ public final class CsvRecords implements RecordReader {
         }
     }
 
+    /** Returns the type of a column of a {@code key,value} file if it has numbers, or else null. */
+    private StoredCodecs.@Nullable Type numberType(int column) {
+        boolean isText = columns.get(column).equalsIgnoreCase(TEXT_HEADER.get(column));
+        StoredCodecs codecs = isText ? text.codecs() : null;
+        if (codecs == null) {
+            return null;
+        }
+        StoredCodecs.Type type = column == 0 ? codecs.keys() : codecs.values();
+        return CellParser.isNumber(type) ? type : null;
+    }
+
     /**
      * Returns the current row's fields in the named columns.
      *
      * @throws IllegalArgumentException if there is no such column
      */
-    public List<String> select(List<String> names) throws BadRecordException {
-        List<String> fields = fields(rows.current());
-        return names.stream().map(name -> fields.get(indexOf(name))).toList();
+    public List<String> select(List<String> names) {
+        return names.stream().map(name -> current.get(indexOf(name))).toList();
     }
 
     private int indexOf(String name) {
@@ -358,16 +419,16 @@ public final class CsvRecords implements RecordReader {
     }
 
     @Override
+    public List<String> mapping() {
+        return typed == null ? cells.remarks() : typed.mapping();
+    }
+
+    @Override
     public List<String> warnings() {
         var all = new ArrayList<>(warnings);
         all.addAll(quotes.warnings());
-        if (typed != null && typed.hasNullAsText()) {
-            all.add("the word NULL was stored as text; --null NULL stores null instead");
-        }
-        if (hasEscapes) {
-            all.add(
-                    "backslashes were stored as they are; if they are the escapes of PostgreSQL or MySQL, export the table as CSV");
-        }
+        all.addAll(typed == null ? List.of() : typed.warnings());
+        all.addAll(escapes.warnings());
         return all;
     }
 
@@ -378,7 +439,7 @@ public final class CsvRecords implements RecordReader {
 
     @Override
     public String place() {
-        return rows.place();
+        return ahead.place();
     }
 
     @Override

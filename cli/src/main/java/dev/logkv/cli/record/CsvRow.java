@@ -15,9 +15,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
 
+    /** The heap bytes of an empty string in a list. */
+    private static final long STRING_BYTES = 48;
+
     private final CsvText text;
-    private final boolean isPadded;
-    private final char separator;
+    private final CsvLayout layout;
     private final List<String> raw = new ArrayList<>();
     private long line;
 
@@ -31,8 +33,22 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
      */
     CsvRow(CsvText text, CsvLayout layout) {
         this.text = text;
-        isPadded = layout.isPadded();
-        separator = layout.separator();
+        this.layout = layout;
+    }
+
+    /** Returns a copy that the parser does not reuse. */
+    CsvRow copy() {
+        var copy = new CsvRow(text, layout);
+        copy.raw.addAll(raw);
+        copy.line = line;
+        copy.quoted.or(quoted);
+        copy.hasNeedlessQuotes = hasNeedlessQuotes;
+        return copy;
+    }
+
+    /** Estimates the size of the row on the heap. */
+    long heapBytes() {
+        return raw.stream().mapToLong(field -> STRING_BYTES + field.length()).sum();
     }
 
     @Override
@@ -48,10 +64,10 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
     protected void handleField(int index, char[] buffer, int offset, int length, boolean isQuoted) {
         int from = offset;
         int to = offset + length;
-        while (isPadded && from < to && buffer[from] == ' ') {
+        while (layout.isPadded() && from < to && buffer[from] == ' ') {
             from++;
         }
-        while (isPadded && from < to && buffer[to - 1] == ' ') {
+        while (layout.isPadded() && from < to && buffer[to - 1] == ' ') {
             to--;
         }
         raw.add(new String(buffer, from, to - from));
@@ -62,7 +78,7 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
     private boolean needsQuotes(char[] buffer, int from, int to) {
         for (int i = from; i < to; i++) {
             char c = buffer[i];
-            if (c == separator || c == '"' || c == '\n' || c == '\r') {
+            if (c == layout.separator() || c == '"' || c == '\n' || c == '\r') {
                 return true;
             }
         }
@@ -116,7 +132,7 @@ final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
                 if (c == '\n' || c == '\r') {
                     lines += fits.test(fields) ? 1 : 0;
                     fields = 1;
-                } else if (c == separator) {
+                } else if (c == layout.separator()) {
                     fields++;
                 }
             }

@@ -116,11 +116,6 @@ final class CsvRows implements Closeable {
                         : "text after a closing quote; a quote inside a field must be doubled");
     }
 
-    /** Returns the row that was read last. */
-    CsvRow current() {
-        return row;
-    }
-
     /** Returns the position of the current row, for messages. */
     String place() {
         return "line " + line();

@@ -17,12 +17,18 @@ public final class Excerpt {
         return of(text, CHARS_MAX);
     }
 
-    static String of(String text, int charsMax) {
+    /** Like {@link #of(String)}, with another limit. */
+    public static String of(String text, int charsMax) {
         if (text.length() <= charsMax) {
             return text;
         }
         boolean splitsPair = Character.isHighSurrogate(text.charAt(charsMax - 1));
         return text.substring(0, splitsPair ? charsMax - 1 : charsMax) + "...";
+    }
+
+    /** Lists names like {@link #list}, each in quotes. */
+    static String quoted(Collection<String> names) {
+        return list(names.stream().map(name -> "'" + name + "'").toList());
     }
 
     /** Lists the first names, and counts the rest. */

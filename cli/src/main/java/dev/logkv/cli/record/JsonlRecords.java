@@ -62,7 +62,7 @@ public final class JsonlRecords implements RecordReader {
     private final JsonLines lines;
     private final KeyRule rule;
     private BucketText text = BucketText.RAW;
-    private CellParser cells = CellParser.DEFAULT;
+    private CellParser cells;
 
     /** Encodes whole objects for a typed bucket; null if they are stored as they are. */
     private @Nullable TypedRows typed;
@@ -95,6 +95,11 @@ public final class JsonlRecords implements RecordReader {
     public JsonlRecords(InputStream in, KeyRule rule, boolean isLines) throws IOException {
         lines = isLines ? new JsonLines(in) : new JsonObjects(in);
         this.rule = rule;
+        cells = parser(CellOptions.NONE);
+    }
+
+    private CellParser parser(CellOptions options) {
+        return new CellParser(options, NumberParser.Origin.JSON, LaterValues.NONE, lines::later);
     }
 
     @Override
@@ -107,7 +112,9 @@ public final class JsonlRecords implements RecordReader {
             if (rule.columns().isEmpty()) {
                 readPair(members);
             } else {
-                key = rule.convert(lines::place, keyParts(members), text, cells);
+                key =
+                        rule.convert(
+                                lines::place, keyParts(members), unquoted::contains, text, cells);
                 value =
                         typed == null
                                 ? text.merged(key, new Field(strings, lines.line()))
@@ -120,14 +127,14 @@ public final class JsonlRecords implements RecordReader {
     }
 
     @Override
-    public boolean convertWith(BucketText text, CellParser cells, boolean isJson) {
+    public boolean convertWith(BucketText text, CellOptions options, boolean isJson) {
         this.text = text;
-        this.cells = cells;
+        cells = parser(options);
         strings = isJson ? Source.TYPED : Source.STRING;
         StoredCodecs codecs = rule.columns().isEmpty() ? null : text.codecs();
         typed =
                 codecs != null && TypedRows.splits(codecs, List.of())
-                        ? new TypedRows(text, codecs, cells, false)
+                        ? new TypedRows(text, codecs, cells, false, false)
                         : null;
         return typed != null;
     }
@@ -141,10 +148,11 @@ public final class JsonlRecords implements RecordReader {
                                         (String) name,
                                         member instanceof String string
                                                 ? new TypedRows.Cell(
-                                                        string, !string.equals(cells.nullText()))
+                                                        string,
+                                                        !string.equals(cells.options().nullText()))
                                                 : member));
         rows.bind(List.copyOf(row.keySet()), rule.columns());
-        return rows.value(key, row, false);
+        return rows.value(key, row);
     }
 
     private void readPair(Map<String, String> members) throws BadRecordException {
@@ -185,7 +193,7 @@ public final class JsonlRecords implements RecordReader {
                     if (isPair) {
                         unused.add(name);
                     }
-                    if (isPair && type != JsonToken.VALUE_STRING) {
+                    if (type != JsonToken.VALUE_STRING) {
                         unquoted.add(name);
                     }
                     if (type.isScalarValue()
@@ -267,8 +275,13 @@ public final class JsonlRecords implements RecordReader {
     }
 
     @Override
+    public List<String> mapping() {
+        return typed == null ? cells.remarks() : typed.mapping();
+    }
+
+    @Override
     public List<String> warnings() {
-        var warnings = new ArrayList<String>();
+        var warnings = new ArrayList<String>(typed == null ? List.of() : typed.warnings());
         if (replacedEntirely > 0) {
             warnings.add(
                     "lines with \"merge\":false replaced their records entirely, without keeping omitted components (such lines: %s)"

@@ -6,8 +6,7 @@ import dev.logkv.engine.tool.StoredCodecs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,29 +18,7 @@ import org.jspecify.annotations.Nullable;
  *     records that differ in these columns then never share a key.
  * @param forms transformations of the values, by column name
  */
-public record KeyRule(List<String> columns, String separator, Map<String, Form> forms) {
-
-    /** Rewrites the values of one column of one file. */
-    @FunctionalInterface
-    public interface Form {
-
-        /**
-         * Converts a column value to the text that represents it in the key.
-         *
-         * @throws IllegalArgumentException if the value is not understood
-         */
-        String apply(String value);
-
-        /** Describes the format that was assumed for the values so far, or returns null. */
-        default @Nullable String remark() {
-            return null;
-        }
-
-        /** Returns a warning if the values so far may have been misinterpreted, or null. */
-        default @Nullable String warning() {
-            return null;
-        }
-    }
+public record KeyRule(List<String> columns, String separator, Map<String, ColumnForm> forms) {
 
     /** The default separator. */
     public static final String SEPARATOR = KeyColumns.SEPARATOR;
@@ -51,31 +28,82 @@ public record KeyRule(List<String> columns, String separator, Map<String, Form> 
         return new KeyRule(columns, SEPARATOR, Map.of());
     }
 
-    /**
-     * Returns the key columns in the order of a composite key's parts, if they have their names.
-     */
-    public List<String> inOrderOf(StoredCodecs.Type keys) {
-        for (String prefix : List.of("", "_key_")) {
-            List<String> named =
-                    keys.components().stream()
-                            .map(part -> TypedRows.find(prefix + part.name(), columns))
-                            .filter(Objects::nonNull)
-                            .toList();
-            if (named.size() == columns.size() && named.containsAll(columns)) {
-                return named;
+    /** Returns the key columns that hold numbers. */
+    List<String> numberColumns(@Nullable StoredCodecs codecs) {
+        List<StoredCodecs.Type> types = codecs == null ? List.of() : partTypes(codecs.keys());
+        var numbers = new ArrayList<String>();
+        for (int i = 0; i < columns.size(); i++) {
+            ColumnForm form = forms.get(columns.get(i));
+            if (form == null
+                    ? !types.isEmpty() && CellParser.isNumber(types.get(i))
+                    : form.isNumber()) {
+                numbers.add(columns.get(i));
             }
         }
-        return columns;
+        return numbers;
     }
 
-    /** Returns the key of a record with these values, one for each column. */
-    String key(Supplier<String> place, List<String> values) throws BadRecordException {
-        if (values.size() == 1) {
-            return part(place, 0, values.getFirst());
+    /** Returns the type of each column, or an empty list if the columns are not the key's parts. */
+    List<StoredCodecs.Type> partTypes(StoredCodecs.Type keys) {
+        List<StoredCodecs.Type> types = keys.isCompositeKey() ? keys.components() : List.of(keys);
+        return types.size() == columns.size() ? types : List.of();
+    }
+
+    /**
+     * Returns the stored key of a record with these values. If the bucket has a composite key codec
+     * and there are several key columns, each value becomes one component. Otherwise the joined
+     * text is converted as a whole.
+     *
+     * @param isLiteral tests whether a column's value is a JSON number
+     */
+    byte[] convert(
+            Supplier<String> place,
+            List<String> values,
+            Predicate<String> isLiteral,
+            BucketText text,
+            CellParser cells)
+            throws BadRecordException {
+        StoredCodecs codecs = text.codecs();
+        List<StoredCodecs.Type> types = codecs == null ? List.of() : partTypes(codecs.keys());
+        boolean isComposite = codecs != null && codecs.keys().isCompositeKey() && values.size() > 1;
+        var parts = new ArrayList<String>(values.size());
+        for (int i = 0; i < values.size(); i++) {
+            String column = columns.get(i);
+            String part = values.get(i);
+            if (part.isBlank()) {
+                throw BadRecordException.at(at(place, i), "a key column must not be empty");
+            }
+            ColumnForm form = forms.isEmpty() ? null : forms.get(column);
+            try {
+                if (form != null) {
+                    part = cells.apply(form, column, part, isLiteral.test(column));
+                }
+                if (!types.isEmpty() && (isComposite || !TypedRows.holdsText(types.get(i)))) {
+                    boolean isPlain = form != null || isLiteral.test(column);
+                    part = cells.normalize(column, types.get(i), part, isPlain);
+                }
+            } catch (IllegalArgumentException e) {
+                throw BadRecordException.of(at(place, i), e);
+            }
+            parts.add(part);
+        }
+        if (codecs != null && isComposite) {
+            return codecs.keys().encode(parts, true);
+        }
+        String key = join(place, parts);
+        if (codecs != null && types.isEmpty() && !TypedRows.holdsText(codecs.keys())) {
+            key = cells.normalize(columns.getFirst(), codecs.keys(), key, true);
+        }
+        return text.key(Field.of(Source.CELL, key), true);
+    }
+
+    private String join(Supplier<String> place, List<String> parts) throws BadRecordException {
+        if (parts.size() == 1) {
+            return parts.getFirst();
         }
         var key = new StringBuilder();
-        for (int i = 0; i < values.size(); i++) {
-            String part = part(place, i, values.get(i));
+        for (int i = 0; i < parts.size(); i++) {
+            String part = parts.get(i);
             // The check includes the preceding separator: after "::", ":b" completes a second "::".
             if (i > 0 && (separator + part).lastIndexOf(separator) > 0) {
                 throw BadRecordException.finalAt(
@@ -92,66 +120,14 @@ public record KeyRule(List<String> columns, String separator, Map<String, Form> 
         return key.toString();
     }
 
-    /**
-     * Returns the stored key of a record with these values. If the bucket has a composite key codec
-     * and there are several key columns, each value becomes one component. Otherwise the joined
-     * text is converted as a whole.
-     */
-    byte[] convert(Supplier<String> place, List<String> values, BucketText text, CellParser cells)
-            throws BadRecordException {
-        StoredCodecs codecs = text.codecs();
-        if (codecs == null || !codecs.keys().isCompositeKey() || columns.size() == 1) {
-            String key = key(place, values);
-
-            return text.key(
-                    Field.of(
-                            Source.CELL,
-                            codecs == null || TypedRows.holdsText(codecs.keys())
-                                    ? key
-                                    : cells.normalize(codecs.keys(), key)),
-                    true);
-        }
-        List<StoredCodecs.Type> types = codecs.keys().components();
-        var parts = new ArrayList<String>();
-        for (int i = 0; i < values.size(); i++) {
-            String part = part(place, i, values.get(i));
-            parts.add(values.size() == types.size() ? cells.normalize(types.get(i), part) : part);
-        }
-        return codecs.keys().encode(parts, true);
-    }
-
-    private String part(Supplier<String> place, int index, String value) throws BadRecordException {
-        if (value.isBlank()) {
-            throw BadRecordException.at(at(place, index), "a key column must not be empty");
-        }
-        Form form = forms.isEmpty() ? null : forms.get(columns.get(index));
-        if (form == null) {
-            return value;
-        }
-        try {
-            return form.apply(value);
-        } catch (IllegalArgumentException e) {
-            throw BadRecordException.of(at(place, index), e);
-        }
-    }
-
-    /** Returns each column's {@link Form#remark}, prefixed with the column name. */
+    /** Returns each column's {@link ColumnForm#remark}, prefixed with the column name. */
     public List<String> remarks() {
-        return notes(Form::remark, "' as ");
-    }
-
-    /** Returns each column's {@link Form#warning}, prefixed with the column name. */
-    public List<String> warnings() {
-        return notes(Form::warning, "' ");
-    }
-
-    private List<String> notes(Function<Form, @Nullable String> noteOf, String afterName) {
         var notes = new ArrayList<String>();
         for (String column : columns) {
-            Form form = forms.get(column);
-            String note = form == null ? null : noteOf.apply(form);
+            ColumnForm form = forms.get(column);
+            String note = form == null ? null : form.remark();
             if (note != null) {
-                notes.add("column '" + column + afterName + note);
+                notes.add("column '" + column + "' as " + note);
             }
         }
         return notes;

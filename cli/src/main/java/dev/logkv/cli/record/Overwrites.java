@@ -7,13 +7,13 @@ import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Range;
 import dev.logkv.cli.console.Humanize;
-import dev.logkv.cli.console.Streams;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Overwrites {
 
-    private final LogKV db;
+    private final @Nullable LogKV db;
     private final boolean keepsExpiry;
     private final Map<String, Target> targets = new HashMap<>();
 
@@ -40,9 +40,10 @@ public final class Overwrites {
     /**
      * Creates a tracker with an empty batch.
      *
+     * @param db the store, or null if it does not exist
      * @param keepsExpiry whether a put without an expiry inherits the overwritten entry's expiry
      */
-    public Overwrites(LogKV db, boolean keepsExpiry) {
+    public Overwrites(@Nullable LogKV db, boolean keepsExpiry) {
         this.db = db;
         this.keepsExpiry = keepsExpiry;
     }
@@ -71,9 +72,9 @@ public final class Overwrites {
     }
 
     /** Prints a warning if committed puts have removed the expiry of entries they overwrote. */
-    public void report(Streams streams) {
+    public void report(Consumer<String> warnings) {
         if (dropped > 0) {
-            streams.say(
+            warnings.accept(
                     "expiry times were dropped (overwritten entries that had one: %s); --keep-ttl keeps them"
                             .formatted(Humanize.count(dropped)));
         }
@@ -108,7 +109,7 @@ public final class Overwrites {
         private Target(String name) {
             this.name = name;
             hasRecords = new BucketText(db, name, "").hasRecords();
-            Bucket bucket = db.findBucket(name);
+            Bucket bucket = db == null ? null : db.findBucket(name);
             try (var cursor = bucket == null ? null : bucket.scan(Range.all())) {
                 mayExpire = cursor != null && cursor.next();
             } catch (LogKVException.Corruption e) {
@@ -188,7 +189,7 @@ public final class Overwrites {
          * the key's state is already known from the current batch.
          */
         private @Nullable Bucket bucketUnlessChanged(byte[] key) {
-            if (pending.containsKey(key) || isInDeletedRange(key)) {
+            if (db == null || pending.containsKey(key) || isInDeletedRange(key)) {
                 return null;
             }
             return db.findBucket(name);

@@ -2,6 +2,7 @@ package dev.logkv.cli.record;
 
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +34,7 @@ final class QuoteCheck {
      *
      * @throws BadRecordException if a quote joins lines that could each be a row
      */
-    void check(CsvRow row, long line, CsvHeader header) throws BadRecordException {
+    void check(CsvRow row, Supplier<String> place, CsvHeader header) throws BadRecordException {
         if (!isInDoubt || !row.hasQuotes()) {
             return;
         }
@@ -44,12 +45,12 @@ final class QuoteCheck {
                                 || (hasShortRows && fields < header.required());
         if (row.linesWithFields(fits) > 1) {
             throw BadRecordException.finalAt(
-                    "line " + line,
+                    place.get(),
                     "a quote joins several lines that could each be a row; use --no-quotes if"
                             + " quotes are ordinary text, or --quotes if they enclose fields");
         }
         if (firstNeedless == null && row.hasNeedlessQuotes()) {
-            firstNeedless = "line " + line;
+            firstNeedless = place.get();
         }
     }
 

@@ -34,18 +34,23 @@ public interface RecordReader extends Closeable {
      * Sets the converter from the file's text to stored bytes. Readers of database dumps ignore it,
      * because dumps contain raw bytes.
      *
-     * @param cells parses the columns of a typed bucket's rows
+     * @param options apply to the columns of a typed bucket's rows
      * @param isJson whether the file is known to be the output of {@code export --json}
      * @return whether each column becomes a part of a typed value
      * @throws BadRecordException if the file's columns do not fit the bucket
      */
-    default boolean convertWith(BucketText text, CellParser cells, boolean isJson)
+    default boolean convertWith(BucketText text, CellOptions options, boolean isJson)
             throws BadRecordException {
         return false;
     }
 
     /** Describes anything unusual that was detected in the file. */
     default List<String> remarks() {
+        return List.of();
+    }
+
+    /** Describes how the columns so far have become the records of a typed bucket. */
+    default List<String> mapping() {
         return List.of();
     }
 

@@ -10,12 +10,13 @@ import dev.logkv.cli.record.RecordReader;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Stores all records of one import in a single atomic bulk load. Not thread-safe. */
 final class BulkImport implements Importer.Target {
 
-    private final Bucket bucket;
+    private final Supplier<Bucket> bucket;
     private final Streams streams;
     private final @Nullable Predicate<byte[]> isPartial;
     private final SeenKeys seen = new SeenKeys();
@@ -28,7 +29,7 @@ final class BulkImport implements Importer.Target {
      * @param isPartial tells whether the current record's value omits components; null if values
      *     are never merged
      */
-    BulkImport(Bucket bucket, Streams streams, @Nullable Predicate<byte[]> isPartial) {
+    BulkImport(Supplier<Bucket> bucket, Streams streams, @Nullable Predicate<byte[]> isPartial) {
         this.isPartial = isPartial;
         this.bucket = bucket;
         this.streams = streams;
@@ -39,15 +40,16 @@ final class BulkImport implements Importer.Target {
         long entries;
         try (var progress = ProgressBar.on(streams, "sort", ProgressBar.UNKNOWN, Humanize::bytes)) {
             entries =
-                    bucket.load(
-                            target -> {
-                                load = target;
-                                reading.run();
-                            },
-                            (done, total) -> {
-                                streams.checkInterrupted();
-                                progress.update(done, total);
-                            });
+                    bucket.get()
+                            .load(
+                                    target -> {
+                                        load = target;
+                                        reading.run();
+                                    },
+                                    (done, total) -> {
+                                        streams.checkInterrupted();
+                                        progress.update(done, total);
+                                    });
         }
         if (entries < records) {
             streams.say(

@@ -20,33 +20,61 @@ import org.jspecify.annotations.Nullable;
  */
 final class ImportBuckets {
 
-    private final LogKV db;
+    private final @Nullable LogKV db;
     private final BucketArguments chosen;
     private final boolean isBulk;
+    private final boolean isDryRun;
     private final Set<String> named = new LinkedHashSet<>();
     private @Nullable String database;
-    private Bucket current;
+    private String name = "";
 
-    /** Opens or creates the bucket for the import's first record. */
-    ImportBuckets(LogKV db, BucketArguments chosen, boolean isBulk, RecordReader first) {
+    /** The current bucket. It is null only if a dry run would have to create it. */
+    private @Nullable Bucket current;
+
+    /**
+     * Opens or creates the bucket for the import's first record.
+     *
+     * @param db the store, or null for a dry run without one
+     */
+    ImportBuckets(
+            @Nullable LogKV db,
+            BucketArguments chosen,
+            boolean isBulk,
+            boolean isDryRun,
+            RecordReader first) {
         this.db = db;
         this.chosen = chosen;
         this.isBulk = isBulk;
+        this.isDryRun = isDryRun;
         database = first.bucket();
-        current = open();
+        open();
     }
 
-    private Bucket open() {
+    private void open() {
         if (chosen.isGiven() || database == null) {
-            return chosen.create(db);
+            name = chosen.name();
+        } else {
+            name = database;
+            named.add(name);
         }
-        ReservedBuckets.checkWritable(db, database);
-        named.add(database);
-        return db.bucket(database);
+        if (db != null) {
+            ReservedBuckets.checkWritable(db, name);
+            current = isDryRun ? db.findBucket(name) : db.bucket(name);
+        }
     }
 
-    Bucket current() {
+    String name() {
+        return name;
+    }
+
+    /** Returns the current bucket, or null if it does not exist in a dry run. */
+    @Nullable Bucket existing() {
         return current;
+    }
+
+    /** Returns the current bucket of an import that writes. */
+    Bucket current() {
+        return Objects.requireNonNull(current);
     }
 
     /** Returns whether the current record comes from a different database than the previous one. */
@@ -70,7 +98,7 @@ final class ImportBuckets {
                                     isBulk ? "--bulk and --bucket" : "--bucket"));
         }
         try {
-            current = open();
+            open();
         } catch (IllegalArgumentException e) {
             throw BadRecordException.finalAt(records.place(), String.valueOf(e.getMessage()));
         }

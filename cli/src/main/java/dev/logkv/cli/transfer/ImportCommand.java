@@ -1,8 +1,11 @@
 package dev.logkv.cli.transfer;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.logkv.LogKV;
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.DiskStores;
 import dev.logkv.cli.command.ExitCodes;
 import dev.logkv.cli.command.InputFile;
 import dev.logkv.cli.command.InterruptReporter;
@@ -18,11 +21,15 @@ import dev.logkv.cli.option.StoreArguments;
 import dev.logkv.cli.option.SyncArgument;
 import dev.logkv.cli.record.BadRecordException;
 import dev.logkv.cli.record.BucketText;
+import dev.logkv.cli.record.KeyParts;
 import dev.logkv.cli.record.KeyRule;
 import dev.logkv.cli.record.Overwrites;
+import dev.logkv.cli.transfer.ImportReport.Mode;
 import dev.logkv.engine.tool.StoredCodecs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -72,6 +79,7 @@ import picocli.CommandLine.ParentCommand;
             "  logkv import data events.jsonl --key id --skip-bad",
             "  logkv import data 2026-*.csv.gz --key city,day --time-key day",
             "  logkv import data prices.txt --key id --separator ';' --encoding windows-1250",
+            "  logkv import data prices.csv -b prices --key id --decimal comma --dry-run",
             "  logkv import data all.csv.gz --key id --bulk",
             "  ldb --db=rocks dump --hex | logkv import data -",
             "  logkv import data old.log --format elixir-log"
@@ -128,6 +136,13 @@ public final class ImportCommand implements Callable<Integer> {
                     "Print 'ack N' on standard output as soon as the first N records are stored.")
     private boolean acknowledge;
 
+    @Option(
+            names = "--dry-run",
+            description =
+                    "Check the files, print the first records and the summary, and write nothing."
+                            + " Works while another process has the store open.")
+    private boolean isDryRun;
+
     @Option(names = "--raw", description = "Store text as its bytes, even in a typed bucket.")
     private boolean raw;
 
@@ -152,6 +167,9 @@ public final class ImportCommand implements Callable<Integer> {
                     "--bulk stores everything at the end; omit "
                             + (acknowledge ? "--ack" : "--on-duplicate"));
         }
+        if (isDryRun && acknowledge) {
+            throw CommandFailure.usage("--dry-run stores nothing; omit --ack");
+        }
         if (raw && json.isSet()) {
             throw CommandFailure.usage("--json cannot be used with --raw");
         }
@@ -172,9 +190,23 @@ public final class ImportCommand implements Callable<Integer> {
             }
         }
         try (ImportedFile first = open(inputs.getFirst());
-                Stores.Session session = store.open(compression.applyTo(context.stores()))) {
-            return run(first, inputs.subList(1, inputs.size()), session.db(), total);
+                Stores.Session session = openStore()) {
+            return run(
+                    first,
+                    inputs.subList(1, inputs.size()),
+                    session == null ? null : session.db(),
+                    total);
         }
+    }
+
+    /** Opens the store. Returns null for a dry run of an import that would create it. */
+    private Stores.@Nullable Session openStore() {
+        if (!isDryRun) {
+            return store.open(compression.applyTo(context.stores()));
+        }
+        Path directory = store.directory();
+        boolean isNew = !Files.isRegularFile(directory) && !DiskStores.holdsStore(directory);
+        return isNew && !json.isSet() ? null : store.openToRead();
     }
 
     private ImportedFile open(InputFile input) throws IOException {
@@ -186,8 +218,8 @@ public final class ImportCommand implements Callable<Integer> {
         return onDuplicate == null ? OnDuplicate.REPLACE : onDuplicate;
     }
 
-    private int run(ImportedFile first, List<InputFile> others, LogKV db, long total) {
-        if (json.isSet()) {
+    private int run(ImportedFile first, List<InputFile> others, @Nullable LogKV db, long total) {
+        if (json.isSet() && db != null) {
             json.of(db, bucket);
         }
         var overwrites = new Overwrites(db, keepTtl.isSet());
@@ -206,62 +238,77 @@ public final class ImportCommand implements Callable<Integer> {
         }
 
         checkNumbering();
-        checkKeyOrder(key.rule());
-        var buckets = new ImportBuckets(db, bucket, bulk, first.content().records());
+        KeyRule rule = key.rule();
+        StoredCodecs codecs = rule.columns().isEmpty() ? null : text.codecs();
+        if (codecs != null && rule.columns().size() > 1) {
+            key.checkOrder(codecs.keys());
+        }
+        var buckets = new ImportBuckets(db, bucket, bulk, isDryRun, first.content().records());
         var load =
                 new BulkImport(
-                        buckets.current(),
+                        buckets::current,
                         context.streams(),
                         merges && text.hasRecords() ? text::wasPartial : null);
         if (bulk) {
             overwrites.ignoreEarlierLines();
         }
+        boolean loads = bulk && !isDryRun;
+        Importer.Target target =
+                isDryRun
+                        ? new DryRun(bulk ? load : null, text, context.streams())
+                        : bulk
+                                ? load
+                                : Importer.Target.batches(
+                                        requireNonNull(db), buckets::current, sync.durability());
         var importer =
                 new Importer(
                         buckets,
-                        bulk
-                                ? load
-                                : Importer.Target.batches(db, buckets::current, sync.durability()),
+                        target,
                         overwrites,
-                        bulk
+                        loads
                                 ? null
                                 : waiting ->
                                         new KeyGuard(
-                                                buckets.current(),
+                                                buckets.existing(),
                                                 duplicateRule(),
-                                                key.rule().separator(),
-                                                waiting),
+                                                rule.separator(),
+                                                waiting,
+                                                isDryRun),
                         skipBad,
                         stored -> {
                             acknowledge(stored);
                             context.streams().checkInterrupted();
                         });
-        var report = new ImportReport(context.streams(), importer, bulk);
+        Mode mode = isDryRun ? Mode.NEVER : bulk ? Mode.AT_THE_END : Mode.IN_BATCHES;
+        var report = new ImportReport(context.streams(), importer, mode, quiet.isSet());
+        if (codecs != null) {
+            report.addMapping(KeyParts.describe(rule, codecs.keys()));
+        }
         int exitCode;
         try (var end =
                 new InterruptReporter(
                         context.streams(),
                         () ->
-                                bulk
+                                mode != Mode.IN_BATCHES
                                         ? report.stored()
                                         : "records stored: " + Humanize.count(importer.stored()))) {
             Runnable work = () -> storeAll(importer, first, others, total, report);
             Runnable loading =
                     () -> {
                         load.run(work);
-                        overwrites.report(context.streams());
+                        overwrites.report(report::say);
                     };
-            exitCode = end.run(bulk ? loading : work);
+            exitCode = end.run(loads ? loading : work);
         } finally {
-            if (!bulk) { // a bulk load reports its overwrites above, and only if it commits
-                overwrites.report(context.streams());
+            if (!loads) { // a bulk load reports its overwrites above, and only if it commits
+                overwrites.report(report::say);
             }
         }
         if (exitCode == ExitCodes.OK) {
             if (merges) {
-                text.warnIfIncomplete(context.streams());
+                text.warnIfIncomplete(report::say);
             }
-            report.end(quiet.isSet());
+            report.end();
         }
         return exitCode;
     }
@@ -277,17 +324,6 @@ public final class ImportCommand implements Callable<Integer> {
             throw CommandFailure.usage(
                     "--on-duplicate cannot append a number to keys of the type %s"
                             .formatted(codecs.keys()));
-        }
-    }
-
-    /** Rejects key columns that would swap the parts of a composite key. */
-    private void checkKeyOrder(KeyRule rule) {
-        StoredCodecs codecs = rule.columns().size() > 1 ? text.codecs() : null;
-        List<String> right = codecs == null ? rule.columns() : rule.inOrderOf(codecs.keys());
-        if (!right.equals(rule.columns())) {
-            throw CommandFailure.usage(
-                    "the parts of this bucket's key have another order; use --key "
-                            + String.join(",", right));
         }
     }
 

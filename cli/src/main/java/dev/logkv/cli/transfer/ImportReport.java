@@ -7,7 +7,9 @@ import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.record.BadRecordException;
 import dev.logkv.cli.record.Excerpt;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Reports the outcome of an import: records stored and skipped, duplicates, and how each file was
@@ -15,21 +17,41 @@ import java.util.List;
  */
 final class ImportReport {
 
+    /** When an import stores its records. */
+    enum Mode {
+        IN_BATCHES,
+        AT_THE_END,
+        NEVER
+    }
+
     private final Streams streams;
     private final Importer importer;
-    private final boolean isBulk;
+    private final Mode mode;
+    private final boolean isQuiet;
+
+    /** The lines that say how columns became typed records, and whether each has been printed. */
+    private final Map<String, Boolean> mapping = new LinkedHashMap<>();
+
     private final List<String> remarks = new ArrayList<>();
     private final long started = System.nanoTime();
 
     /**
      * Starts timing the import.
      *
-     * @param isBulk whether the import is all or nothing
+     * @param isQuiet whether to report only warnings and duplicates, without the summaries
      */
-    ImportReport(Streams streams, Importer importer, boolean isBulk) {
-        this.isBulk = isBulk;
+    ImportReport(Streams streams, Importer importer, Mode mode, boolean isQuiet) {
+        this.mode = mode;
+        this.isQuiet = isQuiet;
         this.streams = streams;
         this.importer = importer;
+    }
+
+    /**
+     * Adds a line about the mapping, which is printed after the current file unless it is a repeat.
+     */
+    void addMapping(String line) {
+        mapping.putIfAbsent(line, false);
     }
 
     /** Prints the warnings of a fully imported file, and saves its remarks for the summary. */
@@ -42,12 +64,16 @@ final class ImportReport {
                 .key()
                 .remarks()
                 .forEach(remark -> remarks.add(file.name() + ": read " + remark));
+        sayMapping(file);
         saySkipped(file);
         sayWarnings(file);
     }
 
     /** Prints pending warnings, and returns the failure for a record that ends the import. */
     CommandFailure failure(ImportedFile file, BadRecordException problem) {
+        if (importer.stored() > 0) {
+            sayMapping(file);
+        }
         saySkipped(file);
         sayWarnings(file);
         sayDuplicates();
@@ -63,17 +89,13 @@ final class ImportReport {
 
     /** Describes what is stored when the import ends early. */
     String stored() {
-        return isBulk
+        return mode != Mode.IN_BATCHES
                 ? "nothing was imported"
                 : "records stored before it: %s".formatted(Humanize.count(importer.stored()));
     }
 
-    /**
-     * Prints the final report.
-     *
-     * @param isQuiet whether to report only duplicates, without the summary
-     */
-    void end(boolean isQuiet) {
+    /** Prints the final report. */
+    void end() {
         if (!isQuiet) {
             summary();
         }
@@ -81,21 +103,39 @@ final class ImportReport {
     }
 
     private void summary() {
-        long nanos = System.nanoTime() - started;
-        long bytesPerSecond = Math.round(importer.storedBytes() * 1e9 / Math.max(1, nanos));
-        streams.out()
-                .line(
-                        "%s records, %s of keys and values, in %s (%s, %s/s)"
-                                .formatted(
-                                        Humanize.count(importer.stored()),
-                                        Humanize.bytes(importer.storedBytes()),
-                                        Humanize.time(nanos),
-                                        Humanize.rate(importer.stored(), nanos),
-                                        Humanize.bytes(bytesPerSecond)));
+        streams.out().line(totals());
         remarks.forEach(remark -> streams.out().line(KeyText.onOneLine(remark)));
         List<String> buckets = importer.buckets().named();
         if (!buckets.isEmpty()) {
             streams.out().line(KeyText.onOneLine("buckets: " + Excerpt.list(buckets)));
+        }
+    }
+
+    private String totals() {
+        String totals =
+                "%s records, %s of keys and values, "
+                        .formatted(
+                                Humanize.count(importer.stored()),
+                                Humanize.bytes(importer.storedBytes()));
+        if (mode == Mode.NEVER) {
+            return totals + "checked; this dry run has written nothing";
+        }
+        long nanos = System.nanoTime() - started;
+        long bytesPerSecond = Math.round(importer.storedBytes() * 1e9 / Math.max(1, nanos));
+        return totals
+                + "in %s (%s, %s/s)"
+                        .formatted(
+                                Humanize.time(nanos),
+                                Humanize.rate(importer.stored(), nanos),
+                                Humanize.bytes(bytesPerSecond));
+    }
+
+    private void sayMapping(ImportedFile file) {
+        file.content().records().mapping().forEach(this::addMapping);
+        for (Map.Entry<String, Boolean> line : mapping.entrySet()) {
+            if (!line.setValue(true) && !isQuiet) {
+                say(line.getKey());
+            }
         }
     }
 
@@ -112,7 +152,6 @@ final class ImportReport {
 
     private void sayWarnings(ImportedFile file) {
         file.content().records().warnings().forEach(warning -> say(file.name() + ": " + warning));
-        file.content().key().warnings().forEach(warning -> say(file.name() + ": " + warning));
     }
 
     private void sayDuplicates() {
@@ -122,7 +161,8 @@ final class ImportReport {
         }
     }
 
-    private void say(String message) {
-        streams.say(message);
+    /** Prints a message, and marks that of a dry run. */
+    void say(String message) {
+        streams.say(mode == Mode.NEVER ? "dry run: " + message : message);
     }
 }

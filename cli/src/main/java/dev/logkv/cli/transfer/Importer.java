@@ -151,7 +151,7 @@ final class Importer {
             commit();
             buckets.moveTo(records);
             if (guard != null) {
-                guard.moveTo(buckets.current());
+                guard.moveTo(buckets.existing());
             }
         }
         byte[] key = checked(records, records.key());
@@ -168,7 +168,7 @@ final class Importer {
         checked(records, key);
         keys.add(key);
         values.add(value);
-        expiries.add(overwrites.in(buckets.current().name()).put(key, value, records.expiry()));
+        expiries.add(overwrites.in(buckets.name()).put(key, value, records.expiry()));
         waitingBytes += key.length + value.length;
         return keys.size() == BATCH_RECORDS_MAX || waitingBytes >= BATCH_BYTES;
     }

@@ -1,15 +1,22 @@
 package dev.logkv.cli.transfer;
 
 import dev.logkv.cli.command.CommandFailure;
-import dev.logkv.cli.record.CellParser;
+import dev.logkv.cli.record.CellOptions;
+import dev.logkv.cli.record.ColumnForm;
+import dev.logkv.cli.record.DecimalMark;
+import dev.logkv.cli.record.KeyParts;
 import dev.logkv.cli.record.KeyRule;
+import dev.logkv.engine.tool.StoredCodecs;
 import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** The options that define how an import builds keys and typed records from columns. */
 final class KeyArguments {
@@ -44,13 +51,38 @@ final class KeyArguments {
     @Option(
             names = "--time-format",
             paramLabel = "FORMAT",
-            converter = TimeFormat.Converter.class,
+            converter = TimeFormatConverter.class,
             description =
                     "Format of the --time-key columns, and of the times in a typed bucket: seconds, milliseconds, microseconds or"
                             + " nanoseconds since 1970, or a pattern such as yyyyMMddHH or 'dd.MM.yyyy"
                             + " HH:mm:ss'. Default: ISO 8601, or a count since 1970 of 10, 13, 16 or 19"
                             + " digits.")
     private @Nullable TimeFormat timeFormat;
+
+    @Option(
+            names = "--century-start",
+            paramLabel = "YEAR",
+            description =
+                    "The earliest year that two digits in a --time-format can mean: with 1930, 85 is"
+                            + " 1985 and 29 is 2029. Default: such a year is refused.")
+    private @Nullable Integer centuryStart;
+
+    @Option(
+            names = "--decimal",
+            paramLabel = "MARK",
+            converter = MarkConverter.class,
+            description =
+                    "The decimal mark of --number-key columns and of the numbers in a typed bucket:"
+                            + " point (1,234.50) or comma (1.234,50). Default: a point without"
+                            + " grouping; a number like 25.000 is refused unless the file settles it.")
+    private @Nullable DecimalMark decimalMark;
+
+    @Option(
+            names = "--key-as-listed",
+            description =
+                    "Typed bucket: the --key columns are the parts of the key in this order, even if"
+                            + " their names suggest another.")
+    private boolean isAsListed;
 
     @Option(
             names = "--key-separator",
@@ -66,7 +98,7 @@ final class KeyArguments {
             paramLabel = "ZONE",
             description =
                     "Typed bucket: the time zone of times that have none, such as UTC or"
-                            + " Europe/Berlin. Default: such a time is refused.")
+                            + " Europe/Berlin, or an ambiguous one, such as CST. Default: such a time is refused.")
     private @Nullable ZoneId zone;
 
     @Option(
@@ -77,11 +109,44 @@ final class KeyArguments {
     private @Nullable String nullText;
 
     @Option(
+            names = "--empty-text",
+            description =
+                    "Typed bucket: an empty cell of a string or of bytes is empty. Default: it is null.")
+    private boolean hasEmptyText;
+
+    @Option(
             names = "--ignore-columns",
             paramLabel = "COLUMN",
             split = ",",
             description = "Typed bucket: columns or members that are not part of the records.")
     private List<String> ignored = List.of();
+
+    /** Parses a decimal mark: its name, or the character. */
+    static final class MarkConverter implements ITypeConverter<DecimalMark> {
+
+        @Override
+        public DecimalMark convert(String text) {
+            return switch (text.toLowerCase(Locale.ROOT)) {
+                case "point", "." -> DecimalMark.POINT;
+                case "comma", "," -> DecimalMark.COMMA;
+                default ->
+                        throw new TypeConversionException("'" + text + "' is not point or comma");
+            };
+        }
+    }
+
+    /**
+     * Refuses key columns whose names suggest that they would swap the parts of a composite key.
+     */
+    void checkOrder(StoredCodecs.Type keys) {
+        List<String> given = rule().columns();
+        List<String> named = isAsListed ? given : KeyParts.inOrderOfNames(given, keys);
+        if (!named.equals(given)) {
+            throw CommandFailure.usage(
+                    "the parts of this bucket's key have another order; use --key %s, or --key-as-listed if your order is intended"
+                            .formatted(String.join(",", named)));
+        }
+    }
 
     boolean hasColumns() {
         return !rule().columns().isEmpty();
@@ -99,21 +164,53 @@ final class KeyArguments {
             throw CommandFailure.usage(
                     "--time-format needs --time-key, or the table of a typed bucket");
         }
-        if ((!parsesTimes && zone != null)
-                || (!splitsRows && (nullText != null || !ignored.isEmpty()))) {
+        if (!isTyped && decimalMark != null && numbers.isEmpty()) {
             throw CommandFailure.usage(
-                    "--zone, --null and --ignore-columns need a table, and a bucket that a program has opened with the codecs of its records");
+                    "--decimal needs --number-key, or a typed bucket; other cells are stored as text");
+        }
+        if ((!parsesTimes && zone != null && !hasZoneNames())
+                || (!splitsRows && (nullText != null || hasEmptyText || !ignored.isEmpty()))) {
+            throw CommandFailure.usage(
+                    "--zone, --null, --empty-text and --ignore-columns need a table, and a bucket that a program has opened with the codecs of its records");
         }
     }
 
-    /** Returns the parser for the columns of a typed bucket. */
-    CellParser cells() {
-        if (zone != null && !times.isEmpty()) {
+    /** Returns the options for the cells of a table. */
+    CellOptions cells() {
+        if (zone != null && !times.isEmpty() && !hasZoneNames()) {
             throw CommandFailure.usage(
                     "--time-key reads UTC; with --zone, name the column in --key instead");
         }
-        return new CellParser(
-                zone, timeFormat == null ? null : timeFormat::fields, nullText, ignored);
+        TimeFormat format = timeFormat();
+        return new CellOptions(
+                zone,
+                format == null ? null : format::fields,
+                () -> new TimeKey(null),
+                decimalMark,
+                nullText,
+                hasEmptyText,
+                ignored);
+    }
+
+    private boolean hasZoneNames() {
+        return timeFormat instanceof TimePattern pattern && pattern.hasZoneName();
+    }
+
+    private @Nullable TimeFormat timeFormat() {
+        if (centuryStart != null) {
+            if (!(timeFormat instanceof TimePattern pattern && pattern.hasShortYear())) {
+                throw CommandFailure.usage(
+                        "--century-start needs a --time-format with a year of two digits, such as MM/dd/yy");
+            }
+            if (centuryStart < 1000 || centuryStart > 9900) {
+                throw CommandFailure.usage(
+                        "--century-start is %s; must be between 1000 and 9900"
+                                .formatted(centuryStart));
+            }
+        }
+        return timeFormat instanceof TimePattern pattern
+                ? pattern.with(centuryStart, zone)
+                : timeFormat;
     }
 
     /**
@@ -127,10 +224,11 @@ final class KeyArguments {
                     "--key-separator must not be empty; different rows could get the same key");
         }
 
-        Map<String, KeyRule.Form> forms = new HashMap<>();
-        numbers.forEach(column -> forms.put(column, KeyForms::number));
+        Map<String, ColumnForm> forms = new HashMap<>();
+        numbers.forEach(column -> forms.put(column, new KeyForms()));
+        TimeFormat format = timeFormat();
         for (String column : times) {
-            if (forms.put(column, new TimeKey(timeFormat)) != null) {
+            if (forms.put(column, new TimeKey(format)) != null) {
                 throw CommandFailure.usage(
                         "column '" + column + "' is both a --number-key and a --time-key");
             }

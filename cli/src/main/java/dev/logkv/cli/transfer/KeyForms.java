@@ -1,17 +1,27 @@
 package dev.logkv.cli.transfer;
 
+import dev.logkv.cli.record.ColumnForm;
 import dev.logkv.cli.record.Excerpt;
+import dev.logkv.cli.record.LaterValues;
 import java.util.regex.Pattern;
 
 /** Formats the values of {@code --number-key} columns as readable text that sorts numerically. */
-final class KeyForms {
+final class KeyForms implements ColumnForm {
 
     /** Enough for any 64-bit integer. */
     private static final int DIGITS = 20;
 
     private static final Pattern NUMBER = Pattern.compile("\\d+(\\.\\d+)?");
 
-    private KeyForms() {}
+    @Override
+    public String apply(String value, LaterValues later) {
+        return number(value);
+    }
+
+    @Override
+    public boolean isNumber() {
+        return true;
+    }
 
     /**
      * Returns a number padded with leading zeros.

@@ -29,7 +29,10 @@ final class KeyGuard {
     /** The keys of the pending batch. */
     private final List<byte[]> waiting;
 
-    private Bucket bucket;
+    /** Whether earlier batches were not stored, so that only their hashes reveal a duplicate. */
+    private final boolean isDryRun;
+
+    private @Nullable Bucket bucket;
     private SeenKeys seen = new SeenKeys();
 
     /** The next suffix for each duplicated key. */
@@ -44,10 +47,17 @@ final class KeyGuard {
     /**
      * Starts an import.
      *
+     * @param bucket the bucket, or null if it does not exist in a dry run
      * @param separator goes between a key and its numeric suffix
      * @param waiting a live view of the keys that are accepted but not yet stored
      */
-    KeyGuard(Bucket bucket, OnDuplicate rule, String separator, List<byte[]> waiting) {
+    KeyGuard(
+            @Nullable Bucket bucket,
+            OnDuplicate rule,
+            String separator,
+            List<byte[]> waiting,
+            boolean isDryRun) {
+        this.isDryRun = isDryRun;
         this.bucket = bucket;
         this.rule = rule;
         this.separator = separator;
@@ -56,7 +66,7 @@ final class KeyGuard {
     }
 
     /** Switches to another bucket. The pending batch must be stored first. */
-    void moveTo(Bucket next) {
+    void moveTo(@Nullable Bucket next) {
         bucket = next;
         seen = new SeenKeys();
         numbers.clear();
@@ -64,8 +74,8 @@ final class KeyGuard {
     }
 
     private void readBounds() {
-        Entry first = bucket.first();
-        Entry last = first == null ? null : bucket.last();
+        Entry first = bucket == null ? null : bucket.first();
+        Entry last = bucket == null || first == null ? null : bucket.last();
         leastStored = first == null ? null : first.key();
         greatestStored = last == null ? null : last.key();
     }
@@ -93,14 +103,14 @@ final class KeyGuard {
 
     private boolean isTaken(byte[] key) {
         boolean maybeInImport = seen.add(key);
-        if (maybeInImport && isWaiting(key)) {
+        if (maybeInImport && ((isDryRun && !seen.isFull()) || isWaiting(key))) {
             inImport++;
             return true;
         }
         if (!maybeInImport && !maybeWasStored(key)) {
             return false;
         }
-        boolean isStored = bucket.read(key, _ -> true) != null;
+        boolean isStored = bucket != null && bucket.read(key, _ -> true) != null;
         if (isStored && maybeInImport) {
             inImport++;
         } else if (isStored) {
@@ -154,6 +164,10 @@ final class KeyGuard {
     /** Returns the report on duplicate keys, or null if there were none. */
     @Nullable String report() {
         long count = inImport + inStore;
+        if (isDryRun && seen.isFull()) {
+            return "the heap is too small for a dry run to find all repeated keys; it found "
+                    + Humanize.count(count);
+        }
         if (count == 0 || rule == OnDuplicate.REFUSE) { // REFUSE has reported it as an error
             return null;
         }

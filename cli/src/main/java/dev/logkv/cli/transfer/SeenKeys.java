@@ -48,10 +48,10 @@ final class SeenKeys {
     boolean add(byte[] key) {
         boolean isGreatest = used == 0 || Arrays.compareUnsigned(key, greatest) > 0;
         greatest = isGreatest ? key : greatest;
+        if (isFull()) {
+            return !isGreatest;
+        }
         if (used >= slots.length / 2) {
-            if (slots.length >= slotsMax) {
-                return !isGreatest;
-            }
             grow();
         }
         if (isInOrder && isGreatest) {
@@ -63,6 +63,11 @@ final class SeenKeys {
             fill(slots.length);
         }
         return !insert(hash(key));
+    }
+
+    /** Returns whether the set takes no more keys, so that {@link #add} is often wrong. */
+    boolean isFull() {
+        return used >= slots.length / 2 && slots.length >= slotsMax;
     }
 
     private boolean insert(long hash) {

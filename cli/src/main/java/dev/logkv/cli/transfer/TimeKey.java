@@ -2,8 +2,9 @@ package dev.logkv.cli.transfer;
 
 import dev.logkv.cli.option.TimeConverter;
 import dev.logkv.cli.record.AmbiguousValue;
+import dev.logkv.cli.record.ColumnForm;
 import dev.logkv.cli.record.Excerpt;
-import dev.logkv.cli.record.KeyRule;
+import dev.logkv.cli.record.LaterValues;
 import dev.logkv.cli.transfer.TimeFormat.Epoch;
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -22,12 +23,10 @@ import picocli.CommandLine.TypeConversionException;
  * Writes the times of one column in UTC with nine decimals, so that they sort in time order.
  *
  * <p>Without a format, a time is an ISO 8601 date or a count since 1970 whose number of digits
- * gives the unit. The column's first count is rejected if it also reads as a date with the full
- * year first, such as 2024010122. Other date patterns, such as {@code ddMMyyHHmm}, match many real
- * counts, so they only cause a warning, and only if every count in the column matches. Not
- * thread-safe.
+ * gives the unit. A count that also reads as a date, such as 2024010122, is refused unless another
+ * count of the column does not fit that date pattern. Not thread-safe.
  */
-final class TimeKey implements KeyRule.Form {
+final class TimeKey implements ColumnForm {
 
     private static final Pattern ISO_DATE = Pattern.compile("\\d{4}-.{0,100}", Pattern.DOTALL);
     private static final Pattern COMPACT_DATE =
@@ -73,9 +72,6 @@ final class TimeKey implements KeyRule.Form {
 
     private final @Nullable TimeFormat format;
 
-    /** The date patterns that have matched every count in the column so far. */
-    private final List<Lookalike> lookalikes = new ArrayList<>(LOOKALIKES);
-
     /** How the first count was read, or null if there has been none. */
     private @Nullable String remark;
 
@@ -89,9 +85,9 @@ final class TimeKey implements KeyRule.Form {
     }
 
     @Override
-    public String apply(String value) {
+    public String apply(String value, LaterValues later) {
         String text = value.strip();
-        String key = KEY.format(format == null ? detect(text) : format.parse(text));
+        String key = KEY.format(format == null ? detect(text, later) : format.parse(text));
         if (!Character.isDigit(key.charAt(0))) {
             throw new IllegalArgumentException(
                     "'%s' is outside the years 0 to 9999".formatted(Excerpt.of(text)));
@@ -99,7 +95,7 @@ final class TimeKey implements KeyRule.Form {
         return key;
     }
 
-    private Instant detect(String text) {
+    private Instant detect(String text, LaterValues later) {
         if (ISO_DATE.matcher(text).matches()) {
             try {
                 return new TimeConverter().convert(text);
@@ -113,15 +109,31 @@ final class TimeKey implements KeyRule.Form {
         }
         Instant time = unit.parse(text);
         if (remark == null) {
-            if (COMPACT_DATE.matcher(text).matches()) {
+            var dates = new ArrayList<>(LOOKALIKES);
+            dates.addFirst(new Lookalike(compactPattern(text), COMPACT_DATE));
+            if (!excludesAll(text, dates) && !later.anyMatch(next -> excludesAll(next, dates))) {
                 throw new AmbiguousValue(
                         "'%s' could be a date, or %s since 1970 (%s); use --time-format %s or --time-format %s"
-                                .formatted(text, unit, time, compactPattern(text), unit));
+                                .formatted(
+                                        text,
+                                        unit,
+                                        time,
+                                        dates.stream()
+                                                .map(Lookalike::pattern)
+                                                .collect(Collectors.joining(" or --time-format ")),
+                                        unit));
             }
             remark = "%s since 1970 (%s is %s)".formatted(unit, text, time);
         }
-        lookalikes.removeIf(lookalike -> !lookalike.digits().matcher(text).matches());
         return time;
+    }
+
+    /** Removes the date patterns that a count does not fit, and returns whether none is left. */
+    private static boolean excludesAll(String text, List<Lookalike> dates) {
+        if (unitOf(text) != null) {
+            dates.removeIf(date -> !date.digits().matcher(text).matches());
+        }
+        return dates.isEmpty();
     }
 
     /** Returns the unit of a count. Leading zeros count as digits, unless no unit then fits. */
@@ -150,23 +162,12 @@ final class TimeKey implements KeyRule.Form {
     }
 
     private static String compactPattern(String text) {
-        return COMPACT_PATTERN.substring(0, leadingDigits(text));
+        return COMPACT_PATTERN.substring(
+                0, Math.min(leadingDigits(text), COMPACT_PATTERN.length()));
     }
 
     @Override
     public @Nullable String remark() {
         return remark;
-    }
-
-    @Override
-    public @Nullable String warning() {
-        return remark == null || lookalikes.isEmpty()
-                ? null
-                : "was read as %s, but every value could also be a date; choose with --time-format seconds or %s"
-                        .formatted(
-                                remark,
-                                lookalikes.stream()
-                                        .map(lookalike -> "--time-format " + lookalike.pattern())
-                                        .collect(Collectors.joining(" or ")));
     }
 }

@@ -209,11 +209,11 @@ class ImportAmbiguityTest {
     }
 
     @Test
-    void countsThatAllLookLikeDates_areReported_alsoWhenQuiet() {
+    void countsThatAllLookLikeDates_areRefused() {
         Cli.Result result = imports.run("t\n2401011230\n2401011231\n", "--time-key", "t", "-q");
 
-        assertThat(result.exitCode()).isZero();
-        assertThat(result.err()).contains("column 't' was read as seconds", "yyMMddHHmm");
+        assertThat(result.exitCode()).isEqualTo(5);
+        assertThat(result.err()).contains("column 't'", "--time-format seconds", "yyMMddHHmm");
     }
 
     @Test

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.cli.record.AmbiguousValue;
+import dev.logkv.cli.record.LaterValues;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,7 +41,7 @@ class TimeKeyTest {
                 "M/d/yyyy h:mm a|1/2/2024 3:04 pm|2024-01-02T15:04:00.000000000Z"
             })
     void time_isReadExactly(String format, String text, String key) {
-        assertThat(form(format).apply(text)).isEqualTo(key);
+        assertThat(form(format).apply(text, LaterValues.NONE)).isEqualTo(key);
     }
 
     @ParameterizedTest
@@ -55,30 +57,30 @@ class TimeKeyTest {
             })
     void doubtfulTime_isRefused(String format, String text, String message) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> form(format).apply(text))
+                .isThrownBy(() -> form(format).apply(text, LaterValues.NONE))
                 .withMessageContaining(message);
     }
 
     @Test
-    void patternIsNamed_whileEveryCountFitsIt() {
-        TimeKey form = new TimeKey(null);
-        assertThat(form.warning()).isNull();
+    void count_isRefused_whileEveryLaterCountFitsADatePattern() {
+        LaterValues dates = test -> Stream.of("1602199923", "none").anyMatch(test);
 
-        form.apply("1501202312");
-        assertThat(form.warning()).contains("ddMMyyyyHH", "ddMMyyHHmm");
-        form.apply("1602199923");
-        assertThat(form.warning()).contains("ddMMyyyyHH").doesNotContain("ddMMyyHHmm");
-        form.apply("1700000000");
-        assertThat(form.warning()).isNull();
+        assertThatThrownBy(() -> form(null).apply("1501202312", dates))
+                .isInstanceOf(AmbiguousValue.class)
+                .hasMessageContaining("ddMMyyyyHH")
+                .hasMessageNotContaining("ddMMyyHHmm");
+        assertThat(form(null).apply("1501202312", test -> test.test("1700000000")))
+                .startsWith("2017-");
     }
 
     @Test
     void countThatIsAlsoADate_isAcceptedOnlyAfterOneThatIsNot() {
         TimeKey form = new TimeKey(null);
 
-        assertThatThrownBy(() -> form.apply("2024010122")).isInstanceOf(AmbiguousValue.class);
-        form.apply("2024010099");
-        assertThat(form.apply("2024010122")).startsWith("2034-");
+        assertThatThrownBy(() -> form.apply("2024010122", LaterValues.NONE))
+                .isInstanceOf(AmbiguousValue.class);
+        form.apply("2024010099", LaterValues.NONE);
+        assertThat(form.apply("2024010122", LaterValues.NONE)).startsWith("2034-");
     }
 
     @ParameterizedTest
@@ -88,6 +90,6 @@ class TimeKeyTest {
     }
 
     private static TimeKey form(@Nullable String format) {
-        return new TimeKey(format == null ? null : new TimeFormat.Converter().convert(format));
+        return new TimeKey(format == null ? null : new TimeFormatConverter().convert(format));
     }
 }

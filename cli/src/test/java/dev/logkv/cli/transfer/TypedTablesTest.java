@@ -8,9 +8,7 @@ import dev.logkv.Expiry;
 import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
 import dev.logkv.cli.Cli;
-import java.lang.invoke.MethodHandles;
 import java.math.BigDecimal;
-import java.nio.file.Path;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,29 +16,24 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tables of typed buckets. In files and JSON, ' stands for a double quote and ~ for a line break.
- */
+/** Tables of typed buckets. */
 @Tag("text")
-class TypedTablesTest {
-    private record User(@Nullable String name, @Nullable String homeCity) {}
+class TypedTablesTest extends TypedBucketCommands {
+    record User(@Nullable String name, @Nullable String homeCity) {}
 
-    private record Later(String name, String homeCity, long visits) {}
+    record Later(String name, String homeCity, long visits) {}
 
-    private record Item(String code, BigDecimal price, long stock, @Nullable List<String> tags) {}
+    record Item(String code, BigDecimal price, long stock, @Nullable List<String> tags) {}
 
-    private record Visit(String user, Instant at) {}
+    record Visit(String user, Instant at) {}
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Cells(
+    record Cells(
             boolean paid,
             int count,
             double rate,
@@ -53,10 +46,6 @@ class TypedTablesTest {
             byte[] blob,
             DayOfWeek weekday,
             List<Long> ids) {}
-
-    private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
-
-    @TempDir private Path store;
 
     @Test
     void export_hasAColumnForEachPartAndComponent_andTheExpiry() {
@@ -221,7 +210,7 @@ class TypedTablesTest {
 
         assertThat(ok("import - --key id", header + "1\tNULL\tNULL\t1\tNULL~").err())
                 .contains("--null NULL");
-        assertThat(ok("import - --key id --null NULL", header + "2\tNULL\t1\t1\tNULL~").err())
+        assertThat(ok("import - --key id --null NULL -q", header + "2\tNULL\t1\t1\tNULL~").err())
                 .isEmpty();
 
         assertThat(ok("import - --key id", header + "3\t\\N\t1\t1\t\\N~4\ta\\nb\t1\t1\t~").err())
@@ -289,7 +278,7 @@ at|2026-12-01 10:15|--zone UTC
 local|2026-12-01 10:15+01|like 2026-03-01T14:30:00
 day|2026-12-01 10:15|like 2026-03-01
 weekday|Mo|MONDAY
-ids|'{1,2}'|JSON array
+ids|'{1,2}'|to_json(ids)
 count,note|1,x|--ignore-columns 'note'
 PAID,paid|t,f|--ignore-columns 'PAID'
 """
@@ -336,16 +325,6 @@ PAID,paid|t,f|--ignore-columns 'PAID'
         assertThat(refused("export --table", "")).contains("omit --table");
     }
 
-    private static <T extends Record> Codec<T> named(Class<T> type) {
-        return Codec.ofNamedRecord(LOOKUP, type);
-    }
-
-    private void create(KeyCodec<?> keys, Codec<?> values) {
-        try (LogKV db = LogKV.open(store)) {
-            db.bucket("b", keys, values);
-        }
-    }
-
     private void users(User... users) {
         try (LogKV db = LogKV.open(store)) {
             var bucket = db.bucket("b", KeyCodec.ofLong(), named(User.class));
@@ -353,31 +332,5 @@ PAID,paid|t,f|--ignore-columns 'PAID'
                 bucket.put(i + 1L, users[i]);
             }
         }
-    }
-
-    private String out(String command) {
-        return ok(command, "").out().replace('"', '\'').replace('\n', '~');
-    }
-
-    private Cli.Result ok(String command, String input) {
-        Cli.Result result = run(command, input);
-        assertThat(result.exitCode()).as(result.err()).isZero();
-        return result;
-    }
-
-    private String refused(String command, String input) {
-        Cli.Result result = run(command, input);
-        assertThat(result.exitCode()).as(input).isNotZero();
-        return result.err();
-    }
-
-    /** Runs a command on the bucket. In an argument, ^ stands for a space. */
-    private Cli.Result run(String command, String input) {
-        var words =
-                new ArrayList<Object>(
-                        Stream.of(command.split(" ")).map(word -> word.replace('^', ' ')).toList());
-        words.addAll(1, List.of(store, "-b", "b"));
-        byte[] file = input.replace('\'', '"').replace('~', '\n').getBytes(UTF_8);
-        return Cli.runWithInput(file, words.toArray());
     }
 }

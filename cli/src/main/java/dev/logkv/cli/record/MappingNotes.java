@@ -1,0 +1,85 @@
+package dev.logkv.cli.record;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Collects what the rows of one file have done to a typed bucket's records that the user may not
+ * expect. Not thread-safe.
+ */
+final class MappingNotes {
+
+    /** The components that no column has filled so far. */
+    private final Set<String> unfilled;
+
+    private final Set<String> fromKey = new LinkedHashSet<>();
+    private final Set<String> nullForEmpty = new LinkedHashSet<>();
+    private final Set<String> nullAsMeant = new LinkedHashSet<>();
+    private final Set<String> quotedMarkers = new LinkedHashSet<>();
+    private boolean hasColumns;
+    private boolean hasNullAsText;
+
+    MappingNotes(List<String> components) {
+        unfilled = new LinkedHashSet<>(components);
+    }
+
+    /** Notes the components that a row has columns for. */
+    void filled(Collection<String> components) {
+        hasColumns = true;
+        unfilled.removeAll(Set.copyOf(components));
+    }
+
+    void filledFromKey(String component) {
+        unfilled.remove(component);
+        fromKey.add(component);
+    }
+
+    /** Notes a text column that has set a component to null. */
+    void gotNull(String column, boolean mayBeEmptyText) {
+        (mayBeEmptyText ? nullForEmpty : nullAsMeant).add(column);
+    }
+
+    /** Notes an unquoted NULL, which is how MySQL writes null, that was taken for a string. */
+    void nullAsText() {
+        hasNullAsText = true;
+    }
+
+    /** Notes a marker of a missing value that is text because of quotes that every cell has. */
+    void quotedMarker(String marker) {
+        quotedMarkers.add(marker);
+    }
+
+    /** Returns the lines of the summary. */
+    List<String> summary() {
+        var lines = new ArrayList<String>();
+        add(lines, "these components get the record's key: %s", fromKey);
+        add(lines, "no column fills these components: %s", hasColumns ? unfilled : Set.of());
+        add(lines, "these text columns got nulls: %s", nullAsMeant);
+        return lines;
+    }
+
+    List<String> warnings() {
+        var lines = new ArrayList<String>();
+        add(
+                lines,
+                "empty cells became null in these text columns: %s; --empty-text stores empty text instead",
+                nullForEmpty);
+        add(
+                lines,
+                "quoted cells were stored as text: %s; a missing value must have no quotes",
+                quotedMarkers);
+        if (hasNullAsText) {
+            lines.add("the word NULL was stored as text; --null NULL stores null instead");
+        }
+        return lines;
+    }
+
+    private static void add(List<String> lines, String line, Set<String> names) {
+        if (!names.isEmpty()) {
+            lines.add(line.replace("%s", Excerpt.quoted(names)));
+        }
+    }
+}

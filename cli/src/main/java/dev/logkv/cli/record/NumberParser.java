@@ -1,0 +1,157 @@
+package dev.logkv.cli.record;
+
+import static dev.logkv.cli.record.DecimalMark.COMMA;
+import static dev.logkv.cli.record.DecimalMark.POINT;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rewrites the numbers of one file with a decimal point and no grouping. Not thread-safe.
+ *
+ * <p>Without a {@link DecimalMark} from the user, only numbers in that form are accepted. One such
+ * as {@code 1.125} is also how many spreadsheets write 1125, so the file must settle it: by another
+ * number such as {@code 24.90}, or for a type with decimals by its {@link Origin}.
+ */
+final class NumberParser {
+
+    /**
+     * What a file's format says about its numbers.
+     *
+     * @param favorsPoint whether programs that write this format usually write a decimal point
+     * @param isExport whether the file is an exported table. A spreadsheet keeps its numbers with a
+     *     point as text beside the edited numbers, so they do not show the spreadsheet's mark
+     */
+    record Origin(boolean favorsPoint, boolean isExport) {
+        static final Origin JSON = new Origin(true, false);
+
+        static Origin ofTable(char separator, boolean isExport) {
+            return new Origin(separator == ',' || (isExport && separator == '\t'), isExport);
+        }
+    }
+
+    private final @Nullable DecimalMark given;
+    private final Origin origin;
+    private final LaterValues later;
+
+    /** The mark of the file's first number that has only one reading, or null. */
+    private @Nullable DecimalMark shown;
+
+    /** Whether a number with two readings was settled by the origin alone. */
+    private boolean hasPresumed;
+
+    /**
+     * Creates a parser.
+     *
+     * @param given the user's choice, or null
+     * @param later the cells of the numeric columns, from the current row on
+     */
+    NumberParser(@Nullable DecimalMark given, Origin origin, LaterValues later) {
+        this.given = given;
+        this.origin = origin;
+        this.later = later;
+    }
+
+    /**
+     * Rewrites a number. Text that is no number with either mark stays as it is.
+     *
+     * @throws IllegalArgumentException if the number needs another mark, or has two readings
+     */
+    String normalize(String text, boolean isInteger) {
+        if (isSettled(text)) {
+            return text;
+        }
+        String withPoint = POINT.read(text);
+        String withComma = COMMA.read(text);
+        if (withPoint == null && withComma == null) {
+            return text;
+        }
+        if (withPoint != null && withComma != null && !withPoint.equals(withComma)) {
+            return choose(text, withPoint, withComma, isInteger);
+        }
+        String read = given == COMMA ? withComma : withPoint;
+        if (given != null && read != null) {
+            return read;
+        }
+        observe(text);
+        if (text.equals(withPoint) && (given == null || origin.isExport())) {
+            return text;
+        }
+        throw refusal(text, withPoint == null ? COMMA : POINT);
+    }
+
+    /** The fast path: returns whether text is an integer, or has a point that needs no check. */
+    private boolean isSettled(String text) {
+        int point = -1;
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c == '.' && point < 0) {
+                point = i;
+            } else if ((c < '0' || c > '9') && c != '-') {
+                return false;
+            }
+        }
+        if (point < 0 || given != null) {
+            return point < 0 || given == POINT;
+        }
+        return shown == POINT || (origin.isExport() && text.length() - point != 4);
+    }
+
+    private String choose(String text, String withPoint, String withComma, boolean isInteger) {
+        boolean isPlain = text.equals(withPoint);
+        if (given == COMMA && origin.isExport() && isPlain && !isInteger) {
+            throw new AmbiguousValue(
+                    readings(text, withPoint, withComma)
+                            + "an export writes a decimal point, so write it as %s or %s"
+                                    .formatted(text.replace('.', ','), withComma));
+        }
+        if (given != null) {
+            return given == POINT ? withPoint : withComma;
+        }
+        if (isPlain && shown == null && !isInteger && origin.favorsPoint()) {
+            hasPresumed = true;
+            return text;
+        }
+        if (isPlain
+                && (shown != null || (!origin.isExport() && later.anyMatch(this::observe)))
+                && shown == POINT) {
+            return text;
+        }
+        throw new AmbiguousValue(
+                readings(text, withPoint, withComma)
+                        + "choose with --decimal point or --decimal comma");
+    }
+
+    private static String readings(String text, String withPoint, String withComma) {
+        return "'%s' could be %s or %s; ".formatted(text, shortest(withPoint), shortest(withComma));
+    }
+
+    private static String shortest(String number) {
+        return number.replaceFirst("\\.0+$", "");
+    }
+
+    /** Notes the mark that a number shows, and returns whether the file's mark is known. */
+    private boolean observe(String text) {
+        if (shown == null) {
+            boolean fitsPoint = POINT.read(text) != null;
+            if (fitsPoint != (COMMA.read(text) != null) && !(fitsPoint && origin.isExport())) {
+                shown = fitsPoint ? POINT : COMMA;
+            }
+        }
+        return shown != null;
+    }
+
+    private IllegalArgumentException refusal(String text, DecimalMark needed) {
+        String number = Excerpt.of(text);
+        if (given != null) {
+            return new IllegalArgumentException(
+                    "'%s' is not a number with a decimal %s".formatted(number, given));
+        }
+        String problem =
+                "'%s' has a decimal comma or grouped digits; write it like 1234.5, or use --decimal %s"
+                        .formatted(number, needed);
+        return hasPresumed && shown == COMMA
+                ? new AmbiguousValue(
+                        problem + ", since earlier numbers like 1.125 may have been misread")
+                : new IllegalArgumentException(problem);
+    }
+}
