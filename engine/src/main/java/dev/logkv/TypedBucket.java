@@ -206,7 +206,7 @@ public interface TypedBucket<K, V> {
      *     this view's expiry
      * @return the number of distinct keys stored
      * @throws DuplicateKey if two records have the same key in a unique index. The records were
-     *     stored: change or delete one of each pair, and call {@link #buildIndexes}
+     *     stored: change or delete the second of each pair, and call {@link #buildIndexes}
      */
     long load(Stream<TypedEntry<K, V>> entries);
 
@@ -217,8 +217,8 @@ public interface TypedBucket<K, V> {
      *
      * @param progress receives the number of records done, and an estimate of their total. To pause
      *     the build, throw from it
-     * @throws DuplicateKey if two records have the same key in a unique index. Change or delete one
-     *     of each pair, and call this method again
+     * @throws DuplicateKey if two records have the same key in a unique index. Change or delete the
+     *     second of each pair, and call this method again
      */
     void buildIndexes(ProgressListener progress);
 

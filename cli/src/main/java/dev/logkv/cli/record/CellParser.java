@@ -92,11 +92,21 @@ final class CellParser {
                 .toList();
     }
 
-    /** Converts a key column's value by a form that the user has chosen. */
-    String apply(ColumnForm form, String column, String value, boolean isLiteral) {
+    /**
+     * Converts a key column's value by a form that the user has chosen.
+     *
+     * @param type the type of that part of the key, or null if the bucket has no types
+     */
+    String apply(
+            ColumnForm form,
+            String column,
+            StoredCodecs.@Nullable Type type,
+            String value,
+            boolean isLiteral) {
+        boolean isInteger = type != null && INTEGERS.contains(type.scalarKind());
         boolean isLocal = form.isNumber() && !isLiteral;
         return form.apply(
-                isLocal ? numbers.normalize(value.strip(), false) : value, later.apply(column));
+                isLocal ? numbers.normalize(value.strip(), isInteger) : value, later.apply(column));
     }
 
     /** Returns a cell as a node of a tree for the type's codec; see {@link #normalize}. */

@@ -155,12 +155,24 @@ public final class JsonlRecords implements RecordReader {
         return rows.value(key, row);
     }
 
+    private void rewriteQuotedNumber(
+            Map<String, String> members, String name, StoredCodecs.Type type) {
+        if (!unquoted.contains(name)) {
+            members.computeIfPresent(name, (_, cell) -> cells.number(type, cell));
+        }
+    }
+
     private void readPair(Map<String, String> members) throws BadRecordException {
         boolean hasJson = unquoted.contains(KEY) || unquoted.contains(VALUE);
         boolean hasExpiry = members.containsKey(EXPIRY) && text.codecs() != null;
         boolean hasBytes = !members.containsKey(KEY) || !members.containsKey(VALUE);
         Source source =
                 hasJson || hasExpiry ? Source.TYPED : hasBytes ? Source.BESIDE_BYTES : strings;
+        StoredCodecs codecs = text.codecs();
+        if (codecs != null && source != Source.BESIDE_BYTES) {
+            rewriteQuotedNumber(members, KEY, codecs.keys());
+            rewriteQuotedNumber(members, VALUE, codecs.values());
+        }
         Field keyField = take(KEY_NAMES, members, source);
         Field valueField = take(VALUE_NAMES, members, source);
         key = text.key(keyField, true);

@@ -76,7 +76,8 @@ public record KeyRule(List<String> columns, String separator, Map<String, Column
             ColumnForm form = forms.isEmpty() ? null : forms.get(column);
             try {
                 if (form != null) {
-                    part = cells.apply(form, column, part, isLiteral.test(column));
+                    StoredCodecs.Type type = types.isEmpty() ? null : types.get(i);
+                    part = cells.apply(form, column, type, part, isLiteral.test(column));
                 }
                 if (!types.isEmpty() && (isComposite || !TypedRows.holdsText(types.get(i)))) {
                     boolean isPlain = form != null || isLiteral.test(column);

@@ -36,7 +36,7 @@ final class NumberParser {
     /** The mark of the file's first number that has only one reading, or null. */
     private @Nullable DecimalMark shown;
 
-    /** Whether a number with two readings was settled by the origin alone. */
+    /** Whether a number with two readings has been accepted without the user's choice. */
     private boolean hasPresumed;
 
     /**
@@ -93,7 +93,9 @@ final class NumberParser {
         if (point < 0 || given != null) {
             return point < 0 || given == POINT;
         }
-        return shown == POINT || (origin.isExport() && text.length() - point != 4);
+        return text.length() - point == 4
+                ? shown == POINT && hasPresumed
+                : shown == POINT || origin.isExport();
     }
 
     private String choose(String text, String withPoint, String withComma, boolean isInteger) {
@@ -107,13 +109,12 @@ final class NumberParser {
         if (given != null) {
             return given == POINT ? withPoint : withComma;
         }
-        if (isPlain && shown == null && !isInteger && origin.favorsPoint()) {
-            hasPresumed = true;
-            return text;
+        boolean isUsual = !isInteger && origin.favorsPoint();
+        if (isPlain && shown == null && !origin.isExport() && !(isUsual && hasPresumed)) {
+            later.anyMatch(this::observe);
         }
-        if (isPlain
-                && (shown != null || (!origin.isExport() && later.anyMatch(this::observe)))
-                && shown == POINT) {
+        if (isPlain && (shown == null ? isUsual : shown == POINT)) {
+            hasPresumed = true;
             return text;
         }
         throw new AmbiguousValue(
@@ -149,7 +150,7 @@ final class NumberParser {
         String problem =
                 "'%s' has a decimal comma or grouped digits; write it like 1234.5, or use --decimal %s"
                         .formatted(number, needed);
-        return hasPresumed && shown == COMMA
+        return hasPresumed && needed == COMMA
                 ? new AmbiguousValue(
                         problem + ", since earlier numbers like 1.125 may have been misread")
                 : new IllegalArgumentException(problem);

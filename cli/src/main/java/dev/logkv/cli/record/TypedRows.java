@@ -274,7 +274,7 @@ final class TypedRows {
             if (given instanceof Cell written && row.containsKey(column.getKey())) {
                 Cell cell = meant(written, type);
                 isEmpty = cell.text().isEmpty() && !cell.is(options.nullText());
-                noteQuotedMarker(cell, row);
+                noteQuotedMarker(cell);
                 if (cell.is(options.nullText())) {
                     given = null;
                 } else if (isEmpty && options.hasEmptyText() && hasEmptyText(type)) {
@@ -343,12 +343,10 @@ final class TypedRows {
         return isValue && !isMarker ? cell : new Cell(cell.text(), false);
     }
 
-    private void noteQuotedMarker(Cell cell, Map<String, @Nullable Object> row) {
+    private void noteQuotedMarker(Cell cell) {
         if (quotesAll
                 && cell.isQuoted()
-                && (cell.text().equals(options.nullText()) || cell.text().equals(Columns.ABSENT))
-                && row.values().stream()
-                        .allMatch(each -> each instanceof Cell other && other.isQuoted())) {
+                && (cell.text().equals(options.nullText()) || cell.text().equals(Columns.ABSENT))) {
             notes.quotedMarker(cell.text());
         }
     }

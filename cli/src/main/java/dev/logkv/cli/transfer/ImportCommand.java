@@ -9,6 +9,7 @@ import dev.logkv.cli.command.DiskStores;
 import dev.logkv.cli.command.ExitCodes;
 import dev.logkv.cli.command.InputFile;
 import dev.logkv.cli.command.InterruptReporter;
+import dev.logkv.cli.command.NodeLayout;
 import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.ProgressBar;
@@ -205,6 +206,7 @@ public final class ImportCommand implements Callable<Integer> {
             return store.open(compression.applyTo(context.stores()));
         }
         Path directory = store.directory();
+        NodeLayout.checkWritable(directory);
         boolean isNew = !Files.isRegularFile(directory) && !DiskStores.holdsStore(directory);
         return isNew && !json.isSet() ? null : store.openToRead();
     }

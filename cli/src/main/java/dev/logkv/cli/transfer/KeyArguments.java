@@ -8,6 +8,7 @@ import dev.logkv.cli.record.KeyParts;
 import dev.logkv.cli.record.KeyRule;
 import dev.logkv.engine.tool.StoredCodecs;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -98,8 +99,8 @@ final class KeyArguments {
             paramLabel = "ZONE",
             description =
                     "Typed bucket: the time zone of times that have none, such as UTC or"
-                            + " Europe/Berlin, or an ambiguous one, such as CST. Default: such a time is refused.")
-    private @Nullable ZoneId zone;
+                            + " Europe/Berlin, or an ambiguous one, such as CST. Repeat it for further ambiguous ones. Default: such a time is refused.")
+    private List<ZoneId> zones = new ArrayList<>();
 
     @Option(
             names = "--null",
@@ -168,7 +169,7 @@ final class KeyArguments {
             throw CommandFailure.usage(
                     "--decimal needs --number-key, or a typed bucket; other cells are stored as text");
         }
-        if ((!parsesTimes && zone != null && !hasZoneNames())
+        if ((!parsesTimes && !zones.isEmpty() && !hasZoneNames())
                 || (!splitsRows && (nullText != null || hasEmptyText || !ignored.isEmpty()))) {
             throw CommandFailure.usage(
                     "--zone, --null, --empty-text and --ignore-columns need a table, and a bucket that a program has opened with the codecs of its records");
@@ -177,13 +178,13 @@ final class KeyArguments {
 
     /** Returns the options for the cells of a table. */
     CellOptions cells() {
-        if (zone != null && !times.isEmpty() && !hasZoneNames()) {
+        if (!zones.isEmpty() && !times.isEmpty() && !hasZoneNames()) {
             throw CommandFailure.usage(
                     "--time-key reads UTC; with --zone, name the column in --key instead");
         }
         TimeFormat format = timeFormat();
         return new CellOptions(
-                zone,
+                zones.isEmpty() ? null : zones.getFirst(),
                 format == null ? null : format::fields,
                 () -> new TimeKey(null),
                 decimalMark,
@@ -209,7 +210,7 @@ final class KeyArguments {
             }
         }
         return timeFormat instanceof TimePattern pattern
-                ? pattern.with(centuryStart, zone)
+                ? pattern.with(centuryStart, zones)
                 : timeFormat;
     }
 

@@ -4,6 +4,7 @@ import dev.logkv.cli.transfer.TimeFormat.Epoch;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -41,11 +42,11 @@ final class TimeFormatConverter implements ITypeConverter<TimeFormat> {
      */
     private static @Nullable TimePattern patterned(String pattern) {
         try {
-            var format = new TimePattern(pattern, 2000, null);
+            var format = new TimePattern(pattern, 2000, List.of());
             DateTimeFormatter printer = format.printer();
             String sample = printer.format(SAMPLE);
             return printer.format(format.parse(sample)).equals(sample)
-                    ? new TimePattern(pattern, null, null)
+                    ? new TimePattern(pattern, null, List.of())
                     : null;
         } catch (IllegalArgumentException | DateTimeException e) {
             return null;

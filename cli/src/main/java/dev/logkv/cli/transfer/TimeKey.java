@@ -7,6 +7,7 @@ import dev.logkv.cli.record.Excerpt;
 import dev.logkv.cli.record.LaterValues;
 import dev.logkv.cli.transfer.TimeFormat.Epoch;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -23,8 +24,9 @@ import picocli.CommandLine.TypeConversionException;
  * Writes the times of one column in UTC with nine decimals, so that they sort in time order.
  *
  * <p>Without a format, a time is an ISO 8601 date or a count since 1970 whose number of digits
- * gives the unit. A count that also reads as a date, such as 2024010122, is refused unless another
- * count of the column does not fit that date pattern. Not thread-safe.
+ * gives the unit. A first count that reads as a date with the year first, such as 2024010122, is
+ * refused. Other date patterns match many real counts, so they are refused only if the following
+ * counts fit them too. Not thread-safe.
  */
 final class TimeKey implements ColumnForm {
 
@@ -75,6 +77,9 @@ final class TimeKey implements ColumnForm {
     /** How the first count was read, or null if there has been none. */
     private @Nullable String remark;
 
+    private @Nullable Epoch lastUnit;
+    private Instant lastTime = Instant.EPOCH;
+
     /**
      * Creates the converter for one column.
      *
@@ -111,7 +116,9 @@ final class TimeKey implements ColumnForm {
         if (remark == null) {
             var dates = new ArrayList<>(LOOKALIKES);
             dates.addFirst(new Lookalike(compactPattern(text), COMPACT_DATE));
-            if (!excludesAll(text, dates) && !later.anyMatch(next -> excludesAll(next, dates))) {
+            if (!excludesAll(text, dates)
+                    && (COMPACT_DATE.matcher(text).matches()
+                            || !later.anyMatch(next -> excludesAll(next, dates)))) {
                 throw new AmbiguousValue(
                         "'%s' could be a date, or %s since 1970 (%s); use --time-format %s or --time-format %s"
                                 .formatted(
@@ -125,7 +132,24 @@ final class TimeKey implements ColumnForm {
             }
             remark = "%s since 1970 (%s is %s)".formatted(unit, text, time);
         }
+        checkUnit(text, unit, time);
         return time;
+    }
+
+    /**
+     * Refuses a change of the unit, unless the times continue, as when a source adds precision.
+     * Milliseconds of early 1970 have as many digits as today's seconds.
+     */
+    private void checkUnit(String text, Epoch unit, Instant time) {
+        if (lastUnit != null
+                && unit != lastUnit
+                && Duration.between(lastTime, time).abs().toDays() > 366) {
+            throw new AmbiguousValue(
+                    "'%s' looks like %s since 1970, but the previous time is in %s; give the unit with --time-format"
+                            .formatted(text, unit, lastUnit));
+        }
+        lastUnit = unit;
+        lastTime = time;
     }
 
     /** Removes the date patterns that a count does not fit, and returns whether none is left. */

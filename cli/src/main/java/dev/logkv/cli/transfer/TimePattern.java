@@ -20,6 +20,7 @@ import java.time.temporal.TemporalQueries;
 import java.time.temporal.WeekFields;
 import java.util.List;
 import java.util.Locale;
+import java.util.TimeZone;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -44,11 +45,12 @@ final class TimePattern implements TimeFormat {
             Pattern.compile(
                     "(?i)(?<![\\p{L}/])(AMT|AST|BST|CDT|CST|GST|IST|PST|SST)(?![\\p{L}\\d])");
 
+    private static final Pattern NOT_A_LETTER = Pattern.compile("\\P{L}+");
     private static final DateTimeFormatter ZONE_NAME = DateTimeFormatter.ofPattern("z", Locale.US);
 
     private final String pattern;
     private final @Nullable Integer centuryStart;
-    private final @Nullable ZoneId zone;
+    private final List<ZoneId> zones;
     private final DateTimeFormatter formatter;
     private final boolean hasShortYear;
     private final boolean hasZoneName;
@@ -57,13 +59,13 @@ final class TimePattern implements TimeFormat {
      * Compiles a pattern.
      *
      * @param centuryStart the first of the hundred years that two digits can mean, or null
-     * @param zone the zone that an ambiguous zone name means, or null
+     * @param zones the zones that ambiguous zone names can mean
      * @throws IllegalArgumentException if the pattern is invalid
      */
-    TimePattern(String pattern, @Nullable Integer centuryStart, @Nullable ZoneId zone) {
+    TimePattern(String pattern, @Nullable Integer centuryStart, List<ZoneId> zones) {
         this.pattern = pattern;
         this.centuryStart = centuryStart;
-        this.zone = zone;
+        this.zones = List.copyOf(zones);
         var builder = new DateTimeFormatterBuilder().parseCaseInsensitive();
         int end = 0;
         for (Matcher year = SHORT_YEAR.matcher(pattern); year.find(); ) {
@@ -95,8 +97,8 @@ final class TimePattern implements TimeFormat {
     }
 
     /** Returns this pattern with the options that settle its ambiguous values. */
-    TimePattern with(@Nullable Integer centuryStart, @Nullable ZoneId zone) {
-        return new TimePattern(pattern, centuryStart, zone);
+    TimePattern with(@Nullable Integer centuryStart, List<ZoneId> zones) {
+        return new TimePattern(pattern, centuryStart, zones);
     }
 
     boolean hasShortYear() {
@@ -133,12 +135,31 @@ final class TimePattern implements TimeFormat {
                     "'%s' has a year of two digits; give the earliest year that it can mean, like --century-start 1930 for 1930 to 2029"
                             .formatted(Excerpt.of(text)));
         }
-        Matcher name = hasZoneName ? SHARED_ZONE_NAME.matcher(text) : null;
-        return name != null && name.find() ? inZone(local(fields), name.group(), text) : fields;
+        String name = hasZoneName ? ambiguousName(text, fields) : null;
+        return name == null ? fields : inZone(local(fields), name, text);
+    }
+
+    /**
+     * Returns the text's zone name if several regions use it, or if it belongs to the other season
+     * of the parsed zone. The parser reads MST in July as Denver's MDT, an hour from Phoenix's MST.
+     */
+    private static @Nullable String ambiguousName(String text, TemporalAccessor fields) {
+        Matcher shared = SHARED_ZONE_NAME.matcher(text);
+        if (shared.find()) {
+            return shared.group();
+        }
+        ZoneId parsed = fields.query(TemporalQueries.zoneId());
+        if (parsed == null || parsed.getRules().isFixedOffset()) {
+            return null;
+        }
+        boolean isSummer = parsed.getRules().isDaylightSavings(instant(fields));
+        String other =
+                TimeZone.getTimeZone(parsed).getDisplayName(!isSummer, TimeZone.SHORT, Locale.US);
+        return NOT_A_LETTER.splitAsStream(text).anyMatch(other::equalsIgnoreCase) ? other : null;
     }
 
     private ZonedDateTime inZone(LocalDateTime local, String name, String text) {
-        if (zone != null) {
+        for (ZoneId zone : zones) {
             ZonedDateTime time = local.atZone(zone);
             for (ZonedDateTime each : List.of(time, time.withLaterOffsetAtOverlap())) {
                 if (ZONE_NAME.format(each).equalsIgnoreCase(name)) {
@@ -153,7 +174,10 @@ final class TimePattern implements TimeFormat {
 
     @Override
     public Instant parse(String text) {
-        TemporalAccessor fields = fields(text);
+        return instant(fields(text));
+    }
+
+    private static Instant instant(TemporalAccessor fields) {
         if (fields.isSupported(ChronoField.INSTANT_SECONDS)) {
             return Instant.from(fields);
         }

@@ -55,7 +55,11 @@ id\tprice~1\t-1.125|                           |!!--decimal
 id;price~1;0.415|                              |'price':0.415
 id;price~1;1.125~2;7~3;0.415|                  |'price':1.125
 id;price~1;1.125~2;24,90|                      |!!--decimal
-id,price~1,1.125~2,'24,90'|                    |!!may have been misread
+id,price~1,1.125~2,'24,90'|                    |!!--decimal
+id,price~1,1.125~2,0.5~3,'24,90'|              |!!may have been misread
+id;price~1;0.5~2;1.125~3;24,90|                |!!may have been misread
+id;stock;price~1;25.000;~2;3;24.90~3;4;24,90|  |!!may have been misread
+id,price~25.000,1|--number-key id              |!!--decimal
 id;price~1;24,90|                              |!--decimal comma
 id;price~1;24,90|--decimal comma               |'price':24.90
 id;price~1;1.234,50|--decimal ,                |'price':1234.50
@@ -86,6 +90,9 @@ id,day~1,20260301|                             |!--time-format
 id,at~1,1767225601000|                         |'at':'2026-01-01T00:00:01Z'
 id,at~1,86400|                                 |!--time-format
 id,at~1,2024010122|                            |!!--time-format yyyyMMddHH
+id,at~1,2024010122~2,9999999999|               |!!--time-format yyyyMMddHH
+id,at~1,1767225601000~2,8640000000|            |!!give the unit
+id,at~1,1735689599000~2,1735689601000000|      |'at':'2024-12-31T23:59:59Z'
 id,at~1,1501202312~2,1602199923|               |!!--time-format ddMMyyyyHH
 id,at~1,1501202312~2,1700000000|               |'at':'2017-07-28T00:38:32Z'
 {'id':1,'at':1501202312}~{'id':2,'at':1700000000}||'at':'2017-07-28T00:38:32Z'
@@ -94,6 +101,10 @@ id,at~1,5.1.2026 10:00 CST|--time-format d.M.yyyy^HH:mm^z|!!--zone
 id,at~1,5.1.2026 10:00 CST|--time-format d.M.yyyy^HH:mm^z --zone UTC|!!--zone
 id,at~1,5.1.2026 10:00 CST|--time-format d.M.yyyy^HH:mm^z --zone Asia/Shanghai|'at':'2026-01-05T02:00:00Z'
 id,at~1,5.1.2026 10:00 CET|--time-format d.M.yyyy^HH:mm^z|'at':'2026-01-05T09:00:00Z'
+id,at~1,5.7.2026 10:00 MST|--time-format d.M.yyyy^HH:mm^z|!!--zone
+id,at~1,5.7.2026 10:00 MST|--time-format d.M.yyyy^HH:mm^z --zone America/Phoenix|'at':'2026-07-05T17:00:00Z'
+id,at~1,5.1.2026 10:00 PST~2,5.1.2026 10:00 CST|--time-format d.M.yyyy^HH:mm^z --zone US/Central --zone US/Pacific|'at':'2026-01-05T18:00:00Z'
+id,at~1,5.7.2026 10:00 EDT|--time-format d.M.yyyy^HH:mm^z|'at':'2026-07-05T14:00:00Z'
 id,note~1,|                                    |'note':null
 id,note,staff~1,,|--empty-text                 |'staff':null,'note':''
 'id','note','staff'~1,'NA',NA|--null NA        |'staff':null,'note':'NA'
@@ -145,8 +156,10 @@ id,rates~1,'{1.5,2}'|                          |!to_json(rates)
 
         assertThat(refused("import -", "key;value~1;25.000~")).contains("--decimal");
         ok("import - --decimal comma", "key;value~1.000;25.000~");
+        ok("import - --json --decimal comma", "{'key':2,'value':'26.000'}~");
 
         assertThat(out("get 1000 --json")).isEqualTo("25000~");
+        assertThat(out("get 2 --json")).isEqualTo("26000~");
     }
 
     @Test

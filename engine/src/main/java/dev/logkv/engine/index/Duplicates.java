@@ -43,7 +43,7 @@ final class Duplicates {
     DuplicateKey failure() {
         IndexDeclaration first = listed.getFirst().index();
         return new DuplicateKey(
-                "%s. Change or delete one record of each pair: with 'logkv put' or 'logkv delete DIR KEY --bucket %s', or open the bucket with the index deferred, and then call buildIndexes"
+                "%s. Change or delete the second record of each pair: with 'logkv put' or 'logkv delete DIR KEY --bucket %s', or open the bucket with the index deferred, and then call buildIndexes"
                         .formatted(
                                 counts.keySet().stream()
                                         .map(this::describe)
