@@ -417,18 +417,17 @@ public final class BackgroundBackup implements ContinuousBackup {
         if (!isAbandoned && !scheduler.await(stopped, CLOSE_MILLIS)) {
             isAbandoned = true;
             BackupFollower current = follower;
-            String text =
-                    "the backup to %s did not finish in time, and ".formatted(places.site().text());
+            String text = "the backup to " + places.site().text();
             if (current != null && current.isCovered()) {
-                text += "has all writes, but has not copied the new tables and pruned";
+                text += " has all writes, but did not finish its scheduled backup in time";
             } else {
-                text += "lacks the latest writes";
+                text += " did not finish in time, and lacks the latest writes";
                 closeProblem = text;
             }
             SystemLog.logNow(
                     Level.WARNING,
                     text
-                            + ". The next start continues the upload. If this keeps recurring, run 'logkv backup' (Backup.create) once");
+                            + ". The next start continues the upload. If this keeps recurring, run 'logkv backup' or Backup.create once");
         }
     }
 }
