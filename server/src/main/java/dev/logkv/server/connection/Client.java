@@ -548,10 +548,17 @@ public final class Client implements Transport.Receiver {
         clients.countInput(this);
     }
 
-    /** Disconnects a client that has closed its side while its request waits. */
+    /**
+     * Disconnects a client that has closed its side while its request waits. A client such as
+     * {@code nc} still reads, so it gets an error, unless it has asked for the wait.
+     */
     private void dropIfAbandoned() {
         if (input.hasEnded() && (fanout == null ? mayDropRequest() : fanout.mayDropRequests())) {
-            disconnect(null);
+            boolean isBlocked = state instanceof Waiting waiting && waiting.reason() == Reason.KEYS;
+            disconnect(
+                    isBlocked
+                            ? null
+                            : "ERR the client closed while this request waited, so it and the later ones did not run");
         }
     }
 

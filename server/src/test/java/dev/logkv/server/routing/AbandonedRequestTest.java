@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.server.testing.TestNode;
 import dev.logkv.testkit.RespClient;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -59,7 +60,7 @@ class AbandonedRequestTest {
 
         commit.succeed();
 
-        assertThat(client.read(commands.length)).startsWith("job").endsWith("closed");
+        assertThat(client.read(commands.length + 1)).startsWith("job").endsWith("closed");
         node.replica(1).setLeading(true);
         node.expect("EXISTS c", ":1");
     }
@@ -86,7 +87,11 @@ class AbandonedRequestTest {
         RespClient client = node.send(commands);
         node.awaitWaiting(1);
         client.socket().shutdownOutput();
-        assertThat(client.read(commands.length)).endsWith("closed");
+        List<String> replies = client.read(commands.length + 1);
+        assertThat(replies).endsWith("closed");
+        if (commands.length == 1) {
+            assertThat(replies.getFirst()).startsWith("-ERR the client closed");
+        }
         node.awaitWaiting(0);
     }
 }
