@@ -138,7 +138,8 @@ def _same_code(checkout: Path, commit: str) -> str | None:
     """Returns the nearest ancestor that has a record, if it differs from the commit only in documents."""
     for ancestor in output_of(checkout, "git", "rev-list", "--skip=1", commit).split():
         if (checkout / RECORDS / ancestor[:8] / FILE).exists():
-            return None if output_of(checkout, "git", "diff", "--name-only", ancestor, commit, "--", *CODE) else ancestor
+            changes = output_of(checkout, "git", "diff", "--name-only", ancestor, commit, "--", *CODE)
+            return None if changes else ancestor
     return None
 
 
