@@ -219,7 +219,9 @@ final class Peer implements Transport {
 
     /** Adds a reply to its pipeline. A message to a subscriber has none, and is dropped. */
     private void receive(String reply) {
-        assertThat(reply).doesNotStartWith("-");
+        if (!reply.startsWith("-ERR the client closed")) {
+            assertThat(reply).doesNotStartWith("-");
+        }
         Pipeline first = pipelines.peek();
         if (first != null && first.replies().add(reply) && first.replies().size() == first.size()) {
             pipelines.remove().then().accept(first.replies());

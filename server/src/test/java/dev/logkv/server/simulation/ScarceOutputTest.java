@@ -215,13 +215,15 @@ class ScarceOutputTest {
     void request_thatWaitsForMemory_isDroppedWhenItsClientCloses(int millis) {
         crowdOfPausedClients(20);
         Peer gone = server.connect(Peer.PROMPT);
-        gone.send(List.of("GETDEL 2MB"), _ -> {});
+        var replies = new ArrayList<String>();
+        gone.send(List.of("GETDEL 2MB"), replies::addAll);
         server.runFor(millis);
 
         gone.endInput();
         server.runFor(20);
 
         assertThat(gone.isClosed()).isTrue();
+        assertThat(replies).singleElement().asString().startsWith("-ERR the client closed");
         server.runFor(16_000);
         assertThat(server.call("EXISTS 2MB")).containsExactly(":1");
     }
