@@ -42,12 +42,14 @@ final class MappingNotes {
         (mayBeEmptyText ? nullForEmpty : nullAsMeant).add(column);
     }
 
-    /** Notes an unquoted NULL, which is how MySQL writes null, that was taken for a string. */
+    /** Notes that an unquoted cell NULL was stored as text. MySQL writes null that way. */
     void nullAsText() {
         hasNullAsText = true;
     }
 
-    /** Notes a marker of a missing value that is text because of quotes that every cell has. */
+    /**
+     * Notes that a marker of a missing value, such as NA, was stored as text because it had quotes.
+     */
     void quotedMarker(String marker) {
         quotedMarkers.add(marker);
     }

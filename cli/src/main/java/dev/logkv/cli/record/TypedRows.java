@@ -73,7 +73,10 @@ final class TypedRows {
     /** Whether the file is an export of a typed bucket, in which text may be protected. */
     private final boolean isOwnTable;
 
-    /** Whether the file quotes all text or every cell, so that quotes say less about a cell. */
+    /**
+     * Whether the file's writer quotes all text or every cell. A quoted cell may then still be a
+     * missing value; see {@link #meant}.
+     */
     private final boolean quotesAll;
 
     TypedRows(
@@ -296,7 +299,8 @@ final class TypedRows {
             tree.put(component, value);
             boolean isNewNull = value == null && (old != null || stored == null);
             if (isNewNull && codecs.values().isRecord() && hasEmptyText(type)) {
-                // An export writes empty text in quotes, so its empty cells need no warning.
+                // In LogKV's own export, an unquoted empty cell is always null, so it needs no
+                // warning.
                 notes.gotNull(column.getKey(), isEmpty && !isOwnTable);
             }
         }

@@ -550,13 +550,12 @@ public final class Client implements Transport.Receiver {
 
     /**
      * Disconnects a client that has closed its side while its request waits. A client such as
-     * {@code nc} still reads, so it gets an error, unless it has asked for the wait.
+     * {@code nc} still reads, so it gets an error, unless it is blocked on keys.
      */
     private void dropIfAbandoned() {
         if (input.hasEnded() && (fanout == null ? mayDropRequest() : fanout.mayDropRequests())) {
-            boolean isBlocked = state instanceof Waiting waiting && waiting.reason() == Reason.KEYS;
             disconnect(
-                    isBlocked
+                    waitsFor(Reason.KEYS)
                             ? null
                             : "ERR the client closed while this request waited, so it and the later ones did not run");
         }

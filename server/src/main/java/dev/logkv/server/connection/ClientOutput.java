@@ -35,7 +35,10 @@ public final class ClientOutput {
     /** The size of the replies of the client's current turn, or else of its last turn. */
     private long turnBytes;
 
-    /** The part of {@link #turnBytes} that is in {@linkplain ReplyLimit#isLate late} replies. */
+    /**
+     * The size of the current turn's late replies: those written after its replies had passed the
+     * bound of the {@link OutputRule}.
+     */
     private long lateBytes;
 
     private boolean isLate;

@@ -15,10 +15,16 @@ public record Pace(int chunkBytes, long windowBytes, long stretchBytes) {
     /** The smallest size to which a file is cut. It takes two seconds at 1 Mbit/s. */
     public static final int CHUNK_BYTES_MIN = 256 << 10;
 
-    /** The most by which one request multiplies the pace, since a link may allow a short burst. */
+    /**
+     * The largest factor by which one fast upload raises the chunk size and the window. A link may
+     * allow a short burst, so one upload can overstate its bandwidth.
+     */
     private static final int GROWTH_MAX = 4;
 
-    /** The same for a stretch, which costs less if it is too long: it only delays a commit. */
+    /**
+     * The largest such factor for {@code stretchBytes}. It is higher, because too large a value
+     * only delays a commit.
+     */
     private static final int STRETCH_GROWTH_MAX = 32;
 
     private static final long WINDOW_BYTES_MAX = (long) Transfers.PARALLEL_MAX * Chunk.BYTES_MAX;

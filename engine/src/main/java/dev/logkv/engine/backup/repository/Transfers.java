@@ -110,7 +110,10 @@ public final class Transfers implements AutoCloseable {
         return running.stream().mapToLong(Request::bytes).sum();
     }
 
-    /** Passes a result on in its place in the order, after those of the running requests. */
+    /**
+     * Passes a result that needs no request to its sink, after the results of all running requests.
+     * Sinks thus receive their results in the order of submission.
+     */
     public <T> void deliver(T result, Sink<T> sink) throws IOException {
         if (running.isEmpty()) {
             sink.accept(result);
