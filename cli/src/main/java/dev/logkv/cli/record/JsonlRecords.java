@@ -168,8 +168,9 @@ public final class JsonlRecords implements RecordReader {
         boolean hasBytes = !members.containsKey(KEY) || !members.containsKey(VALUE);
         Source source =
                 hasJson || hasExpiry ? Source.TYPED : hasBytes ? Source.BESIDE_BYTES : strings;
-        StoredCodecs codecs = text.codecs();
-        if (codecs != null && source != Source.BESIDE_BYTES) {
+        // Raw bytes need no codecs, so they can be imported even if the codecs are unreadable.
+        StoredCodecs codecs = source == Source.BESIDE_BYTES ? null : text.codecs();
+        if (codecs != null) {
             rewriteQuotedNumber(members, KEY, codecs.keys());
             rewriteQuotedNumber(members, VALUE, codecs.values());
         }
