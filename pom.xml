@@ -40,6 +40,7 @@
         <module>engine</module>
         <module>tests/testkit</module>
         <module>lz4</module>
+        <module>zstd</module>
         <module>s3</module>
         <module>encryption</module>
         <module>integrations/micrometer</module>
@@ -79,6 +80,7 @@
         <jmh.version>1.37</jmh.version>
         <lz4.version>1.14.1</lz4.version>
         <!-- Keep distribution/src/copyright in sync. -->
+        <zstd.version>1.6.0-1</zstd.version>
         <aws.version>2.59.7</aws.version>
         <tink.version>1.24.0</tink.version>
         <jedis.version>8.0.2</jedis.version>
@@ -160,6 +162,11 @@
             <dependency>
                 <groupId>dev.logkv</groupId>
                 <artifactId>logkv-lz4</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.logkv</groupId>
+                <artifactId>logkv-zstd</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>
@@ -246,6 +253,11 @@
                 <groupId>at.yawk.lz4</groupId>
                 <artifactId>lz4-java</artifactId>
                 <version>${lz4.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>com.github.luben</groupId>
+                <artifactId>zstd-jni</artifactId>
+                <version>${zstd.version}</version>
             </dependency>
             <dependency>
                 <groupId>org.junit</groupId>

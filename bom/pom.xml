@@ -30,6 +30,11 @@
             </dependency>
             <dependency>
                 <groupId>dev.logkv</groupId>
+                <artifactId>logkv-zstd</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.logkv</groupId>
                 <artifactId>logkv-s3</artifactId>
                 <version>${project.version}</version>
             </dependency>

@@ -6,7 +6,7 @@ import java.util.function.IntUnaryOperator;
 /**
  * The service provider interface for compressing table blocks. The engine has no built-in
  * compressor. It finds implementations with {@link java.util.ServiceLoader}, in modules such as
- * {@code logkv-lz4}.
+ * {@code logkv-lz4}. One that can use dictionaries implements {@link DictionaryCompressor}.
  *
  * <p>Implementations must be thread-safe. The engine creates and calls them on its own threads,
  * possibly while a caller is blocked in {@link LogKV#open}, so their static initializers must not

@@ -17,7 +17,17 @@ public enum Compression {
      * <p>Writing or reading such tables needs {@code dev.logkv:logkv-lz4} on the class path or
      * module path.
      */
-    LZ4(1);
+    LZ4(1),
+
+    /**
+     * Zstandard compression, with dictionaries that each table trains on its own entries. JSON and
+     * similar records take about three fifths of the space that they take with {@link #LZ4}, and a
+     * get takes a few microseconds longer.
+     *
+     * <p>Writing or reading such tables needs {@code dev.logkv:logkv-zstd}, which uses a native
+     * library. Releases before 0.7.0 cannot read them.
+     */
+    ZSTD(2);
 
     private final byte id;
 

@@ -233,6 +233,8 @@ public record Stats(
      * @param diskReadsInFlight the number of {@code diskReads} in progress
      * @param diskReads the reads for misses that the page cache could not serve either. Compactions
      *     are not included, nor are long scans outside {@link CacheOnly}
+     * @param compressorBytes the estimated native memory of Zstandard's dictionaries and contexts
+     *     in the whole process; not part of {@code bytes}
      */
     public record Cache(
             long hits,
@@ -240,7 +242,20 @@ public record Stats(
             long bytes,
             long capacityBytes,
             int diskReadsInFlight,
-            Latencies.Latency diskReads) {}
+            Latencies.Latency diskReads,
+            long compressorBytes) {
+
+        /** Creates metrics without {@code compressorBytes}. */
+        public Cache(
+                long hits,
+                long misses,
+                long bytes,
+                long capacityBytes,
+                int diskReadsInFlight,
+                Latencies.Latency diskReads) {
+            this(hits, misses, bytes, capacityBytes, diskReadsInFlight, diskReads, 0);
+        }
+    }
 
     /**
      * A table or value segment that does not match its checksums. The store stays writable. It

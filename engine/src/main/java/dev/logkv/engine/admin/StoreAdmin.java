@@ -4,6 +4,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
 import dev.logkv.Repair;
 import dev.logkv.Verification;
+import dev.logkv.engine.cache.CompressorMemory;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.DiskFileSystem;
@@ -322,6 +323,8 @@ public final class StoreAdmin {
             throw e;
         } catch (Exception e) {
             throw new IllegalStateException(e);
+        } finally {
+            CompressorMemory.trim();
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.logkv.engine.cache;
 
 import dev.logkv.CacheMiss;
 import dev.logkv.CacheOnly;
+import dev.logkv.DictionaryCompressor.Dictionary;
 import dev.logkv.engine.codec.StoredChecksum;
 import java.io.Serial;
 import java.lang.foreign.MemorySegment;
@@ -44,6 +45,8 @@ public final class CachedFile {
     private final MemorySegment mapping;
     private final Descriptor buffered = new Descriptor(false);
     private final Descriptor direct = new Descriptor(true);
+    private volatile boolean hasDictionaries;
+    private volatile boolean isClosed;
 
     /**
      * @param residency the cache state of the file's store, or null to cache nothing and rely on
@@ -160,6 +163,25 @@ public final class CachedFile {
         }
     }
 
+    /** Returns a new reference to the dictionary at an offset, or null if it is not loaded. */
+    public @Nullable SharedDictionary dictionary(long offset) {
+        return dictionaries().find(id, offset);
+    }
+
+    /** Like {@link #dictionary}, but loads it if necessary. The loader should not block. */
+    public SharedDictionary loadDictionary(long offset, Supplier<Dictionary> loader) {
+        hasDictionaries = true;
+        SharedDictionary dictionary = dictionaries().load(id, offset, loader);
+        if (isClosed) {
+            dictionaries().remove(id);
+        }
+        return dictionary;
+    }
+
+    private DictionaryCache dictionaries() {
+        return residency == null ? CompressorMemory.UNOWNED : residency.shared().dictionaries();
+    }
+
     /**
      * Loads a range into the page cache, unless it is resident.
      *
@@ -239,6 +261,10 @@ public final class CachedFile {
         buffered.close();
         direct.close();
         release(any -> true);
+        isClosed = true;
+        if (hasDictionaries) {
+            dictionaries().remove(id);
+        }
     }
 
     /**

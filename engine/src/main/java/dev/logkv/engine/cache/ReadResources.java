@@ -29,6 +29,9 @@ public final class ReadResources {
      */
     private static final int SIDE_PART_OF_HEAP = 16;
 
+    /** Compression dictionaries take at most 1/4 of the memory budget. */
+    private static final int DICTIONARY_PART = 4;
+
     private final long sharedBudget;
     private final ParallelLoads parallel;
 
@@ -50,6 +53,7 @@ public final class ReadResources {
 
     private final EvictionClock evictions = new EvictionClock();
     private final SideMemory sideMemory = new SideMemory();
+    private final DictionaryCache dictionaries = new DictionaryCache(0);
 
     /**
      * @param sharedBudget the memory budget of all stores together, or {@link Long#MAX_VALUE}
@@ -69,7 +73,8 @@ public final class ReadResources {
                 cache.bytes(),
                 cache.capacityBytes(),
                 readsInFlight.get(),
-                readLatency.latency());
+                readLatency.latency(),
+                CompressorMemory.bytes());
     }
 
     public ParallelLoads parallel() {
@@ -83,6 +88,10 @@ public final class ReadResources {
 
     SideMemory sideMemory() {
         return sideMemory;
+    }
+
+    DictionaryCache dictionaries() {
+        return dictionaries;
     }
 
     BlockCache blocks() {
@@ -126,6 +135,7 @@ public final class ReadResources {
         }
         evictions.resize(pageCacheBytes);
         sideMemory.limit(Math.min(largestBudget / 2, HEAP_BYTES / SIDE_PART_OF_HEAP));
+        dictionaries.limit(largestBudget / DICTIONARY_PART);
         if (largestBudget > budget || largestBudget == 0) {
             budget = largestBudget;
             long heapBytes = HEAP_BYTES / PART_OF_HEAP;
@@ -135,7 +145,7 @@ public final class ReadResources {
         if (isScarce != (doorkeeper != null)) {
             doorkeeper = isScarce ? new Doorkeeper(pageCacheBytes) : null;
         }
-        long spare = isScarce ? 0 : largestBudget / 4 * 3 - memtableBytes;
+        long spare = isScarce ? 0 : largestBudget / 4 * 3 - memtableBytes - dictionaries.bytes();
         long share = Math.clamp(spare, largestBudget / 8, largestBudget / 2);
         blocks.limit(Math.min(share, memoryBytes / PART_OF_HEAP));
     }

@@ -80,6 +80,7 @@ public final class Residency {
     /** Leaves the group. The last store to leave frees the block cache. */
     public void close() {
         shared.remove(this);
+        CompressorMemory.trim();
     }
 
     Directory directory() {

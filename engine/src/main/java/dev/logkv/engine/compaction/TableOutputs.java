@@ -158,7 +158,11 @@ public final class TableOutputs implements AutoCloseable {
     private TableWriter writer() throws IOException {
         if (writer == null) {
             number = tools.newNumber();
-            writer = TableWriter.create(tools.directory(), number, tools.settings());
+            writer =
+                    TableWriter.create(
+                            tools.directory(),
+                            number,
+                            areTemporary ? tools.settings().withoutTraining() : tools.settings());
         }
         return writer;
     }

@@ -1,6 +1,7 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
+import dev.logkv.DictionaryCompressor;
 import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.Varint;
 import dev.logkv.engine.entry.Operation;
@@ -15,11 +16,12 @@ import org.jspecify.annotations.Nullable;
  * and copied as a whole. Only a value that is too large for that goes straight to the output. Not
  * thread-safe.
  */
-final class BlockBuilder {
+final class BlockBuilder implements AutoCloseable {
 
     private final FileOutput output;
     private final IndexBuilder index;
     private final @Nullable CompressionQueue queue;
+    private final @Nullable DictionaryTrainer trainer;
     private final byte compression;
     private final int blockBytes;
     private final int entriesMax;
@@ -64,7 +66,13 @@ final class BlockBuilder {
         this.queue =
                 compressor == null
                         ? null
-                        : new CompressionQueue(output, index, compressor, settings.helpers());
+                        : new CompressionQueue(output, index, compressor, settings);
+        this.trainer =
+                queue != null
+                                && settings.mayTrain()
+                                && compressor instanceof DictionaryCompressor trainable
+                        ? new DictionaryTrainer(output, queue, trainable, settings)
+                        : null;
         this.compression = settings.compression();
         this.blockBytes = settings.blockBytes();
         this.entriesMax =
@@ -90,7 +98,9 @@ final class BlockBuilder {
 
     /** Estimates how many bytes the buffered entries will add to the file. */
     long pendingBytes() {
-        return filled + (queue == null ? 0 : queue.expectedBytes());
+        return filled
+                + (queue == null ? 0 : queue.expectedBytes())
+                + (trainer == null ? 0 : trainer.expectedBytes());
     }
 
     /**
@@ -169,7 +179,11 @@ final class BlockBuilder {
             if (original != null && original.isSameAs(plain)) {
                 plain.stored = original.stored;
             }
-            queue.add(plain);
+            if (trainer == null) {
+                queue.add(plain);
+            } else {
+                trainer.add(plain);
+            }
             plain = null;
             bytes = new byte[0];
         } else {
@@ -185,8 +199,21 @@ final class BlockBuilder {
 
     /** Writes all blocks that have ended. */
     void drain() throws IOException {
+        if (trainer != null) {
+            trainer.drain();
+        }
         if (queue != null) {
             queue.drain();
+        }
+    }
+
+    @Override
+    public void close() {
+        if (queue != null) {
+            queue.cancel();
+        }
+        if (trainer != null) {
+            trainer.close();
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.logkv.engine.table;
 import dev.logkv.BlockCompressor;
 import dev.logkv.engine.codec.Varint;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** Turns a finished block into its compressed form, see {@link PackedBlock}. Not thread-safe. */
 final class BlockPacker {
@@ -12,34 +13,45 @@ final class BlockPacker {
     private static final int GAIN_MIN = 8;
 
     private final BlockCompressor compressor;
-    private final byte[] header = new byte[PackedBlock.HEADER_BYTES_MAX];
+    private final boolean namesDictionary;
+    private final byte[] header = new byte[PackedHeader.BYTES_MAX];
 
     // Scratch arrays of equal length.
     private byte[] packed = {};
     private byte[] compressed = {};
 
-    BlockPacker(BlockCompressor compressor) {
+    // The ends of the first two columns in the packed bytes.
+    private int headersEnd;
+    private int keysEnd;
+
+    /**
+     * @param version the table's format version
+     */
+    BlockPacker(BlockCompressor compressor, int version) {
         this.compressor = compressor;
+        this.namesDictionary = version >= TableHeader.WITH_DICTIONARIES;
     }
 
-    /** Returns a block as it is stored: compressed, if that is worthwhile. */
-    byte[] stored(PlainBlock block) {
+    /**
+     * Returns a block as it is stored: compressed, if that is worthwhile.
+     *
+     * @param dictionary null for none; the caller holds a reference to it
+     */
+    byte[] stored(PlainBlock block, @Nullable BlockDictionary dictionary) {
+        assert dictionary == null || namesDictionary;
         int dataBytes = block.dataBytes();
-        reserve(dataBytes + block.entries * Varint.LONG_BYTES_MAX);
-        int headersEnd = packHeaders(block);
-        int keysEnd = packKeys(block, headersEnd);
-        int valuesEnd = keysEnd;
-        for (int i = 0; i < block.entries; i++) {
-            valuesEnd = append(block.bytes, block.values[i], block.ends[i], valuesEnd);
-        }
+        int valuesEnd = pack(block);
+        BlockCompressor algorithm =
+                dictionary == null ? compressor : dictionary.loaded().compressor();
         int compressedBytes =
                 valuesEnd > IndexLayout.COMPRESSED_BYTES_MAX
                         ? -1
-                        : compressor.compress(packed, valuesEnd, compressed);
+                        : algorithm.compress(packed, valuesEnd, compressed);
         if (compressedBytes < 0) {
             return block.uncompressed();
         }
-        int headerBytes = 0;
+        long named = dictionary == null ? PackedHeader.NO_DICTIONARY : dictionary.offset();
+        int headerBytes = namesDictionary ? Varint.write(header, 0, named) : 0;
         for (int length :
                 new int[] {
                     headersEnd, keysEnd - headersEnd, valuesEnd - keysEnd, compressedBytes
@@ -52,6 +64,24 @@ final class BlockPacker {
         byte[] stored = Arrays.copyOf(header, headerBytes + compressedBytes);
         System.arraycopy(compressed, 0, stored, headerBytes, compressedBytes);
         return stored;
+    }
+
+    /** Returns the compressor's input for a block. */
+    byte[] packed(PlainBlock block) {
+        int length = pack(block); // first, as it may replace the array
+        return Arrays.copyOf(packed, length);
+    }
+
+    /** Packs a block into {@link #packed}, and returns the length. */
+    private int pack(PlainBlock block) {
+        reserve(block.dataBytes() + block.entries * Varint.LONG_BYTES_MAX);
+        headersEnd = packHeaders(block);
+        keysEnd = packKeys(block, headersEnd);
+        int valuesEnd = keysEnd;
+        for (int i = 0; i < block.entries; i++) {
+            valuesEnd = append(block.bytes, block.values[i], block.ends[i], valuesEnd);
+        }
+        return valuesEnd;
     }
 
     private int packHeaders(PlainBlock block) {

@@ -1,6 +1,7 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
+import dev.logkv.engine.cache.CachedFile;
 import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.Envelope;
 import dev.logkv.engine.codec.Layouts;
@@ -20,11 +21,12 @@ import org.jspecify.annotations.Nullable;
  * index. Used by repair.
  *
  * <p>It first scans for the index's block descriptors, which are recognizable because the first
- * block starts after the header and each later one starts where the previous one ends. The
- * descriptors contain the blocks' checksums. If the file is truncated before the last descriptor
- * and the manifest gives the entry count, the remaining blocks are found by parsing their entries
- * and matching them against the offset array at the end of each block, or by decompressing them if
- * they are packed. No checksum confirms the keys and values of such blocks.
+ * block starts after the header and each later one starts where the previous one ends, apart from
+ * dictionaries between them. The descriptors contain the blocks' checksums. If the file is
+ * truncated before the last descriptor and the manifest gives the entry count, the remaining blocks
+ * are found by parsing their entries and matching them against the offset array at the end of each
+ * block, or by decompressing them if they are packed. No checksum confirms the keys and values of
+ * such blocks.
  */
 final class BlockSearch {
 
@@ -43,8 +45,8 @@ final class BlockSearch {
     private final MemorySegment file;
     private final String name;
 
-    /** The compressor of packed blocks, or null if the table has none. */
-    private final @Nullable BlockCompressor compressor;
+    /** The reader of packed blocks, or null if the table has none. */
+    private final @Nullable BlockDecompressor decompressor;
 
     private final @Nullable TableProperties known;
     private final Consumer<Loss> losses;
@@ -84,7 +86,14 @@ final class BlockSearch {
         this.name = name;
         this.known = known;
         this.losses = losses;
-        this.compressor = Compressors.forReading(compressionOfHeader(), name);
+        BlockCompressor compressor = Compressors.forReading(compressionOfHeader(), name);
+        this.decompressor =
+                compressor == null
+                        ? null
+                        : new BlockDecompressor(
+                                new CachedFile(null, name, file),
+                                Envelope.version(file),
+                                compressor);
     }
 
     /** Returns an index of the blocks, or null if none were found. */
@@ -137,7 +146,7 @@ final class BlockSearch {
         int candidates = 0;
         long last = (file.byteSize() - IndexLayout.DESCRIPTOR_BYTES) & -ALIGNMENT;
         for (long at = last; at > TableHeader.BYTES; at -= ALIGNMENT) {
-            if (IndexLayout.offset(file, at) == TableHeader.BYTES
+            if (mayFollow(TableHeader.BYTES, IndexLayout.offset(file, at))
                     && IndexLayout.separator(file, at) == 0) {
                 int blocks = blocksFrom(at);
                 int compression = compression(at, blocks);
@@ -164,9 +173,9 @@ final class BlockSearch {
         long next = TableHeader.BYTES;
         long at = descriptors;
         while (at <= file.byteSize() - IndexLayout.DESCRIPTOR_BYTES
-                && IndexLayout.offset(file, at) == next
+                && mayFollow(next, IndexLayout.offset(file, at))
                 && IndexLayout.storedBytes(file, at) > 0) {
-            next += IndexLayout.storedBytes(file, at);
+            next = IndexLayout.offset(file, at) + IndexLayout.storedBytes(file, at);
             if (next > descriptors - (blocks + 1L) * IndexLayout.FENCE_BYTES) {
                 break;
             }
@@ -175,6 +184,16 @@ final class BlockSearch {
         }
         descriptorsEndWithFile = at > file.byteSize() - IndexLayout.DESCRIPTOR_BYTES;
         return blocks;
+    }
+
+    /** Returns whether a block may start at an offset, given the end of the previous one. */
+    private boolean mayFollow(long end, long offset) {
+        return offset == end
+                || (mayHaveDictionaries() && DictionarySection.mayFill(file, end, offset));
+    }
+
+    private boolean mayHaveDictionaries() {
+        return Envelope.version(file) >= TableHeader.WITH_DICTIONARIES;
     }
 
     /**
@@ -244,8 +263,18 @@ final class BlockSearch {
                 index.compression(block));
     }
 
-    /** Parses the block that starts at an offset; returns null if there is no valid block. */
+    /**
+     * Parses the block that starts at an offset, or after a dictionary at that offset. Returns null
+     * if there is no valid block.
+     */
     private @Nullable Block walk(long start) {
+        Block block = walkAt(start);
+        return block == null && mayHaveDictionaries()
+                ? walkAt(DictionarySection.end(file, start))
+                : block;
+    }
+
+    private @Nullable Block walkAt(long start) {
         Block plain = walkPlain(start);
         return plain != null ? plain : walkPacked(start);
     }
@@ -255,19 +284,19 @@ final class BlockSearch {
     }
 
     private @Nullable Block walkPacked(long start) {
-        if (compressor == null || start > file.byteSize()) {
+        if (decompressor == null || start > file.byteSize()) {
             return null;
         }
         long left = file.byteSize() - start;
-        byte[] header = Bytes.copy(file, start, (int) Math.min(left, PackedBlock.HEADER_BYTES_MAX));
-        int storedBytes = PackedBlock.storedBytes(header);
-        if (storedBytes < 0 || storedBytes > left) {
-            return null;
-        }
-        byte[] stored = Bytes.copy(file, start, storedBytes);
-        int checksum = StoredChecksum.of(stored);
+        byte[] header = Bytes.copy(file, start, (int) Math.min(left, PackedHeader.BYTES_MAX));
         try {
-            PackedBlock.Size size = new PackedBlock(stored, compressor, new byte[0]).size();
+            int storedBytes = new PackedHeader(header, decompressor.version()).storedBytes();
+            if (storedBytes > left) {
+                return null;
+            }
+            byte[] stored = Bytes.copy(file, start, storedBytes);
+            int checksum = StoredChecksum.of(stored);
+            PackedBlock.Size size = decompressor.open(stored, new byte[0]).size();
             return size.entries() == 0
                     ? null
                     : new Block(
@@ -276,7 +305,7 @@ final class BlockSearch {
                             size.dataBytes(),
                             checksum,
                             size.entries(),
-                            compressor.id());
+                            decompressor.compressor().id());
         } catch (RuntimeException malformed) {
             return null;
         }

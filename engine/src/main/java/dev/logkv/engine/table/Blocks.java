@@ -44,7 +44,7 @@ final class Blocks {
     private final MemorySegment file;
     private final BlockIndex index;
     private final String name;
-    private final @Nullable BlockCompressor compressor;
+    private final @Nullable BlockDecompressor decompressor;
     private final boolean arePacked;
     private final boolean verifiesAlways;
     private final BooleanSupplier trusted;
@@ -59,7 +59,7 @@ final class Blocks {
     /**
      * Creates the reader of a table's blocks.
      *
-     * @param arePacked whether the compressed blocks are {@link PackedBlock}s
+     * @param version the table's format version
      * @param trusted whether a block may be used without verification; evaluated on its first use
      * @param cold loads a block into the page cache before it is verified
      */
@@ -67,15 +67,16 @@ final class Blocks {
             CachedFile cache,
             BlockIndex index,
             @Nullable BlockCompressor compressor,
-            boolean arePacked,
+            int version,
             BooleanSupplier trusted,
             ColdPages cold) {
         this.cache = cache;
         this.file = cache.mapping();
         this.index = index;
         this.name = cache.name();
-        this.compressor = compressor;
-        this.arePacked = arePacked;
+        this.decompressor =
+                compressor == null ? null : new BlockDecompressor(cache, version, compressor);
+        this.arePacked = version >= TableHeader.PACKED;
         this.verifiesAlways = index.isVerifying();
         this.trusted = trusted;
         this.cold = cold;
@@ -174,6 +175,14 @@ final class Blocks {
     }
 
     /**
+     * Returns whether a block is packed and cannot depend on a dictionary, so that another table
+     * can store the same bytes.
+     */
+    boolean isSelfContained(int block) {
+        return isPacked(block) && decompressorOf(block).version() < TableHeader.WITH_DICTIONARIES;
+    }
+
+    /**
      * Verifies a block of an uncompressed table, unless the block is trusted or already verified.
      */
     void touchPlain(int block) {
@@ -263,16 +272,22 @@ final class Blocks {
         if (cached != null) {
             return new PackedBlock(cached);
         }
-        BlockCompressor algorithm = compressorOf(block);
-        byte[] stored = usesCache ? fetch(block) : stored(block);
+        PackedBlock packed = open(block, usesCache ? fetch(block) : stored(block), scratch);
         try {
-            PackedBlock packed = new PackedBlock(stored, algorithm, scratch);
             if (usesCache && cache.admits(packed.decompressedBytes())) {
                 cache.keep(offset, packed.decompressed());
             }
             return packed;
         } catch (RuntimeException e) {
             throw malformed(block, e);
+        }
+    }
+
+    private PackedBlock open(int block, byte[] stored, byte[] scratch) {
+        try {
+            return decompressorOf(block).open(stored, scratch);
+        } catch (PackedBlock.Malformed e) {
+            throw corruption(block, "cannot be decompressed: " + e.getMessage());
         }
     }
 
@@ -285,10 +300,9 @@ final class Blocks {
                     EntryLayout.read(bytes, start(block, bytes), first), first);
         }
         touch(block);
-        BlockCompressor algorithm = compressorOf(block);
-        byte[] stored = stored(block);
+        PackedBlock packed = open(block, stored(block), new byte[0]);
         try {
-            return new PackedBlock(stored, algorithm, new byte[0]).firstEntry();
+            return packed.firstEntry();
         } catch (RuntimeException e) {
             throw malformed(block, e);
         }
@@ -319,7 +333,7 @@ final class Blocks {
 
     /** Reads a compressed block of format version 1. */
     private byte[] decompressedWhole(int block, boolean usesCache) {
-        BlockCompressor algorithm = compressorOf(block);
+        BlockCompressor algorithm = decompressorOf(block).compressor();
         int dataBytes = index.dataBytes(block);
         byte[] stored = usesCache ? fetch(block) : stored(block);
         byte[] plain = new byte[dataBytes];
@@ -346,12 +360,12 @@ final class Blocks {
         return stored;
     }
 
-    private BlockCompressor compressorOf(int block) {
+    private BlockDecompressor decompressorOf(int block) {
         byte id = index.compression(block);
-        if (compressor == null || compressor.id() != id) {
+        if (decompressor == null || decompressor.compressor().id() != id) {
             throw corruption(block, "needs compressor " + id);
         }
-        return compressor;
+        return decompressor;
     }
 
     private LogKVException.Corruption malformed(int block, RuntimeException cause) {

@@ -1,6 +1,7 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
+import dev.logkv.engine.cache.SharedDictionary;
 import dev.logkv.engine.fs.FileOutput;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -13,8 +14,9 @@ import java.util.concurrent.Executor;
  * Compresses the blocks of a table and writes them in order. Confined to the table's writer.
  *
  * <p>Blocks wait here for a while, so that a thread on an idle core can compress them while the
- * writer merges the next ones. That thread touches nothing but arrays, and the writer never waits
- * for it: the writer itself compresses what is not ready. The file is the same either way.
+ * writer merges the next ones. That thread touches nothing but arrays and dictionaries, and the
+ * writer never waits for it: the writer itself compresses what is not ready. The file is the same
+ * either way.
  */
 final class CompressionQueue {
 
@@ -33,6 +35,7 @@ final class CompressionQueue {
     private final FileOutput output;
     private final IndexBuilder index;
     private final BlockCompressor compressor;
+    private final int version;
     private final Executor helpers;
     private final BlockPacker packer;
     private final Queue<PlainBlock> waiting = new ArrayDeque<>();
@@ -49,12 +52,16 @@ final class CompressionQueue {
     private long expectedBytes;
 
     CompressionQueue(
-            FileOutput output, IndexBuilder index, BlockCompressor compressor, Executor helpers) {
+            FileOutput output,
+            IndexBuilder index,
+            BlockCompressor compressor,
+            TableSettings settings) {
         this.output = output;
         this.index = index;
         this.compressor = compressor;
-        this.helpers = helpers;
-        this.packer = new BlockPacker(compressor);
+        this.version = settings.version();
+        this.helpers = settings.helpers();
+        this.packer = new BlockPacker(compressor, version);
     }
 
     void add(PlainBlock block) throws IOException {
@@ -76,15 +83,27 @@ final class CompressionQueue {
         writeDownTo(0);
     }
 
+    /** Stops the helper threads at their next block. */
+    void cancel() {
+        unclaimed.clear();
+    }
+
     long expectedBytes() {
         return expectedBytes;
     }
 
     /** Compresses unclaimed blocks until none is left. Runs on a helper thread. */
     private void help() {
-        BlockPacker own = new BlockPacker(compressor);
+        BlockPacker own = new BlockPacker(compressor, version);
         for (PlainBlock block = unclaimed.poll(); block != null; block = unclaimed.poll()) {
-            block.stored = own.stored(block);
+            BlockDictionary dictionary = block.dictionary;
+            if (dictionary == null) {
+                block.stored = own.stored(block, null);
+            } else if (dictionary.loaded().retain()) { // fails if the writer is past the block
+                try (SharedDictionary ignored = dictionary.loaded()) {
+                    block.stored = own.stored(block, dictionary);
+                }
+            }
         }
     }
 
@@ -99,7 +118,7 @@ final class CompressionQueue {
         byte[] stored;
         while ((stored = block.stored) == null) {
             PlainBlock next = Objects.requireNonNullElse(unclaimed.poll(), block);
-            next.stored = packer.stored(next);
+            next.stored = packer.stored(next, next.dictionary);
         }
         int dataBytes = block.dataBytes();
         output.startSection();

@@ -2,6 +2,11 @@ package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
 import dev.logkv.Compression;
+import dev.logkv.DictionaryCompressor;
+import dev.logkv.engine.cache.CompressorMemory;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
@@ -9,17 +14,20 @@ import org.jspecify.annotations.Nullable;
 public final class Compressors {
 
     /**
-     * Thrown if a table or an option needs a compressor that is not installed. The message names
-     * the module to add.
+     * Thrown if a table or an option needs a compressor that is not installed, or cannot run. The
+     * message names the remedy.
      */
     public static final class Missing extends IllegalStateException {
 
         private static final long serialVersionUID = 1;
 
-        private Missing(String message) {
-            super(message);
+        private Missing(String message, @Nullable Throwable cause) {
+            super(message, cause);
         }
     }
+
+    /** The initialized compressors with native memory, by id. Guarded by itself. */
+    private static final Map<Byte, DictionaryCompressor> SHARED = new HashMap<>();
 
     private Compressors() {}
 
@@ -29,10 +37,9 @@ public final class Compressors {
      * @throws Missing if its module is not installed
      */
     public static @Nullable BlockCompressor of(Compression compression) {
-        return switch (compression) {
-            case NONE -> null;
-            case LZ4 -> find(compression.id(), "the options ask for LZ4 compression");
-        };
+        return compression == Compression.NONE
+                ? null
+                : find(compression.id(), "the options ask for " + compression + " compression");
     }
 
     /**
@@ -42,29 +49,60 @@ public final class Compressors {
      * @throws Missing if no installed compressor has that id
      */
     static @Nullable BlockCompressor forReading(byte id, String name) {
+        Compression known = withId(id);
         return id == 0
                 ? null
                 : find(
                         id,
                         name
                                 + " is compressed with "
-                                + (id == Compression.LZ4.id() ? "LZ4" : "algorithm " + id));
+                                + (known == null ? "algorithm " + id : known));
+    }
+
+    /** Returns the compression with an id, or null if LogKV has not assigned that id. */
+    static @Nullable Compression withId(byte id) {
+        for (Compression compression : Compression.values()) {
+            if (compression.id() == id) {
+                return compression;
+            }
+        }
+        return null;
     }
 
     private static BlockCompressor find(byte id, String reason) {
+        synchronized (SHARED) {
+            DictionaryCompressor shared = SHARED.get(id);
+            if (shared != null) {
+                return shared;
+            }
+        }
         // Not the context class loader: that of an engine thread may be arbitrary.
         for (BlockCompressor compressor :
                 ServiceLoader.load(BlockCompressor.class, BlockCompressor.class.getClassLoader())) {
             if (compressor.id() == id) {
-                return compressor;
+                return compressor instanceof DictionaryCompressor found
+                        ? share(found, reason)
+                        : compressor;
             }
         }
-        throw new Missing(
-                reason
-                        + ": add "
-                        + (id == Compression.LZ4.id()
-                                ? "dev.logkv:logkv-lz4"
-                                : "a module with its BlockCompressor")
-                        + " to the class path or module path");
+        Compression known = withId(id);
+        String module =
+                known == null
+                        ? "a module with its BlockCompressor"
+                        : "dev.logkv:logkv-" + known.name().toLowerCase(Locale.ROOT);
+        throw new Missing(reason + ": add " + module + " to the class path or module path", null);
+    }
+
+    private static DictionaryCompressor share(DictionaryCompressor found, String reason) {
+        try {
+            found.initialize();
+        } catch (IllegalStateException e) {
+            throw new Missing(reason + ": " + e.getMessage(), e);
+        }
+        synchronized (SHARED) {
+            DictionaryCompressor shared = SHARED.computeIfAbsent(found.id(), ignored -> found);
+            CompressorMemory.register(shared);
+            return shared;
+        }
     }
 }

@@ -7,15 +7,16 @@ import dev.logkv.engine.entry.OperationKind;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.function.IntUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a compressed block of format version 2. Its entries are <i>packed</i> before compression:
- * their parts are grouped by kind, and each key omits the prefix that it shares with the previous
- * one. A lookup searches that form directly, and decompresses it only up to its entry. A cursor
- * {@linkplain #unpack unpacks} it.
+ * Reads a compressed block of format version 2 or 3. Its entries are <i>packed</i> before
+ * compression: their parts are grouped by kind, and each key omits the prefix that it shares with
+ * the previous one. A lookup searches that form directly, and decompresses it only up to its entry.
+ * A cursor {@linkplain #unpack unpacks} it.
  *
  * <pre>
- * stored := headers bytes, keys bytes, values bytes, compressed bytes: varints; compress(packed)
+ * stored := {@link PackedHeader}, compress(packed)
  * packed := header for each entry, key for each entry, value or value pointer for each entry
  * header := sequence delta varlong, the operation's header
  * key    := shared bytes varint, the remaining bytes
@@ -25,13 +26,9 @@ import java.util.function.IntUnaryOperator;
  * RuntimeException}.
  */
 final class PackedBlock {
-    private static final int HEADER_NUMBERS = 4;
 
     /** How far decompression runs ahead, so that it is not resumed for every key. */
     private static final int STEP_BYTES = 128;
-
-    /** The maximum size of the four lengths that precede the compressed data. */
-    static final int HEADER_BYTES_MAX = HEADER_NUMBERS * Varint.BYTES_MAX;
 
     /**
      * The size of the prefix of the {@link #decompressed} form, which holds the end offsets of the
@@ -39,8 +36,8 @@ final class PackedBlock {
      */
     private static final int ENDS_BYTES = 3 * Integer.BYTES;
 
-    /** The stored bytes while the constructor runs, and then the packed ones. */
-    private byte[] bytes;
+    /** The packed bytes. */
+    private final byte[] bytes;
 
     /** The index of the next number to read. */
     private int at;
@@ -73,25 +70,45 @@ final class PackedBlock {
      */
     record Size(int entries, int dataBytes) {}
 
+    /** Thrown for bytes that are not a valid block. */
+    static final class Malformed extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        Malformed(String message, @Nullable Throwable cause) {
+            super(message, cause);
+        }
+    }
+
     /**
-     * Starts to decompress a block.
+     * Starts to decompress a block. One with a dictionary is decompressed completely, so that the
+     * caller can release the dictionary.
      *
      * @param stored the block; overwritten
      * @param scratch holds the packed bytes, if they fit; no result refers to it
+     * @throws Malformed if the block is invalid
      */
-    PackedBlock(byte[] stored, BlockCompressor compressor, byte[] scratch) {
-        bytes = stored;
-        headersEnd = length();
-        keysEnd = headersEnd + length();
-        valuesEnd = keysEnd + length();
-        int compressedBytes = length();
-        require(valuesEnd <= IndexLayout.COMPRESSED_BYTES_MAX);
-        require(at + compressedBytes == stored.length);
-        System.arraycopy(stored, at, stored, 0, compressedBytes);
-        bytes = valuesEnd <= scratch.length ? scratch : new byte[valuesEnd];
-        decompression = compressor.decompressOnDemand(stored, compressedBytes, bytes, valuesEnd);
+    PackedBlock(PackedHeader lengths, byte[] stored, BlockCompressor compressor, byte[] scratch) {
+        require(lengths.storedBytes() == stored.length);
+        headersEnd = lengths.headersEnd();
+        keysEnd = lengths.keysEnd();
+        valuesEnd = lengths.valuesEnd();
         suffixEnd = headersEnd;
         valueEnd = keysEnd;
+        int compressedBytes = lengths.compressedBytes();
+        System.arraycopy(stored, lengths.bytes(), stored, 0, compressedBytes);
+        bytes = valuesEnd <= scratch.length ? scratch : new byte[valuesEnd];
+        try {
+            if (lengths.hasDictionary()) {
+                compressor.decompress(stored, compressedBytes, bytes, valuesEnd);
+                available = valuesEnd;
+                decompression = IntUnaryOperator.identity();
+            } else {
+                decompression =
+                        compressor.decompressOnDemand(stored, compressedBytes, bytes, valuesEnd);
+            }
+        } catch (RuntimeException e) {
+            throw new Malformed(e.toString(), e);
+        }
     }
 
     /** Reads the {@link #decompressed} form of a block, which other bytes may follow. */
@@ -121,23 +138,6 @@ final class PackedBlock {
                 .putInt(valuesEnd)
                 .put(bytes, 0, valuesEnd)
                 .array();
-    }
-
-    /**
-     * Returns a block's stored length, given its first bytes, or -1 if they are not a valid header.
-     */
-    static int storedBytes(byte[] header) {
-        MemorySegment bytes = MemorySegment.ofArray(header);
-        int at = 0;
-        int length = 0;
-        for (int i = 0; i < HEADER_NUMBERS; i++) {
-            length = Varint.readChecked(bytes, at, header.length);
-            if (length < 0 || length > IndexLayout.COMPRESSED_BYTES_MAX) {
-                return -1;
-            }
-            at += Varint.bytes(length);
-        }
-        return at + length;
     }
 
     /**
@@ -306,9 +306,9 @@ final class PackedBlock {
         return number;
     }
 
-    private static void require(boolean condition) {
+    static void require(boolean condition) {
         if (!condition) {
-            throw new IllegalArgumentException("the packed entries are malformed");
+            throw new Malformed("the packed entries are malformed", null);
         }
     }
 }

@@ -35,6 +35,9 @@ final class PlainBlock {
      */
     volatile byte @Nullable [] stored;
 
+    /** The dictionary to compress with, or null. Set before the block is queued. */
+    @Nullable BlockDictionary dictionary;
+
     PlainBlock(byte[] bytes, long separator) {
         this.bytes = bytes;
         this.separator = separator;

@@ -46,6 +46,9 @@ public final class StoredCompression {
         }
         Found newest = Collections.max(tables, Comparator.comparingLong(Found::number));
         Found largest = Collections.max(tables, Comparator.comparingLong(Found::bytes));
+        if (newest.compression() == Compression.ZSTD.id()) {
+            return Compression.ZSTD;
+        }
         return newest.isLz4() || (largest.isLz4() && largest.version() == TableHeader.PLAIN)
                 ? Compression.LZ4
                 : Compression.NONE;

@@ -62,7 +62,7 @@ final class TableContents {
         this.coldBlocks = new ColdPages(file);
         this.locator = new Locator(file, footer, index, this::isTrusted, this::verifyIndex);
         this.blocks =
-                new Blocks(file, index, compressor, footer.isPacked(), this::isTrusted, coldBlocks);
+                new Blocks(file, index, compressor, footer.version(), this::isTrusted, coldBlocks);
         this.mappedBlocks = new MappedBlocks(file, footer, index, blocks);
         this.largeEntries = new LargeEntries(blocks, index, TableFiles.number(name).orElse(0));
     }

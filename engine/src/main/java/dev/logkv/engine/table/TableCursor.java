@@ -161,7 +161,9 @@ public final class TableCursor implements EntryCursor, Stretch {
      * @param next the next operation of the compaction's other inputs, or null if there is none
      */
     public @Nullable StoredBlock blockBefore(@Nullable Operation next) {
-        return contents.blocks().isPacked(firstBlock) && entries.offset() == 0 && endsBefore(next)
+        return contents.blocks().isSelfContained(firstBlock)
+                        && entries.offset() == 0
+                        && endsBefore(next)
                 ? new StoredBlock(
                         index.compression(firstBlock),
                         index.entries(firstBlock),

@@ -119,6 +119,14 @@ public final class TableDump {
     private void block(TableContents contents, int block) throws IOException {
         BlockIndex index = contents.index();
         BlockCursor entries = new BlockCursor(contents);
+        long end =
+                block == 0
+                        ? TableHeader.BYTES
+                        : index.offset(block - 1) + index.storedBytes(block - 1);
+        if (footer.mayHaveDictionaries() && end < index.offset(block)) {
+            DictionarySection.check(table.bytes(), end, index.offset(block), table.name());
+            out.line("%,12d  dictionary, two copies, %,d bytes", end, index.offset(block) - end);
+        }
         entries.enter(block);
         out.line(
                 "%,12d  data block %d, %,d bytes%s, %,d entries, from %s",

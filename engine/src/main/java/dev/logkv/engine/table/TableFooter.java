@@ -84,6 +84,11 @@ record TableFooter(
         return version >= TableHeader.PACKED;
     }
 
+    /** Returns whether a {@link DictionarySection} may precede a data block. */
+    boolean mayHaveDictionaries() {
+        return version >= TableHeader.WITH_DICTIONARIES;
+    }
+
     long indexOffset() {
         return locatorOffset + locatorLines * LocatorLayout.LINE_BYTES;
     }

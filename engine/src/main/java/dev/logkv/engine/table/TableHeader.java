@@ -26,8 +26,11 @@ final class TableHeader {
     /** The format version of compressed tables, with {@link PackedBlock}s and a smaller locator. */
     static final short PACKED = 2;
 
+    /** The format version of tables whose packed blocks may name a {@link DictionarySection}. */
+    static final short WITH_DICTIONARIES = 3;
+
     /** The newest format version that this release reads. */
-    static final short VERSION = PACKED;
+    static final short VERSION = WITH_DICTIONARIES;
 
     /**
      * The offset of the compressor's id, which repair reads if the footer is lost. In format

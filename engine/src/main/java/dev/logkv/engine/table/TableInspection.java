@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * reads rely on:
  *
  * <ul>
- *   <li>Blocks and padding fill the data section.
+ *   <li>Blocks, dictionaries and padding fill the data section.
  *   <li>Entries are complete and in order, and each separator is between its blocks' keys.
  *   <li>The locator points to the newest version of each key, and to nothing else.
  *   <li>The stored properties match the entries.
@@ -126,10 +126,17 @@ final class TableInspection {
     private void contents(TableContents contents, LongConsumer progress) {
         locatorPages(contents.locator());
         BlockIndex index = contents.index();
+        // The blocks report what a corrupt dictionary makes unreadable.
+        TableSums.checkDictionaries(
+                table.bytes(),
+                footer,
+                index,
+                table.name(),
+                problem -> problems.accept(TableSalvage.harmless(problem)));
         long end = TableHeader.BYTES;
         for (int i = 0; i < index.blocks(); i++) {
             int block = i;
-            long expected = end;
+            long expected = footer.mayHaveDictionaries() ? index.offset(block) : end;
             attempt(() -> block(contents, block, expected), problem -> loss(index, block, problem));
             end = index.offset(block) + index.storedBytes(block);
             progress.accept(end);

@@ -90,6 +90,10 @@ public final class TableSalvage implements EntryCursor {
                         new CachedFile(null, name, bytes), footer, index, compressor, false);
         this.entries = new BlockCursor(contents);
         this.deletions = wholeDeletions();
+        if (indexIsIntact) {
+            TableSums.checkDictionaries(
+                    bytes, footer, index, name, problem -> losses.accept(harmless(problem)));
+        }
         for (int i = 0; i < index.blocks(); i++) {
             examine(i);
         }
@@ -144,6 +148,11 @@ public final class TableSalvage implements EntryCursor {
                         known.last());
     }
 
+    /** Returns the report of corruption that by itself loses no operation. */
+    static Loss harmless(LogKVException.Corruption problem) {
+        return Loss.anywhere(problem.file(), problem.offset(), problem.problem(), 0);
+    }
+
     /** Returns whether the file starts with the header of this table, and reports a loss if not. */
     private static boolean checkHeader(
             MemorySegment bytes, String name, long number, UUID storeId, Consumer<Loss> losses) {
@@ -154,7 +163,7 @@ public final class TableSalvage implements EntryCursor {
             }
             losses.accept(Loss.anywhere(name, 0, "its header belongs to store " + found, 0));
         } catch (LogKVException.Corruption problem) {
-            losses.accept(Loss.anywhere(name, problem.offset(), problem.problem(), 0));
+            losses.accept(harmless(problem));
         }
         return false;
     }

@@ -1,6 +1,7 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
+import dev.logkv.DictionaryCompressor;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param compressor the block compressor, or null for no compression
  * @param isCold whether the tables will not fit into memory
  * @param helpers runs an action on another thread if a core is idle, and otherwise drops it
+ * @param mayTrain whether a table may get dictionaries, if the compressor supports them
  */
 public record TableSettings(
         UUID storeId,
@@ -24,7 +26,8 @@ public record TableSettings(
         int blockBytes,
         @Nullable BlockCompressor compressor,
         boolean isCold,
-        Executor helpers) {
+        Executor helpers,
+        boolean mayTrain) {
 
     private static final int BLOCK_BYTES_MIN = 256;
     private static final int BLOCK_BYTES_MAX = 32 << 10;
@@ -44,6 +47,9 @@ public record TableSettings(
      */
     private static final int COMPRESSED_BLOCK_BYTES = 4608;
 
+    /** The same limit for a {@link DictionaryCompressor}, whose blocks are smaller on disk. */
+    private static final int DICTIONARY_BLOCK_BYTES = 6 << 10;
+
     public TableSettings {
         if (blockBytes < BLOCK_BYTES_MIN || blockBytes > BLOCK_BYTES_MAX) {
             throw new IllegalArgumentException(
@@ -54,13 +60,19 @@ public record TableSettings(
                             BLOCK_BYTES_MIN,
                             BLOCK_BYTES_MAX));
         }
-        blockBytes = compressor == null ? blockBytes : Math.min(blockBytes, COMPRESSED_BLOCK_BYTES);
+        if (compressor != null) {
+            boolean hasDictionaries = compressor instanceof DictionaryCompressor;
+            blockBytes =
+                    Math.min(
+                            blockBytes,
+                            hasDictionaries ? DICTIONARY_BLOCK_BYTES : COMPRESSED_BLOCK_BYTES);
+        }
     }
 
     /** Creates the settings for tables that fit into memory. */
     public TableSettings(
             UUID storeId, long hashSeed, int blockBytes, @Nullable BlockCompressor compressor) {
-        this(storeId, hashSeed, blockBytes, compressor, false, ignored -> {});
+        this(storeId, hashSeed, blockBytes, compressor, false, ignored -> {}, true);
     }
 
     /**
@@ -69,16 +81,27 @@ public record TableSettings(
      */
     public TableSettings forColdTables() {
         int bytes = compressor != null ? blockBytes : Math.min(blockBytes, COLD_BLOCK_BYTES);
-        return new TableSettings(storeId, hashSeed, bytes, compressor, true, helpers);
+        return new TableSettings(storeId, hashSeed, bytes, compressor, true, helpers, mayTrain);
     }
 
     /** Returns a copy of these settings with an executor that helps to compress blocks. */
     public TableSettings helpedBy(Executor others) {
-        return new TableSettings(storeId, hashSeed, blockBytes, compressor, isCold, others);
+        return new TableSettings(
+                storeId, hashSeed, blockBytes, compressor, isCold, others, mayTrain);
+    }
+
+    /**
+     * Returns the settings for tables that are too short-lived to repay a dictionary's training.
+     */
+    public TableSettings withoutTraining() {
+        return new TableSettings(storeId, hashSeed, blockBytes, compressor, isCold, helpers, false);
     }
 
     /** Returns the format version of the tables. */
     short version() {
+        if (compressor instanceof DictionaryCompressor) {
+            return TableHeader.WITH_DICTIONARIES;
+        }
         return compressor == null ? TableHeader.PLAIN : TableHeader.PACKED;
     }
 

@@ -3,6 +3,7 @@ package dev.logkv.engine.table;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.Layouts;
 import java.lang.foreign.MemorySegment;
+import java.util.function.Consumer;
 
 /**
  * Verifies the checksums of all parts of a table, and that the padding, which has no checksum, is
@@ -38,12 +39,45 @@ final class TableSums {
         MemorySegment file = table.bytes();
         TableFooter footer = table.footer();
         BlockIndex.verify(file, footer, table.name());
+        checkDictionaries(
+                file,
+                footer,
+                index,
+                table.name(),
+                problem -> {
+                    throw problem;
+                });
         int last = index.blocks() - 1;
         checkPadding(
                 table, last < 0 ? TableHeader.BYTES : index.offset(last) + index.storedBytes(last));
         DeletionsSection.read(file, footer, table.name());
         TableHeader.check(file, table.name(), table.number());
         TableFooter.read(file, table.name(), table.storeId(), table.number());
+    }
+
+    /**
+     * Verifies the dictionaries, which fill the gaps between the blocks.
+     *
+     * @param index a verified index
+     * @param problems receives the error for each corrupt dictionary
+     */
+    static void checkDictionaries(
+            MemorySegment file,
+            TableFooter footer,
+            BlockIndex index,
+            String name,
+            Consumer<LogKVException.Corruption> problems) {
+        long end = TableHeader.BYTES;
+        for (int block = 0; footer.mayHaveDictionaries() && block < index.blocks(); block++) {
+            if (index.offset(block) != end) {
+                try {
+                    DictionarySection.check(file, end, index.offset(block), name);
+                } catch (LogKVException.Corruption problem) {
+                    problems.accept(problem);
+                }
+            }
+            end = index.offset(block) + index.storedBytes(block);
+        }
     }
 
     /**

@@ -286,6 +286,7 @@ public final class TableWriter implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        block.close();
         output.close();
         index.close();
         locator.close();

@@ -75,7 +75,7 @@ public final class EngineTools {
         return String.valueOf(FileFailure.explained(failure).getMessage());
     }
 
-    /** Returns whether a failure means that the module of a needed compressor is not installed. */
+    /** Returns whether a failure means that a needed compressor is not installed, or cannot run. */
     public static boolean isMissingCompressor(Throwable failure) {
         return failure instanceof Compressors.Missing;
     }

@@ -1,0 +1,116 @@
+package dev.logkv.engine.cache;
+
+import dev.logkv.DictionaryCompressor.Dictionary;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The loaded compression dictionaries of open tables, within a memory limit. Eviction follows the
+ * CLOCK algorithm. An evicted dictionary is freed when its last reader has decompressed its block,
+ * so only running threads can exceed the limit, by one dictionary each. Thread-safe.
+ */
+final class DictionaryCache {
+
+    /** A file's id, and a dictionary's offset in that file. */
+    private record Key(long file, long offset) {}
+
+    /** Holds one reference to each dictionary. Modified only under the monitor. */
+    private final Map<Key, SharedDictionary> loaded = new ConcurrentHashMap<>();
+
+    // Guarded by this.
+    private final Queue<Key> clock = new ArrayDeque<>();
+    private long bytesMax;
+    private long bytes;
+
+    DictionaryCache(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    /** Returns a new reference to a dictionary, or null if it is not loaded. */
+    @Nullable SharedDictionary find(long file, long offset) {
+        SharedDictionary found = loaded.get(new Key(file, offset));
+        if (found == null || !found.retain()) {
+            return null;
+        }
+        found.wasUsed = true;
+        return found;
+    }
+
+    /**
+     * Returns a new reference to a dictionary, and loads it if necessary. The loader runs under the
+     * monitor, so that waiting threads hold no memory.
+     */
+    synchronized SharedDictionary load(long file, long offset, Supplier<Dictionary> loader) {
+        SharedDictionary dictionary = find(file, offset);
+        if (dictionary != null) {
+            return dictionary;
+        }
+        Key key = new Key(file, offset);
+        dictionary = new SharedDictionary(loader.get());
+        evictDownTo(bytesMax - dictionary.bytes());
+        try {
+            clock.add(key);
+            loaded.put(key, dictionary);
+        } catch (OutOfMemoryError e) {
+            clock.remove(key);
+            loaded.remove(key);
+            dictionary.close();
+            throw e;
+        }
+        bytes += dictionary.bytes();
+        boolean isRetained = dictionary.retain();
+        assert isRetained;
+        return dictionary;
+    }
+
+    /** Sets the limit. The newest dictionary stays loaded even if it alone exceeds the limit. */
+    synchronized void limit(long limitBytes) {
+        bytesMax = limitBytes;
+        evictDownTo(limitBytes);
+    }
+
+    synchronized long bytes() {
+        return bytes;
+    }
+
+    /** Evicts the dictionaries of a file. */
+    synchronized void remove(long file) {
+        for (Iterator<Key> keys = clock.iterator(); keys.hasNext(); ) {
+            Key key = keys.next();
+            if (key.file() == file) {
+                keys.remove();
+                evict(key);
+            }
+        }
+    }
+
+    synchronized void clear() {
+        evictDownTo(0);
+    }
+
+    private void evictDownTo(long limitBytes) {
+        // Readers keep setting reference bits, so second chances are limited to one round.
+        for (int chances = clock.size(); bytes > limitBytes && !clock.isEmpty(); chances--) {
+            Key key = clock.remove();
+            SharedDictionary dictionary = Objects.requireNonNull(loaded.get(key));
+            if (dictionary.wasUsed && chances > 0) {
+                dictionary.wasUsed = false;
+                clock.add(key);
+            } else {
+                evict(key);
+            }
+        }
+    }
+
+    private void evict(Key key) {
+        SharedDictionary dictionary = Objects.requireNonNull(loaded.remove(key));
+        bytes -= dictionary.bytes();
+        dictionary.close();
+    }
+}

@@ -1,0 +1,63 @@
+package dev.logkv.engine.table;
+
+import dev.logkv.BlockCompressor;
+import dev.logkv.DictionaryCompressor;
+import dev.logkv.LogKVException;
+import dev.logkv.engine.cache.CachedFile;
+import dev.logkv.engine.cache.SharedDictionary;
+import java.lang.foreign.MemorySegment;
+
+/**
+ * Opens the packed blocks of one table, each with the dictionary that it names. A block's checksum
+ * covers that name, so no corruption elsewhere can pair it with another dictionary. Thread-safe.
+ *
+ * @param version the table's format version
+ */
+record BlockDecompressor(CachedFile file, int version, BlockCompressor compressor) {
+
+    /**
+     * Starts to decompress a block.
+     *
+     * @param stored the block, which matches its checksum; overwritten
+     * @param scratch see {@link PackedBlock}
+     * @throws PackedBlock.Malformed if the block is invalid
+     * @throws LogKVException.Corruption if its dictionary is lost
+     */
+    PackedBlock open(byte[] stored, byte[] scratch) {
+        PackedHeader header = new PackedHeader(stored, version);
+        if (!header.hasDictionary()) {
+            return new PackedBlock(header, stored, compressor, scratch);
+        }
+        try (SharedDictionary dictionary = dictionary(header.dictionary())) {
+            return new PackedBlock(header, stored, dictionary.compressor(), scratch);
+        }
+    }
+
+    private SharedDictionary dictionary(long offset) {
+        SharedDictionary known = file.dictionary(offset);
+        if (known != null) {
+            return known;
+        }
+        MemorySegment bytes = file.mapping();
+        if (!(compressor instanceof DictionaryCompressor loader)
+                || offset > bytes.byteSize() - TableHeader.BYTES) {
+            throw new PackedBlock.Malformed("it names no valid dictionary", null);
+        }
+        // Wait for the disk here, and not under the cache's monitor.
+        file.load(offset, TableHeader.BYTES);
+        file.load(offset, DictionarySection.firstCopyBytes(bytes, offset));
+        return file.loadDictionary(offset, () -> load(loader, offset));
+    }
+
+    private DictionaryCompressor.Dictionary load(DictionaryCompressor loader, long offset) {
+        byte[] content = DictionarySection.read(file.mapping(), offset);
+        if (content == null) {
+            throw DictionarySection.lost(file.name(), offset);
+        }
+        try {
+            return loader.load(content, false);
+        } catch (RuntimeException e) {
+            throw new PackedBlock.Malformed("its dictionary is invalid", e);
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package dev.logkv.zstd;
+
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdCompressCtx;
+import com.github.luben.zstd.ZstdDecompressCtx;
+import com.github.luben.zstd.ZstdDictCompress;
+import com.github.luben.zstd.ZstdDictDecompress;
+import com.github.luben.zstd.ZstdException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes and reads Zstandard frames, in pooled contexts. A frame omits what its table already
+ * records: the magic number, the content size, the dictionary id and the checksum. An idle context
+ * refers to no dictionary, so a dictionary can be freed whenever no call uses it. Thread-safe.
+ */
+final class Frames {
+
+    /** Zstandard's default level. */
+    static final int LEVEL = 3;
+
+    // The sizes of the contexts. That of a compression context is its size after a block of 1 MiB.
+    private static final long COMPRESSION_CONTEXT_BYTES = 1_280 << 10;
+    private static final long DECOMPRESSION_CONTEXT_BYTES = 96 << 10;
+
+    /** Only background threads compress, so a large machine needs no more contexts than this. */
+    private static final int COMPRESSION_CONTEXTS_MAX = 16;
+
+    private final AtomicLong nativeBytes = new AtomicLong();
+    private final ContextPool<ZstdCompressCtx> compression;
+    private final ContextPool<ZstdDecompressCtx> decompression;
+
+    Frames() {
+        int slots = 2 * Runtime.getRuntime().availableProcessors();
+        compression =
+                new ContextPool<>(
+                        Math.min(slots, COMPRESSION_CONTEXTS_MAX),
+                        Frames::newCompressionContext,
+                        ZstdCompressCtx::close,
+                        COMPRESSION_CONTEXT_BYTES,
+                        nativeBytes);
+        decompression =
+                new ContextPool<>(
+                        slots,
+                        () -> new ZstdDecompressCtx().setMagicless(true),
+                        ZstdDecompressCtx::close,
+                        DECOMPRESSION_CONTEXT_BYTES,
+                        nativeBytes);
+    }
+
+    private static ZstdCompressCtx newCompressionContext() {
+        return new ZstdCompressCtx()
+                .setLevel(LEVEL)
+                .setMagicless(true)
+                .setContentSize(false)
+                .setDictID(false);
+    }
+
+    /** Returns the count of native memory, to which dictionaries and trainings add theirs. */
+    AtomicLong nativeBytes() {
+        return nativeBytes;
+    }
+
+    /** See {@link dev.logkv.BlockCompressor#compress}. */
+    int compress(
+            byte[] source, int sourceBytes, byte[] target, @Nullable ZstdDictCompress dictionary) {
+        // The library throws an exception if the output may not fit.
+        int bound = Math.toIntExact(Zstd.compressBound(sourceBytes));
+        byte[] output = target.length >= bound ? target : new byte[bound];
+        ZstdCompressCtx context = compression.take();
+        int length;
+        try {
+            if (dictionary != null) {
+                context.loadDict(dictionary);
+            }
+            length = context.compressByteArray(output, 0, bound, source, 0, sourceBytes);
+            if (dictionary != null) {
+                context.loadDict((byte[]) null);
+            }
+        } catch (RuntimeException | Error e) {
+            compression.discard(context);
+            if (e instanceof ZstdException failure) {
+                throw Allocations.unlessOutOfMemory(failure);
+            }
+            throw e;
+        }
+        compression.give(context);
+        if (length > target.length) {
+            return -1;
+        }
+        if (output != target) {
+            System.arraycopy(output, 0, target, 0, length);
+        }
+        return length;
+    }
+
+    /** See {@link dev.logkv.BlockCompressor#decompress}. */
+    void decompress(
+            byte[] source,
+            int sourceBytes,
+            byte[] target,
+            int targetBytes,
+            @Nullable ZstdDictDecompress dictionary) {
+        ZstdDecompressCtx context = decompression.take();
+        int length;
+        try {
+            if (dictionary != null) {
+                context.loadDict(dictionary);
+            }
+            length = context.decompressByteArray(target, 0, targetBytes, source, 0, sourceBytes);
+            if (dictionary != null) {
+                context.loadDict((byte[]) null);
+            }
+        } catch (RuntimeException | Error e) {
+            decompression.discard(context);
+            if (e instanceof ZstdException failure) {
+                throw Allocations.unlessOutOfMemory(failure);
+            }
+            throw e;
+        }
+        decompression.give(context);
+        if (length != targetBytes) {
+            throw new IllegalArgumentException(
+                    "the frame has " + length + " bytes, not " + targetBytes);
+        }
+    }
+
+    void trim() {
+        compression.trim();
+        decompression.trim();
+    }
+}
