@@ -19,7 +19,7 @@ final class Training {
 
     private Training() {}
 
-    /** See {@link dev.logkv.DictionaryCompressor#train}. */
+    /** Returns a dictionary in Zstandard's format, or null if the samples give none. */
     static byte @Nullable [] run(List<byte[]> samples, int bytesMax, AtomicLong nativeBytes) {
         int[] sizes = samples.stream().mapToInt(sample -> sample.length).toArray();
         long sampleBytes = samples.stream().mapToLong(sample -> sample.length).sum();

@@ -46,7 +46,8 @@ public final class ZstdBlockCompressor implements DictionaryCompressor {
 
     @Override
     public byte @Nullable [] train(List<byte[]> samples, int bytesMax) {
-        return Training.run(samples, bytesMax, frames().nativeBytes());
+        byte[] content = Training.run(samples, bytesMax, frames().nativeBytes());
+        return content == null ? null : ZstdDictionary.stored(frames(), content, bytesMax);
     }
 
     @Override

@@ -4,10 +4,19 @@ import com.github.luben.zstd.ZstdDictCompress;
 import com.github.luben.zstd.ZstdDictDecompress;
 import dev.logkv.Compression;
 import dev.logkv.DictionaryCompressor;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A Zstandard dictionary in native memory. Thread-safe. */
+/**
+ * A Zstandard dictionary in native memory. A table stores it compressed: its length as a u32, and a
+ * frame. Thread-safe.
+ */
 final class ZstdDictionary implements DictionaryCompressor.Dictionary {
+
+    /** The longest dictionary. It limits the allocation that a crafted table can cause. */
+    private static final int CONTENT_BYTES_MAX = 1 << 20;
 
     // The native memory beside each copy of the content: entropy tables, and for compression also
     // the match finder's hash tables.
@@ -34,7 +43,28 @@ final class ZstdDictionary implements DictionaryCompressor.Dictionary {
         frames.nativeBytes().addAndGet(bytes);
     }
 
-    static ZstdDictionary load(Frames frames, byte[] content, boolean compresses) {
+    /** Returns the stored form of a trained dictionary, or null if it would exceed a length. */
+    static byte @Nullable [] stored(Frames frames, byte[] content, int bytesMax) {
+        byte[] frame = new byte[bytesMax - Integer.BYTES];
+        int length = frames.compress(content, content.length, frame, null);
+        return length < 0
+                ? null
+                : ByteBuffer.allocate(Integer.BYTES + length)
+                        .order(ByteOrder.LITTLE_ENDIAN)
+                        .putInt(content.length)
+                        .put(frame, 0, length)
+                        .array();
+    }
+
+    /** Loads a dictionary from its {@link #stored} form. */
+    static ZstdDictionary load(Frames frames, byte[] stored, boolean compresses) {
+        int length = ByteBuffer.wrap(stored).order(ByteOrder.LITTLE_ENDIAN).getInt();
+        if (length <= 0 || length > CONTENT_BYTES_MAX) {
+            throw new IllegalArgumentException("a dictionary cannot have " + length + " bytes");
+        }
+        byte[] frame = Arrays.copyOfRange(stored, Integer.BYTES, stored.length);
+        byte[] content = new byte[length];
+        frames.decompress(frame, frame.length, content, length, null);
         ZstdDictDecompress decompression = Allocations.run(() -> new ZstdDictDecompress(content));
         try {
             ZstdDictCompress compression =

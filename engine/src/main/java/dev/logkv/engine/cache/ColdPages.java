@@ -13,7 +13,9 @@ import dev.logkv.CacheOnly;
  */
 public final class ColdPages {
 
-    private static final long PIECE_BYTES = 16 << 10;
+    /** The size and alignment of the range that a random access loads. */
+    public static final long PIECE_BYTES = 16 << 10;
+
     private static final long AHEAD_BYTES_MAX = 1 << 20;
 
     private final CachedFile file;
@@ -33,11 +35,17 @@ public final class ColdPages {
     /**
      * Loads a range on its first access. Does nothing if memory is scarce, because a point read has
      * then loaded exactly what it needs.
+     *
+     * @return whether the rest of the range's first piece is loaded too
      */
-    public void loadFirst(long offset, long bytes) {
-        if (!file.isScarce()) {
-            load(offset, bytes);
+    public boolean loadFirst(long offset, long bytes) {
+        if (file.isScarce()) {
+            return false;
         }
+        load(offset, bytes);
+        Window loaded = last;
+        long piece = offset & -PIECE_BYTES;
+        return loaded.from <= piece && piece + PIECE_BYTES <= loaded.to;
     }
 
     /**

@@ -5,11 +5,13 @@ import dev.logkv.engine.entry.EntryCursor;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.log.LogAnchor;
+import dev.logkv.engine.table.CompressionTrial;
 import dev.logkv.engine.version.Edit;
 import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
 import dev.logkv.engine.version.VersionChange;
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,12 +29,16 @@ public final class Flusher {
      *
      * @param operations all operations in the memtable; any range tombstones among them are skipped
      * @param segment id of the segment
-     * @param fileBytes length of the segment file
+     * @param file the segment file
      * @param usedBytes bytes of the file that are in use
      * @param longBytes estimated bytes of the file taken by unshadowed operations with large values
      */
     public record Source(
-            EntryCursor operations, long segment, long fileBytes, long usedBytes, long longBytes) {
+            EntryCursor operations,
+            long segment,
+            MemorySegment file,
+            long usedBytes,
+            long longBytes) {
 
         /**
          * The segment is kept as a value segment if large values take at least this fraction of its
@@ -40,8 +46,11 @@ public final class Flusher {
          */
         private static final double DENSE = 0.6;
 
-        boolean isDense() {
-            return longBytes >= DENSE * fileBytes;
+        /** The same fraction for a store with compression, which has been asked to save space. */
+        private static final double DENSE_IF_COMPRESSED = 0.9;
+
+        long fileBytes() {
+            return file.byteSize();
         }
     }
 
@@ -51,11 +60,17 @@ public final class Flusher {
 
     /**
      * Returns whether the flush leaves large values in the log segment instead of copying them. The
-     * segment must then be durable before the edit is installed. With compression, this is always
-     * false: most values move into tables, and the few others would keep the whole file alive.
+     * segment must then be durable before the edit is installed. With compression, this is true
+     * only if the segment is incompressible: otherwise most values move into tables, and the few
+     * others would keep the whole file alive.
      */
     public boolean leavesValuesIn(Source source) {
-        return source.isDense() && tools.settings().compressor() == null;
+        if (tools.settings().compressor() == null) {
+            return source.longBytes() >= Source.DENSE * source.fileBytes();
+        }
+        return source.longBytes() >= Source.DENSE_IF_COMPRESSED * source.fileBytes()
+                && new CompressionTrial(tools.settings())
+                        .isIncompressible(source.file(), source.usedBytes());
     }
 
     /**
@@ -85,8 +100,14 @@ public final class Flusher {
                         retention,
                         Math.max(0, source.usedBytes() - source.longBytes()),
                         tools.shape().tableBytes());
+        boolean isSmall =
+                source.usedBytes() < tools.shape().smallBytes(); // and so will be rewritten
         try (TableOutputs outputs =
-                new TableOutputs(tools, retention, values(source, nowMillis), control)) {
+                new TableOutputs(
+                        isSmall ? tools.withoutTraining() : tools,
+                        retention,
+                        values(source, nowMillis),
+                        control)) {
             while (operations.next()) {
                 Operation operation = operations.operation();
                 if (operation.kind() == OperationKind.DELETE_RANGE) {

@@ -156,7 +156,7 @@ final class StepCursor implements EntryCursor {
     private boolean isNeeded(TableInput table) {
         if (source != null
                 && (table.meta().last().compareTo(source) >= 0
-                        || table.meta().liveBytes() < smallBytes)) {
+                        || table.meta().rewriteBytes() < smallBytes)) {
             return true;
         }
         return deletions.stream().anyMatch(deletion -> reachesInto(table, deletion));

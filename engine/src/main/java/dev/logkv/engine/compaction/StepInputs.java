@@ -123,7 +123,7 @@ final class StepInputs {
 
     private void addTarget(Run run, BucketKey start) {
         int index = firstEndingAt(run.tables(), start);
-        if (index > 0 && anyOperation && run.tables().get(index - 1).liveBytes() < smallBytes) {
+        if (index > 0 && anyOperation && run.tables().get(index - 1).rewriteBytes() < smallBytes) {
             index--;
         }
         for (TableMeta meta : run.tables().subList(index, run.tables().size())) {

@@ -110,7 +110,7 @@ final class Steps {
         List<TableOfRun> moving = new ArrayList<>();
         for (Run source : compaction.sources()) {
             for (TableMeta table : source.tables()) {
-                if (table.liveBytes() >= shape.smallBytes()
+                if (table.rewriteBytes() >= shape.smallBytes()
                         && !(compaction.endsInBottom() && table.properties().rangeDeletions() > 0)
                         && runs.stream().filter(run -> run.overlaps(table)).count() == 1) {
                     moving.add(new TableOfRun(source.id(), table.number()));

@@ -86,7 +86,10 @@ public record TreeShape(long tableBytes, int runsPerLevel, int upperLevels, int 
         return isQuiet ? Math.max(2, runsPerLevel / 2) : runsPerLevel;
     }
 
-    /** Returns the size below which a table is compacted with others, instead of being moved. */
+    /**
+     * Returns the uncompressed size below which a table is compacted with others, instead of being
+     * moved.
+     */
     long smallBytes() {
         return tableBytes / SMALL_PART;
     }

@@ -67,7 +67,8 @@ public final class ValueOutput implements AutoCloseable {
     void add(TableWriter table, Operation operation, long sequence) throws IOException {
         if (operation.isSeparated()) {
             addSeparated(table, operation, sequence);
-        } else if (!isSeparable(operation, operation.bytes(), operation.valueOffset())) {
+        } else if (!isLarge(operation)
+                || trial.predictsShrinking(operation, operation.bytes(), operation.valueOffset())) {
             table.add(operation, sequence);
         } else {
             MemorySegment bytes = operation.bytes();
@@ -81,13 +82,10 @@ public final class ValueOutput implements AutoCloseable {
         }
     }
 
-    /**
-     * Returns whether the value of an operation, which is at an offset, belongs in the value log.
-     */
-    private boolean isSeparable(Operation operation, MemorySegment bytes, long offset) {
+    /** Returns whether an operation's value belongs in the value log, unless it is compressible. */
+    private boolean isLarge(Operation operation) {
         return operation.valueBytes() >= tools.values().separatedFrom()
-                && OperationKind.isPut(operation.kind())
-                && !trial.shrinksInTable(operation, bytes, offset);
+                && OperationKind.isPut(operation.kind());
     }
 
     private void addSeparated(TableWriter table, Operation operation, long sequence)
@@ -101,7 +99,7 @@ public final class ValueOutput implements AutoCloseable {
         }
         ValueSegment segment = segments.apply(id);
         long offset = segment.offsetForCopy(operation);
-        if (isSeparable(operation, segment.bytes(), offset)) {
+        if (isLarge(operation) && !trial.shrinksInTable(operation, segment.bytes(), offset)) {
             int checksum = ValuePointer.checksum(bytes, pointer);
             move(table, operation, sequence, segment.bytes(), offset, checksum);
         } else {

@@ -25,6 +25,7 @@ final class BlockBuilder implements AutoCloseable {
     private final byte compression;
     private final int blockBytes;
     private final int entriesMax;
+    private final long entryWeight;
 
     /** The offsets of the current block's entries, encoded as in the file. */
     private final byte[] offsets;
@@ -77,6 +78,7 @@ final class BlockBuilder implements AutoCloseable {
         this.blockBytes = settings.blockBytes();
         this.entriesMax =
                 compressor == null ? blockBytes / Operation.BYTES_MIN : PlainBlock.ENTRIES_MAX;
+        this.entryWeight = settings.entryWeight();
         this.offsets = new byte[entriesMax * EntryLayout.OFFSET_BYTES];
     }
 
@@ -85,7 +87,8 @@ final class BlockBuilder implements AutoCloseable {
      * none.
      */
     boolean needsNewBlock(long entryBytes) {
-        return entries == entriesLimit || entriesBytes + entryBytes > blockBytes;
+        return entries == entriesLimit
+                || entriesBytes + entries * entryWeight + entryBytes > blockBytes;
     }
 
     /** See {@link TableWriter#expect}. */
@@ -117,7 +120,8 @@ final class BlockBuilder implements AutoCloseable {
         expected = null;
         entriesLimit = original == null ? entriesMax : Math.min(entriesMax, original.entries);
         if (queue != null
-                && entryBytes + EntryLayout.OFFSET_BYTES <= IndexLayout.COMPRESSED_BYTES_MAX) {
+                && entryBytes + EntryLayout.OFFSET_BYTES <= IndexLayout.COMPRESSED_BYTES_MAX
+                && (original != null || entryBytes > blockBytes || !queue.skipsBlock())) {
             bytes = new byte[Math.max(blockBytes, (int) entryBytes)];
             plain = new PlainBlock(bytes, separator);
             return;

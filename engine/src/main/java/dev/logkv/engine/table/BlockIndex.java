@@ -1,5 +1,7 @@
 package dev.logkv.engine.table;
 
+import static dev.logkv.engine.table.IndexLayout.PREFIX_BYTES;
+
 import dev.logkv.LogKVException;
 import dev.logkv.engine.cache.CachedFile;
 import dev.logkv.engine.cache.SideArray;
@@ -11,6 +13,8 @@ import dev.logkv.engine.codec.StoredChecksum;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Keys;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +32,7 @@ final class BlockIndex {
     private static final int COARSER_BITS = 3;
 
     private final MemorySegment bytes;
+    private final IndexLayout layout;
     private final long offset;
     private final int blocks;
     private final long descriptors;
@@ -87,11 +92,12 @@ final class BlockIndex {
         this.pages = pages;
         this.sums = sums;
         bytes = index;
+        layout = footer.indexLayout();
         offset = footer.indexOffset();
         blocks = footer.blocks();
         descriptors = IndexLayout.descriptors(blocks);
-        pageChecksums = IndexLayout.pageChecksums(blocks);
-        separators = IndexLayout.separators(blocks, footer.locatorLines());
+        pageChecksums = layout.pageChecksums(blocks);
+        separators = layout.separators(blocks, footer.locatorLines());
     }
 
     /**
@@ -177,7 +183,7 @@ final class BlockIndex {
      */
     void verifyEntry(int block) {
         verifyFence(block);
-        verifyBytes(descriptor(block), IndexLayout.DESCRIPTOR_BYTES);
+        verifyBytes(descriptor(block), layout.descriptorBytes());
     }
 
     /**
@@ -206,24 +212,39 @@ final class BlockIndex {
         }
     }
 
-    /** Returns the offset of a block's separator, after verifying it and the block's entry. */
+    /**
+     * Returns the offset at which a block's separator would start if it were stored whole, after
+     * verifying its suffix and the block's entry. Only the suffix may be read there.
+     */
     private long separatorAt(int block) {
         verifyEntry(block);
-        long at = separators + IndexLayout.separator(bytes, descriptor(block));
-        verifyBytes(at, separatorBytes(block));
+        int length = separatorBytes(block);
+        long at = separatorStart(block, length);
+        if (length > PREFIX_BYTES) {
+            verifyBytes(at + PREFIX_BYTES, length - PREFIX_BYTES);
+        }
         return at;
     }
 
-    /** Like {@link #separatorAt}, but verifies only if the separator is outside the index. */
+    /** Like {@link #separatorAt}, but verifies only if the suffix is outside the index. */
     private long unverifiedSeparatorAt(int block) {
-        load(descriptor(block), IndexLayout.DESCRIPTOR_BYTES);
-        long at = separators + IndexLayout.separator(bytes, descriptor(block));
         int length = separatorBytes(block);
-        if (at < separators || at > bytes.byteSize() - length) {
+        if (length <= PREFIX_BYTES) {
+            return 0;
+        }
+        load(descriptor(block), layout.descriptorBytes());
+        long at = separatorStart(block, length);
+        if (at < separators - PREFIX_BYTES || at > bytes.byteSize() - length) {
             return separatorAt(block);
         }
-        load(at, length);
+        load(at + PREFIX_BYTES, length - PREFIX_BYTES);
         return at;
+    }
+
+    private long separatorStart(int block, int length) {
+        return separators
+                + layout.separator(bytes, descriptor(block))
+                - layout.omittedBytes(length);
     }
 
     private int separatorBytes(int block) {
@@ -256,14 +277,17 @@ final class BlockIndex {
      */
     private boolean hasSeparator(int block) {
         long keys = bytes.byteSize() - separators;
-        long from = IndexLayout.separator(bytes, descriptor(block));
+        long from = layout.separator(bytes, descriptor(block));
         long fence = (long) block * IndexLayout.FENCE_BYTES;
         int keyBytes = IndexLayout.keyBytes(bytes, fence);
         return from >= 0
                 && from <= keys
-                && keyBytes <= keys - from
-                && Keys.prefix(bytes, separators + from, keyBytes)
-                        == IndexLayout.prefix(bytes, fence);
+                && keyBytes - layout.omittedBytes(keyBytes) <= keys - from
+                && IndexLayout.prefix(bytes, fence)
+                        == (layout.isCompact()
+                                ? Keys.prefix(
+                                        separatorPrefix(fence, Math.min(keyBytes, PREFIX_BYTES)))
+                                : Keys.prefix(bytes, separators + from, keyBytes));
     }
 
     int blocks() {
@@ -333,7 +357,7 @@ final class BlockIndex {
             return order < 0;
         }
         long separator = verifies ? separatorAt(block) : unverifiedSeparatorAt(block);
-        return Keys.compare(bytes, separator, separatorBytes(block), place.key()) < 0;
+        return Keys.compare(bytes, separator, separatorBytes(block), place.key(), PREFIX_BYTES) < 0;
     }
 
     /**
@@ -341,36 +365,35 @@ final class BlockIndex {
      * in that block.
      */
     boolean isSeparator(int block, int bucket, byte[] key) {
-        long fence = (long) block * IndexLayout.FENCE_BYTES;
         long separator = separatorAt(block);
-        return IndexLayout.bucket(bytes, fence) == bucket
-                && Keys.compare(bytes, separator, IndexLayout.keyBytes(bytes, fence), key) == 0;
+        return compareFence(block, bucket, Keys.prefix(key)) == 0
+                && Keys.compare(bytes, separator, separatorBytes(block), key, PREFIX_BYTES) == 0;
     }
 
     /** Returns the file offset of a block. */
     long offset(int block) {
-        return IndexLayout.offset(bytes, descriptor(block));
+        return layout.offset(bytes, descriptor(block));
     }
 
     int storedBytes(int block) {
-        return IndexLayout.storedBytes(bytes, descriptor(block));
+        return layout.storedBytes(bytes, descriptor(block));
     }
 
     /** Returns the length of a block before compression. */
     int dataBytes(int block) {
-        return IndexLayout.dataBytes(bytes, descriptor(block));
+        return layout.dataBytes(bytes, descriptor(block));
     }
 
     int checksum(int block) {
-        return IndexLayout.checksum(bytes, descriptor(block));
+        return layout.checksum(bytes, descriptor(block));
     }
 
     int entries(int block) {
-        return IndexLayout.entries(bytes, descriptor(block));
+        return layout.entries(bytes, descriptor(block));
     }
 
     byte compression(int block) {
-        return IndexLayout.compression(bytes, descriptor(block));
+        return layout.compression(bytes, descriptor(block));
     }
 
     /**
@@ -379,8 +402,8 @@ final class BlockIndex {
      */
     int entriesEnd(int block) {
         long descriptor = descriptor(block);
-        return IndexLayout.dataBytes(bytes, descriptor)
-                - EntryLayout.OFFSET_BYTES * IndexLayout.entries(bytes, descriptor);
+        return layout.dataBytes(bytes, descriptor)
+                - EntryLayout.OFFSET_BYTES * layout.entries(bytes, descriptor);
     }
 
     /** Returns the checksum of a page of the locator. */
@@ -394,9 +417,17 @@ final class BlockIndex {
     BucketKey separator(int block) {
         long fence = (long) block * IndexLayout.FENCE_BYTES;
         long from = separatorAt(block);
-        return new BucketKey(
-                IndexLayout.bucket(bytes, fence),
-                Bytes.copy(bytes, from, IndexLayout.keyBytes(bytes, fence)));
+        byte[] key = separatorPrefix(fence, IndexLayout.keyBytes(bytes, fence));
+        if (key.length > PREFIX_BYTES) {
+            Bytes.copy(bytes, from + PREFIX_BYTES, key, PREFIX_BYTES, key.length - PREFIX_BYTES);
+        }
+        return new BucketKey(IndexLayout.bucket(bytes, fence), key);
+    }
+
+    /** Returns an array of some length that starts with the prefix in a fence. */
+    private byte[] separatorPrefix(long fence, int length) {
+        long prefix = IndexLayout.prefix(bytes, fence);
+        return Arrays.copyOf(ByteBuffer.allocate(PREFIX_BYTES).putLong(prefix).array(), length);
     }
 
     /**
@@ -409,6 +440,6 @@ final class BlockIndex {
     }
 
     private long descriptor(int block) {
-        return descriptors + (long) block * IndexLayout.DESCRIPTOR_BYTES;
+        return descriptors + (long) block * layout.descriptorBytes();
     }
 }

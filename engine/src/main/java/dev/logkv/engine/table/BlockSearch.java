@@ -39,11 +39,9 @@ final class BlockSearch {
      */
     private static final int CANDIDATES_MAX = 64;
 
-    private static final int INDEX_BYTES_OF_BLOCK =
-            IndexLayout.FENCE_BYTES + IndexLayout.DESCRIPTOR_BYTES;
-
     private final MemorySegment file;
     private final String name;
+    private final IndexLayout layout;
 
     /** The reader of packed blocks, or null if the table has none. */
     private final @Nullable BlockDecompressor decompressor;
@@ -86,6 +84,7 @@ final class BlockSearch {
         this.name = name;
         this.known = known;
         this.losses = losses;
+        this.layout = IndexLayout.of(Envelope.version(file), compressionOfHeader());
         BlockCompressor compressor = Compressors.forReading(compressionOfHeader(), name);
         this.decompressor =
                 compressor == null
@@ -144,10 +143,10 @@ final class BlockSearch {
 
     private @Nullable SalvagedIndex described() {
         int candidates = 0;
-        long last = (file.byteSize() - IndexLayout.DESCRIPTOR_BYTES) & -ALIGNMENT;
+        long last = (file.byteSize() - layout.descriptorBytes()) & -ALIGNMENT;
         for (long at = last; at > TableHeader.BYTES; at -= ALIGNMENT) {
-            if (mayFollow(TableHeader.BYTES, IndexLayout.offset(file, at))
-                    && IndexLayout.separator(file, at) == 0) {
+            if (mayFollow(TableHeader.BYTES, layout.offset(file, at))
+                    && layout.separator(file, at) == 0) {
                 int blocks = blocksFrom(at);
                 int compression = compression(at, blocks);
                 if (compression >= 0) {
@@ -172,17 +171,17 @@ final class BlockSearch {
         int blocks = 0;
         long next = TableHeader.BYTES;
         long at = descriptors;
-        while (at <= file.byteSize() - IndexLayout.DESCRIPTOR_BYTES
-                && mayFollow(next, IndexLayout.offset(file, at))
-                && IndexLayout.storedBytes(file, at) > 0) {
-            next = IndexLayout.offset(file, at) + IndexLayout.storedBytes(file, at);
+        while (at <= file.byteSize() - layout.descriptorBytes()
+                && mayFollow(next, layout.offset(file, at))
+                && layout.storedBytes(file, at) > 0) {
+            next = layout.offset(file, at) + layout.storedBytes(file, at);
             if (next > descriptors - (blocks + 1L) * IndexLayout.FENCE_BYTES) {
                 break;
             }
             blocks++;
-            at += IndexLayout.DESCRIPTOR_BYTES;
+            at += layout.descriptorBytes();
         }
-        descriptorsEndWithFile = at > file.byteSize() - IndexLayout.DESCRIPTOR_BYTES;
+        descriptorsEndWithFile = at > file.byteSize() - layout.descriptorBytes();
         return blocks;
     }
 
@@ -204,11 +203,11 @@ final class BlockSearch {
     private int compression(long descriptors, int blocks) {
         int compression = -1;
         for (int i = 0; i < blocks && compression <= 0; i++) {
-            long at = descriptors + (long) i * IndexLayout.DESCRIPTOR_BYTES;
-            long offset = IndexLayout.offset(file, at);
-            int checksum = StoredChecksum.of(file, offset, IndexLayout.storedBytes(file, at));
-            if (checksum == IndexLayout.checksum(file, at)) {
-                compression = Math.max(compression, IndexLayout.compression(file, at));
+            long at = descriptors + (long) i * layout.descriptorBytes();
+            long offset = layout.offset(file, at);
+            int checksum = StoredChecksum.of(file, offset, layout.storedBytes(file, at));
+            if (checksum == layout.checksum(file, at)) {
+                compression = Math.max(compression, layout.compression(file, at));
             }
         }
         return compression < 0 && blocks > 0 && isOfFirstBlock(descriptors) ? 0 : compression;
@@ -221,8 +220,8 @@ final class BlockSearch {
     private boolean isOfFirstBlock(long descriptor) {
         Block first = walk(TableHeader.BYTES);
         return first != null
-                && first.storedBytes() == IndexLayout.storedBytes(file, descriptor)
-                && first.entries() == IndexLayout.entries(file, descriptor);
+                && first.storedBytes() == layout.storedBytes(file, descriptor)
+                && first.entries() == layout.entries(file, descriptor);
     }
 
     /**
@@ -276,7 +275,8 @@ final class BlockSearch {
 
     private @Nullable Block walkAt(long start) {
         Block plain = walkPlain(start);
-        return plain != null ? plain : walkPacked(start);
+        Block block = plain != null ? plain : walkPacked(start);
+        return block != null && layout.canDescribe(start, block.entries()) ? block : null;
     }
 
     private byte compressionOfHeader() {
@@ -354,12 +354,14 @@ final class BlockSearch {
     }
 
     /** Builds an index of the blocks, without separators. */
-    private static MemorySegment index(List<Block> blocks) {
-        MemorySegment index = MemorySegment.ofArray(new byte[blocks.size() * INDEX_BYTES_OF_BLOCK]);
+    private MemorySegment index(List<Block> blocks) {
+        MemorySegment index =
+                MemorySegment.ofArray(
+                        new byte[Math.toIntExact(layout.pageChecksums(blocks.size()))]);
         ByteBuffer target = index.asByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
         target.position((int) IndexLayout.descriptors(blocks.size()));
         for (Block block : blocks) {
-            IndexLayout.writeDescriptor(
+            layout.writeDescriptor(
                     target,
                     block.offset(),
                     0,
@@ -392,7 +394,7 @@ final class BlockSearch {
                                 0,
                                 0,
                                 List.of());
-        long indexBytes = (long) blocks * INDEX_BYTES_OF_BLOCK;
+        long indexBytes = layout.pageChecksums(blocks);
         return new TableFooter(
                 Envelope.version(file),
                 properties,

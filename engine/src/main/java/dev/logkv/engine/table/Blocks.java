@@ -1,6 +1,7 @@
 package dev.logkv.engine.table;
 
 import static dev.logkv.engine.table.PartStates.TRUSTED;
+import static dev.logkv.engine.table.PartStates.UNTOUCHED;
 import static dev.logkv.engine.table.PartStates.VERIFIED;
 
 import dev.logkv.BlockCompressor;
@@ -56,6 +57,9 @@ final class Blocks {
      */
     private final PartStates states;
 
+    /** Records which pieces of the file have been loaded for compressed blocks. */
+    private final PartStates pieces;
+
     /**
      * Creates the reader of a table's blocks.
      *
@@ -81,6 +85,7 @@ final class Blocks {
         this.trusted = trusted;
         this.cold = cold;
         this.states = new PartStates(cache, index.blocks());
+        this.pieces = new PartStates(cache, file.byteSize() / ColdPages.PIECE_BYTES + 1);
     }
 
     /**
@@ -206,7 +211,7 @@ final class Blocks {
     private boolean firstUse(int block) {
         boolean isTrusted = trusted.getAsBoolean();
         if (!isTrusted) {
-            cold.loadFirst(index.offset(block), index.storedBytes(block));
+            loadFirst(block);
         }
         if (isTrusted || isCompressed(block)) {
             // Surface any pending I/O error from reading the mapped index.
@@ -217,6 +222,23 @@ final class Blocks {
         checkStored(block);
         checkEntries(block, file);
         return true;
+    }
+
+    /**
+     * Loads a block with the piece of the file around it. Many compressed blocks share a piece, and
+     * only the first of them pays for the system call.
+     */
+    private void loadFirst(int block) {
+        long offset = index.offset(block);
+        int length = index.storedBytes(block);
+        int piece = (int) (offset / ColdPages.PIECE_BYTES);
+        boolean isShared =
+                isCompressed(block) && (offset + length - 1) / ColdPages.PIECE_BYTES == piece;
+        if (!isShared) {
+            cold.loadFirst(offset, length);
+        } else if (pieces.of(piece) == UNTOUCHED && cold.loadFirst(offset, length)) {
+            pieces.set(piece, TRUSTED, true);
+        }
     }
 
     /**

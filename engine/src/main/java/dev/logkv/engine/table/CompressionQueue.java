@@ -32,6 +32,14 @@ final class CompressionQueue {
      */
     private static final int WAITING_PART = 4;
 
+    /**
+     * After a streak of incompressible blocks, the next ones are stored without an attempt: 1/8 of
+     * the streak's length, and at most 32.
+     */
+    private static final int UNTRIED_PART = 8;
+
+    private static final int UNTRIED_BLOCKS_MAX = 32;
+
     private final FileOutput output;
     private final IndexBuilder index;
     private final BlockCompressor compressor;
@@ -48,8 +56,17 @@ final class CompressionQueue {
     private long writtenBytes;
     private long batchBytes;
 
+    /** The length of the written blocks in the file. */
+    private long storedBytes;
+
     /** The expected length of the waiting blocks in the file. */
     private long expectedBytes;
+
+    /** The number of consecutive blocks that were last written uncompressed. */
+    private int streakBlocks;
+
+    /** The number of blocks that {@link #skipsBlock} will skip. */
+    private int untriedBlocks;
 
     CompressionQueue(
             FileOutput output,
@@ -76,6 +93,24 @@ final class CompressionQueue {
             helpers.execute(this::help);
         }
         writeDownTo(Math.min(WAITING_BYTES_MAX, writtenBytes / WAITING_PART));
+    }
+
+    /** Returns whether the latest blocks were incompressible. No block is waiting then. */
+    boolean isInStreak() {
+        return streakBlocks >= UNTRIED_PART;
+    }
+
+    /**
+     * Returns whether the next block should bypass this queue and be stored uncompressed, and if so
+     * counts it.
+     */
+    boolean skipsBlock() {
+        if (untriedBlocks == 0) {
+            return false;
+        }
+        untriedBlocks--;
+        streakBlocks++;
+        return true;
     }
 
     /** Writes all waiting blocks. */
@@ -108,10 +143,10 @@ final class CompressionQueue {
     }
 
     private void writeDownTo(long bytes) throws IOException {
-        while (waitingBytes > bytes) {
+        while (waitingBytes > (isInStreak() ? 0 : bytes)) {
             write(waiting.remove());
         }
-        expectedBytes = waitingBytes == 0 ? 0 : waitingBytes * output.position() / writtenBytes;
+        expectedBytes = waitingBytes == 0 ? 0 : waitingBytes * storedBytes / writtenBytes;
     }
 
     private void write(PlainBlock block) throws IOException {
@@ -129,7 +164,10 @@ final class CompressionQueue {
                 dataBytes,
                 block.entries,
                 stored.length < dataBytes ? compressor.id() : 0);
+        streakBlocks = stored.length < dataBytes ? 0 : streakBlocks + 1;
+        untriedBlocks = Math.min(streakBlocks / UNTRIED_PART, UNTRIED_BLOCKS_MAX);
         waitingBytes -= dataBytes;
         writtenBytes += dataBytes;
+        storedBytes += stored.length;
     }
 }

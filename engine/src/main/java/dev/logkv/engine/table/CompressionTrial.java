@@ -20,9 +20,26 @@ public final class CompressionTrial {
      */
     private static final int GAIN_MIN = 32;
 
+    /** The number of samples that {@link #isIncompressible} takes. */
+    private static final int SAMPLES = 64;
+
+    /** Those samples together must shrink by less than 1/16. */
+    private static final int TOTAL_GAIN_MAX = 16;
+
+    /** A prediction covers at most 1/8 of the bytes that have had its result. */
+    private static final int PREDICTED_PART = 8;
+
+    private static final int PREDICTED_BYTES_MAX = 64 << 10;
+
     private final @Nullable BlockCompressor compressor;
     private final byte[] sample = new byte[SAMPLE_BYTES];
-    private final byte[] compressed = new byte[SAMPLE_BYTES];
+    private final byte[] compressed = new byte[2 * SAMPLE_BYTES];
+
+    // The latest result of predictsShrinking, the bytes of the consecutive values that have had it,
+    // and the bytes that may still get it without a trial.
+    private boolean streakShrinks;
+    private long streakBytes;
+    private long untriedBytes;
 
     public CompressionTrial(TableSettings settings) {
         this.compressor = settings.compressor();
@@ -35,20 +52,56 @@ public final class CompressionTrial {
      * @param offset the offset of the value in that memory
      */
     public boolean shrinksInTable(Operation operation, MemorySegment bytes, long offset) {
-        long blockBytes =
-                Varint.LONG_BYTES_MAX + operation.inlineBytes() + EntryLayout.OFFSET_BYTES;
-        return blockBytes <= IndexLayout.COMPRESSED_BYTES_MAX
-                && shrinks(bytes, offset, operation.valueBytes());
+        return fitsCompressedBlock(operation) && shrinks(bytes, offset, operation.valueBytes());
+    }
+
+    /**
+     * Like {@link #shrinksInTable}, for consecutive values. After a streak of equal results, it
+     * assumes that result for a few values, because a trial can cost as much as the compression.
+     */
+    public boolean predictsShrinking(Operation operation, MemorySegment bytes, long offset) {
+        if (compressor == null || !fitsCompressedBlock(operation)) {
+            return false;
+        }
+        int length = operation.valueBytes();
+        untriedBytes -= length;
+        if (untriedBytes < 0) {
+            boolean result = shrinks(bytes, offset, length);
+            streakBytes = result == streakShrinks ? streakBytes : 0;
+            streakShrinks = result;
+            untriedBytes = Math.min(streakBytes / PREDICTED_PART, PREDICTED_BYTES_MAX);
+        }
+        streakBytes += length;
+        return streakShrinks;
+    }
+
+    private static boolean fitsCompressedBlock(Operation operation) {
+        return Varint.LONG_BYTES_MAX + operation.inlineBytes() + EntryLayout.OFFSET_BYTES
+                <= IndexLayout.COMPRESSED_BYTES_MAX;
+    }
+
+    /** Returns whether evenly spaced samples of the first bytes of a file hardly shrink. */
+    public boolean isIncompressible(MemorySegment file, long length) {
+        int count = (int) Math.min(length, SAMPLE_BYTES);
+        long saved = 0;
+        for (int i = 0; i < SAMPLES; i++) {
+            saved += savedBytes(file, (length - count) * (2 * i + 1) / (2 * SAMPLES), count);
+        }
+        return saved < (long) SAMPLES * count / TOTAL_GAIN_MAX;
     }
 
     /** Returns whether a sample from the middle of a range of bytes shrinks. */
     public boolean shrinks(MemorySegment bytes, long offset, long length) {
         int count = (int) Math.min(length, SAMPLE_BYTES);
+        return savedBytes(bytes, offset + (length - count) / 2, count) > count / GAIN_MIN;
+    }
+
+    private int savedBytes(MemorySegment bytes, long offset, int count) {
         if (compressor == null || count == 0) {
-            return false;
+            return 0;
         }
-        MemorySegment.copy(bytes, Layouts.U8, offset + (length - count) / 2, sample, 0, count);
+        MemorySegment.copy(bytes, Layouts.U8, offset, sample, 0, count);
         int stored = compressor.compress(sample, count, compressed);
-        return stored >= 0 && stored < count - count / GAIN_MIN;
+        return stored < 0 ? 0 : Math.max(0, count - stored);
     }
 }

@@ -59,12 +59,15 @@ final class DictionaryTrainer implements AutoCloseable {
 
     void add(PlainBlock block) throws IOException {
         boolean isStale = dictionary == null || gain < firstGain / STALE_PART;
-        if (window == null && isStale && blocksSinceTraining >= pauseBlocks) {
+        if (window == null
+                && isStale
+                && blocksSinceTraining >= pauseBlocks
+                && !queue.isInStreak()) {
             window = new TrainingWindow(packer, blockBytes);
         }
         if (window != null) {
             window.add(block);
-            if (window.isFull()) {
+            if (window.isFull() || window.isIncompressible()) {
                 drain();
             }
             return;

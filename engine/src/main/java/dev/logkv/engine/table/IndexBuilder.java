@@ -13,7 +13,12 @@ final class IndexBuilder implements AutoCloseable {
     private final GrowingMemory fences = new GrowingMemory(16 << 10);
     private final GrowingMemory descriptors = new GrowingMemory(32 << 10);
     private final GrowingMemory separators = new GrowingMemory(16 << 10);
+    private final IndexLayout layout;
     private int blocks;
+
+    IndexBuilder(IndexLayout layout) {
+        this.layout = layout;
+    }
 
     /** Returns the number of blocks so far. */
     int blocks() {
@@ -33,7 +38,8 @@ final class IndexBuilder implements AutoCloseable {
         IndexLayout.writeFence(
                 fences.append(IndexLayout.FENCE_BYTES), Keys.prefix(key), bucket, key.length);
         long separator = separators.size();
-        separators.append(key.length).put(key);
+        int omitted = layout.omittedBytes(key.length);
+        separators.append(key.length - omitted).put(key, omitted, key.length - omitted);
         blocks++;
         return separator;
     }
@@ -43,8 +49,8 @@ final class IndexBuilder implements AutoCloseable {
      * Blocks must be ended in the order in which they were started.
      */
     void endBlock(FileOutput output, long separator, int dataBytes, int entries, byte compression) {
-        IndexLayout.writeDescriptor(
-                descriptors.append(IndexLayout.DESCRIPTOR_BYTES),
+        layout.writeDescriptor(
+                descriptors.append(layout.descriptorBytes()),
                 output.position() - output.sectionBytes(),
                 separator,
                 (int) output.sectionBytes(),

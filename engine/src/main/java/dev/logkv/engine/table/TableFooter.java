@@ -89,6 +89,10 @@ record TableFooter(
         return version >= TableHeader.WITH_DICTIONARIES;
     }
 
+    IndexLayout indexLayout() {
+        return IndexLayout.of(version, compression);
+    }
+
     long indexOffset() {
         return locatorOffset + locatorLines * LocatorLayout.LINE_BYTES;
     }
@@ -327,7 +331,7 @@ record TableFooter(
                 && locatorOffset >= TableHeader.BYTES
                 && blocks >= 0
                 && compression >= 0
-                && indexBytes >= IndexLayout.separators(blocks, locatorLines);
+                && indexBytes >= indexLayout().separators(blocks, locatorLines);
     }
 
     private static boolean isWithin(long length, long limit) {

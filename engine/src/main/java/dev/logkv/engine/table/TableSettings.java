@@ -48,7 +48,10 @@ public record TableSettings(
     private static final int COMPRESSED_BLOCK_BYTES = 4608;
 
     /** The same limit for a {@link DictionaryCompressor}, whose blocks are smaller on disk. */
-    private static final int DICTIONARY_BLOCK_BYTES = 6 << 10;
+    private static final int DICTIONARY_BLOCK_BYTES = 8 << 10;
+
+    /** See {@link #entryWeight}. */
+    private static final int ENTRY_WEIGHT_PART = 64;
 
     public TableSettings {
         if (blockBytes < BLOCK_BYTES_MIN || blockBytes > BLOCK_BYTES_MAX) {
@@ -103,6 +106,15 @@ public record TableSettings(
             return TableHeader.WITH_DICTIONARIES;
         }
         return compressor == null ? TableHeader.PLAIN : TableHeader.PACKED;
+    }
+
+    /**
+     * Returns the bytes that each entry counts for toward the block size, beside its length. In the
+     * large blocks of format version 3, a get would otherwise search through too many short
+     * entries.
+     */
+    int entryWeight() {
+        return version() < TableHeader.WITH_DICTIONARIES ? 0 : blockBytes / ENTRY_WEIGHT_PART;
     }
 
     /** Returns the id of the compressor, or 0 if there is none. */

@@ -49,7 +49,7 @@ public final class TableWriter implements AutoCloseable {
     private final TableSettings settings;
     private final StoreFile file;
     private final FileOutput output;
-    private final IndexBuilder index = new IndexBuilder();
+    private final IndexBuilder index;
     private final BlockBuilder block;
 
     /**
@@ -73,6 +73,7 @@ public final class TableWriter implements AutoCloseable {
         this.settings = settings;
         this.file = file;
         this.output = new FileOutput(file);
+        this.index = new IndexBuilder(IndexLayout.of(settings.version(), settings.compression()));
         this.block = new BlockBuilder(output, index, settings);
         this.locatorLayout = LocatorLayout.of(settings.version(), 0);
     }

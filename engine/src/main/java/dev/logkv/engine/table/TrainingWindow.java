@@ -13,7 +13,7 @@ import java.util.List;
 final class TrainingWindow {
 
     /** The capacity, in blocks of the usual size. It takes about 3 MiB of heap. */
-    private static final int BLOCKS_MAX = 384;
+    private static final int BLOCKS_MAX = 320;
 
     /** Fewer blocks get no dictionary, which would cost more time and space than it saves. */
     private static final int BLOCKS_MIN = 96;
@@ -25,9 +25,6 @@ final class TrainingWindow {
     private static final int SAMPLED_PART = 8;
 
     private static final int SAMPLES_MIN = 16;
-
-    /** A dictionary has 1/3 of the compressed size of its samples, within these limits. */
-    private static final int DICTIONARY_PART = 3;
 
     private static final int DICTIONARY_BYTES_MIN = 1 << 10;
     private static final int DICTIONARY_BYTES_MAX = 32 << 10;
@@ -74,6 +71,11 @@ final class TrainingWindow {
         return weight >= (long) BLOCKS_MAX * blockBytes;
     }
 
+    /** Returns whether there are enough probes to tell that no block will compress. */
+    boolean isIncompressible() {
+        return blocks.size() >= PROBE_SPACING && probedStoredBytes == probedDataBytes;
+    }
+
     List<PlainBlock> blocks() {
         return blocks;
     }
@@ -87,13 +89,11 @@ final class TrainingWindow {
         return probedDataBytes == 0 ? 0 : bytes * probedStoredBytes / probedDataBytes;
     }
 
-    /** Returns evenly spaced samples, or none if the blocks are too few or do not compress. */
+    /** Returns evenly spaced samples, or none if the blocks are too few. */
     List<byte[]> samples() {
         List<PlainBlock> others = blocks.stream().filter(block -> block.stored == null).toList();
         List<byte[]> samples = new ArrayList<>();
-        if (blocks.size() >= BLOCKS_MIN
-                && others.size() >= SAMPLES_MIN
-                && probedStoredBytes < probedDataBytes) {
+        if (blocks.size() >= BLOCKS_MIN && others.size() >= SAMPLES_MIN) {
             int count = Math.max(SAMPLES_MIN, blocks.size() / SAMPLED_PART);
             for (int i = 0; i < count; i++) {
                 byte[] packed = packer.packed(others.get(i * others.size() / count));
@@ -103,10 +103,14 @@ final class TrainingWindow {
         return samples;
     }
 
-    /** Returns the size of the dictionary to train on some {@link #samples}. */
+    /**
+     * Returns the size of the dictionary to train on some {@link #samples}: their size times the
+     * square of their compression ratio. Data that compresses well repeats few strings, and a
+     * larger dictionary would fit the window better but the rest of the table worse.
+     */
     int dictionaryBytes(List<byte[]> samples) {
         long bytes = compressed(samples.stream().mapToLong(sample -> sample.length).sum());
-        return Math.clamp(bytes / DICTIONARY_PART, DICTIONARY_BYTES_MIN, DICTIONARY_BYTES_MAX);
+        return Math.clamp(compressed(bytes), DICTIONARY_BYTES_MIN, DICTIONARY_BYTES_MAX);
     }
 
     /** Returns the fraction of the probes' compressed size that a dictionary saves. */

@@ -168,7 +168,7 @@ public final class FlushTask implements Task {
                 new Flusher.Source(
                         memtable.cursor(Long.MAX_VALUE),
                         segment.header().number(),
-                        segment.capacity(),
+                        segment.bytes(),
                         segment.usedBytes(),
                         memtable.longBytes());
         Flusher flusher = context.diskBudget().tools().flusher();

@@ -68,8 +68,20 @@ public record TableMeta(
 
     /** Returns the estimated bytes of the file that are not cut off. */
     public long liveBytes() {
+        return livePart(properties.fileBytes());
+    }
+
+    /**
+     * Returns the larger of {@link #liveBytes} and the uncompressed size of the same entries, on
+     * which the time to rewrite them depends.
+     */
+    public long rewriteBytes() {
+        return livePart(Math.max(properties.fileBytes(), properties.dataBytes()));
+    }
+
+    private long livePart(long bytes) {
         return properties.entries() == 0
-                ? properties.fileBytes()
-                : (long) (properties.fileBytes() * ((double) entries() / properties.entries()));
+                ? bytes
+                : (long) (bytes * ((double) entries() / properties.entries()));
     }
 }

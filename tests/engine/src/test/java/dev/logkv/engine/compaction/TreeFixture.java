@@ -110,7 +110,7 @@ final class TreeFixture implements AutoCloseable {
                             new Flusher.Source(
                                     cursor(written, memory),
                                     1,
-                                    1 << 20,
+                                    MemorySegment.NULL,
                                     written.stream()
                                             .mapToLong(one -> 30 + one.value().length)
                                             .sum(),

@@ -1,5 +1,6 @@
 package dev.logkv.engine.table;
 
+import dev.logkv.engine.codec.Envelope;
 import dev.logkv.engine.codec.EnvelopeFuzz;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.codec.StoredChecksum;
@@ -69,28 +70,29 @@ public final class TableSeal {
     }
 
     private void index(long index, long indexBytes, long locator, long lines, int blocks) {
-        if (blocks < 0 || IndexLayout.pageChecksums(blocks) > indexBytes) {
+        IndexLayout layout = IndexLayout.of(Envelope.version(footer), (byte) 0);
+        if (blocks < 0 || layout.pageChecksums(blocks) > indexBytes) {
             return;
         }
         for (int block = 0; block < blocks; block++) {
             long descriptor =
                     index
                             + IndexLayout.descriptors(blocks)
-                            + (long) block * IndexLayout.DESCRIPTOR_BYTES;
-            long offset = IndexLayout.offset(bytes, descriptor);
-            int stored = IndexLayout.storedBytes(bytes, descriptor);
+                            + (long) block * layout.descriptorBytes();
+            long offset = layout.offset(bytes, descriptor);
+            int stored = layout.storedBytes(bytes, descriptor);
             if (offset >= 0 && stored >= 0 && offset <= base && stored <= base - offset) {
                 bytes.set(
                         Layouts.U32,
-                        descriptor + IndexLayout.CHECKSUM,
+                        descriptor + layout.checksumOffset(),
                         StoredChecksum.of(bytes, offset, stored));
             }
         }
         if (isWithin(locator)
                 && lines >= 0
                 && lines <= (base - locator) / LocatorLayout.LINE_BYTES
-                && IndexLayout.separators(blocks, lines) <= indexBytes) {
-            pages(index + IndexLayout.pageChecksums(blocks), locator, lines);
+                && layout.separators(blocks, lines) <= indexBytes) {
+            pages(index + layout.pageChecksums(blocks), locator, lines);
         }
     }
 
