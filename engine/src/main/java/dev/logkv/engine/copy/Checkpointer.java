@@ -29,7 +29,8 @@ import java.util.random.RandomGenerator;
 /**
  * Creates checkpoints of an open store while writes continue. Tables, value segments and sealed log
  * segments are immutable, so they are hard-linked where possible. The active segment is copied up
- * to the current end of the log, and a new manifest is written.
+ * to the current end of the log, and a new manifest is written. {@link CopiedLog} limits how often
+ * the same bytes are copied.
  *
  * <p>The log is synced first. Otherwise a power failure could lose the tail of the original but not
  * that of the checkpoint, and the two would use the same sequence numbers for different writes.
@@ -46,6 +47,7 @@ public final class Checkpointer {
     private final Health health;
     private final WritePath writePath;
     private final GroupCommit groupCommit;
+    private final CopiedLog copiedLog;
 
     /**
      * Creates the checkpointer of a store.
@@ -65,7 +67,8 @@ public final class Checkpointer {
             ReadState state,
             Health health,
             WritePath writePath,
-            GroupCommit groupCommit) {
+            GroupCommit groupCommit,
+            long segmentBytesMax) {
         this.fileSystem = fileSystem;
         this.source = source;
         this.storeId = storeId;
@@ -76,18 +79,33 @@ public final class Checkpointer {
         this.health = health;
         this.writePath = writePath;
         this.groupCommit = groupCommit;
+        this.copiedLog = new CopiedLog(segmentBytesMax);
+    }
+
+    /** Flushes the log, unless the disk is nearly full. */
+    @FunctionalInterface
+    public interface Flush {
+        void run() throws IOException;
     }
 
     /**
      * Pins the current state and makes it durable. Runs on the caller's thread, which must close
      * the result after {@link #copy}.
+     *
+     * @param flush runs first if that is cheaper than copying the log again
      */
-    public PinnedState begin() {
+    public PinnedState begin(Flush flush) throws IOException {
         long began = System.nanoTime();
+        View view = state.view();
+        if (copiedLog.isFlushDue(
+                view.segments()[0].header().number(), view.version().liveBytes())) {
+            flush.run();
+        }
+        long syncBegan = System.nanoTime();
         WritePath.End end = writePath.end();
         try {
             groupCommit.sync();
-            return new PinnedState(state, end, began, System.nanoTime() - began);
+            return new PinnedState(state, end, began, System.nanoTime() - syncBegan);
         } catch (Throwable failure) {
             state.unpin(end.view());
             throw failure;
@@ -135,6 +153,9 @@ public final class Checkpointer {
                             }
                         },
                         () -> {}); // the view is pinned, so no file can be recycled
+        if (copies.canLink()) { // otherwise a table would be copied too
+            copiedLog.add(newest.header().number(), end.usedBytes());
+        }
         return checkpoint(target, end, copies, pinned.beganNanos(), pinned.syncNanos());
     }
 

@@ -112,6 +112,11 @@ final class FileCopies {
         return fsyncNanos;
     }
 
+    /** Returns false if the file system has refused a hard link. */
+    boolean canLink() {
+        return canLink;
+    }
+
     long linkedBytes() {
         return linkedBytes;
     }

@@ -199,7 +199,8 @@ final class Store extends StoreBucket implements LogKV {
     }
 
     private Checkpoint copy(Path directory) throws Exception {
-        try (Checkpointer.PinnedState pinned = parts.checkpointer().begin()) {
+        try (Checkpointer.PinnedState pinned =
+                parts.checkpointer().begin(parts.tasks().flush()::flushIfSpaceIsAmple)) {
             return parts.environment()
                     .scheduler()
                     .call("checkpoint", () -> parts.checkpointer().copy(pinned, directory));

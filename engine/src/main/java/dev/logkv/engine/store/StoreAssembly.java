@@ -324,7 +324,8 @@ final class StoreAssembly {
                                 state,
                                 health,
                                 writePath,
-                                groupCommit),
+                                groupCommit,
+                                options.segmentBytes()),
                         loads(context, flush, active, measures),
                         new StoreParts.Segments(factory, supply, active, finished),
                         new StoreParts.Isolation(

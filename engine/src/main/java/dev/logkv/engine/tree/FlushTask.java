@@ -34,6 +34,9 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class FlushTask implements Task {
 
+    /** The headroom, in segments, that holds both the next segment and a flush's table. */
+    private static final int AMPLE_SEGMENTS = 3;
+
     private final CompactionContext context;
     private final WritePath writePath;
     private final ActiveSegment active;
@@ -74,6 +77,17 @@ public final class FlushTask implements Task {
     /** Blocks until all earlier writes are in tables. */
     public void flush() {
         flushBefore(active.seal());
+    }
+
+    /**
+     * Like {@link #flush}, but does nothing if the disk is nearly full. Sealing a segment gives up
+     * its unused part, which may be all the space that writers have left.
+     */
+    public void flushIfSpaceIsAmple() throws IOException {
+        DiskBudget budget = context.diskBudget();
+        if (budget.balance(0) >= AMPLE_SEGMENTS * budget.longestSegmentBytes()) {
+            flush();
+        }
     }
 
     /** Blocks until all segments before the given one are flushed. They must be sealed. */
