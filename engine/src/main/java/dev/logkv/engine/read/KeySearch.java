@@ -47,6 +47,9 @@ final class KeySearch {
         long prefix = Keys.prefix(key);
         TableRun[] runs = view.runs;
         for (int i = 0; i < runs.length && result == OPEN; i++) {
+            if (runs[i].sequenceMin() > sequence) {
+                continue; // the whole run is newer than the reader's snapshot
+            }
             Table table = runs[i].tableFor(bucket, key, prefix);
             if (table != null) {
                 boolean isLast = i == runs.length - 1;
@@ -77,8 +80,8 @@ final class KeySearch {
             boolean verifies,
             Operation operation) {
         Memtable memtable = view.memtables[index];
-        if (memtable.entries() == 0) {
-            return OPEN; // its segment is new
+        if (memtable.entries() == 0 || memtable.firstSequence() > sequence) {
+            return OPEN; // its segment is new, or newer than the reader's snapshot
         }
         long written =
                 memtable.findSequence(hash, bucket, key, sequence, view.verifier(index, verifies));
