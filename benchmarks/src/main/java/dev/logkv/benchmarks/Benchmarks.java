@@ -1,5 +1,6 @@
 package dev.logkv.benchmarks;
 
+import dev.logkv.benchmarks.application.ApplicationCommand;
 import dev.logkv.benchmarks.engine.EngineKind;
 import dev.logkv.benchmarks.engine.Engines;
 import dev.logkv.benchmarks.index.IndexesCommand;
@@ -40,6 +41,7 @@ public final class Benchmarks {
         Preset.SUBCOMMANDS.forEach(preset -> root.addSubcommand(preset.command()));
         root.addSubcommand(new SpeedCommand());
         root.addSubcommand(new IndexesCommand());
+        root.addSubcommand(new ApplicationCommand());
         root.addSubcommand(new JdksCommand());
         root.addSubcommand(new RecordCommand(Benchmarks.class));
         root.addSubcommand(ServerCommand.commandLine());

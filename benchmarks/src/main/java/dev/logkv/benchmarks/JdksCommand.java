@@ -4,7 +4,7 @@ import dev.logkv.benchmarks.server.Part;
 import dev.logkv.benchmarks.server.Sandbox;
 import dev.logkv.benchmarks.suite.Figures;
 import dev.logkv.benchmarks.suite.Markdown;
-import dev.logkv.benchmarks.suite.ReportFiles;
+import dev.logkv.benchmarks.suite.Places;
 import dev.logkv.benchmarks.workload.Samples;
 import dev.logkv.benchmarks.workload.Trees;
 import java.io.File;
@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -43,17 +44,7 @@ final class JdksCommand implements Callable<Integer> {
     @Option(names = "--rounds", paramLabel = "N", description = "JVMs of each JDK.")
     private int rounds = 5;
 
-    @Option(
-            names = "--directory",
-            paramLabel = "DIR",
-            description = "Where the temporary stores are created.")
-    private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
-
-    @Option(names = "--output", paramLabel = "DIR", description = "Receives the report.")
-    private Path output = Path.of("benchmarks/target/report");
-
-    @Option(names = "--help", usageHelp = true, description = "Shows this help.")
-    boolean help;
+    @Mixin private Places places = new Places();
 
     /** The nanoseconds per operation of each JVM, by workload and then by Java version. */
     private final Map<String, Map<String, List<Double>>> samples = new LinkedHashMap<>();
@@ -62,7 +53,7 @@ final class JdksCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         Part.requireRange("--entries", entries, 10, 1e8);
         Part.requireRange("--rounds", rounds, 1, 1_000);
-        try (var sandbox = Sandbox.create(directory, TIMEOUT)) {
+        try (var sandbox = Sandbox.create(places.directory(), TIMEOUT)) {
             measure(sandbox);
             report();
             return ExitCode.OK;
@@ -120,7 +111,6 @@ final class JdksCommand implements Callable<Integer> {
         var page = new Markdown();
         page.table(rows);
         spec.commandLine().getOut().println(page);
-        new ReportFiles("jdks", page.toString(), "", Map.of("entries", entries, "samples", samples))
-                .write(output, directory);
+        places.write("jdks", page.toString(), Map.of("entries", entries, "samples", samples));
     }
 }

@@ -1,6 +1,6 @@
 package dev.logkv.benchmarks.index;
 
-import dev.logkv.benchmarks.suite.ReportFiles;
+import dev.logkv.benchmarks.suite.Places;
 import dev.logkv.benchmarks.workload.Trees;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -75,17 +76,7 @@ public final class IndexesCommand implements Callable<Integer> {
     @Option(names = "--heap", paramLabel = "SIZE", description = "Heap of the measured JVMs.")
     private String heap = "2g";
 
-    @Option(
-            names = "--directory",
-            paramLabel = "DIR",
-            description = "Where the temporary stores are created.")
-    private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
-
-    @Option(names = "--output", paramLabel = "DIR", description = "Receives the report.")
-    private Path output = Path.of("benchmarks/target/report");
-
-    @Option(names = "--help", usageHelp = true, description = "Shows this help.")
-    boolean help;
+    @Mixin private Places places = new Places();
 
     private final Map<String, List<Sample>> byWorkload = new LinkedHashMap<>();
 
@@ -107,7 +98,7 @@ public final class IndexesCommand implements Callable<Integer> {
     }
 
     private boolean run(String table) throws IOException, InterruptedException {
-        Path work = Files.createTempDirectory(directory, "logkv-indexes");
+        Path work = Files.createTempDirectory(places.directory(), "logkv-indexes");
         Path lines = work.resolve("output");
         Process process =
                 new ProcessBuilder(
@@ -180,8 +171,7 @@ public final class IndexesCommand implements Callable<Integer> {
         String summary = text.append(failures).toString();
         out.print(summary);
         out.flush();
-        new ReportFiles("indexes", summary, "", Map.of("records", records, "samples", byWorkload))
-                .write(output, directory);
+        places.write("indexes", summary, Map.of("records", records, "samples", byWorkload));
         return failures.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 

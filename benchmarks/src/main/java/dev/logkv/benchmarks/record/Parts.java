@@ -159,6 +159,19 @@ final class Parts {
                             repeated step. Its cost should not grow with the number of steps.
                             RocksDB has its options for tombstones."""),
                     new Part(
+                            "application",
+                            "A whole application",
+                            240,
+                            List.of(),
+                            "application --rounds 2",
+                            "--blocks 50 --rounds 1",
+                            """
+                            An imitation of a blockchain's node imports 10,000 blocks into a new
+                            store, in a new JVM. A block reads 200 accounts, commits 400 small
+                            values and one of 60 KB, and queries the oldest of 512 open snapshots.
+                            The time runs from open to close. `rocksdb` follows its tuning guide,
+                            and `rocksdb-besu` has the settings of the Ethereum client Besu."""),
+                    new Part(
                             "java-21",
                             "Java 21",
                             85,
