@@ -51,6 +51,8 @@ command=(env -i PATH=/usr/bin:/bin "HOME=$work/home" "JAVA_HOME=$JAVA_HOME")
 for start in first second third; do
     expect "get, $start start" "4411.99" "${command[@]}" ./kv get "a store" btc
 done
+"${command[@]}" ./kv compact "a store" --compression zstd >/dev/null
+expect "Zstandard, without a warning" "[4411.99]" bash -c 'echo "[$("$@" 2>&1)]"' - "${command[@]}" ./kv get "a store" btc
 expect "java -jar" "4411.99" "$JAVA_HOME/bin/java" -jar "$work"/logkv-*/lib/logkv-cli-*.jar get "a store" btc
 expect "no JDK" "apt-get install" env -i PATH=/usr/bin:/bin LOGKV_JDK_DIRS=/nowhere ./kv --version
 

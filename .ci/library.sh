@@ -37,7 +37,7 @@ expect() {
 
 git clone --quiet --depth 1 "file://$root" "$work/clone"
 cd "$work/clone"
-maven -DskipTests -pl bom,lz4,s3,encryption,integrations/jcache,integrations/kafka-streams,integrations/micrometer -am install
+maven -DskipTests -pl bom,lz4,zstd,s3,encryption,integrations/jcache,integrations/kafka-streams,integrations/micrometer -am install
 version=$(.ci/version.sh)
 cd "$work"
 rm -rf clone
@@ -54,12 +54,16 @@ expect "module path" "10000 entries, LZ4, module path" \
     "$java" -p target/consumer.jar:target/lib -m example/example.Consumer "$work/b" LZ4
 expect "Spring Boot's nested jar" "10000 entries, LZ4, class path" \
     "$java" -jar target/consumer-boot.jar "$work/c" LZ4
+native=--enable-native-access
+expect "Zstandard on the module path" "10000 entries, ZSTD, module path" \
+    "$java" $native=com.github.luben.zstd_jni -p target/consumer.jar:target/lib -m example/example.Consumer "$work/e" ZSTD
+expect "Zstandard in a nested jar" "10000 entries, ZSTD, class path" \
+    "$java" $native=ALL-UNNAMED -jar target/consumer-boot.jar "$work/f" ZSTD
 
-# Without LZ4: its library has no module descriptor, and jlink rejects automatic modules.
-"$JAVA_HOME/bin/jlink" --module-path "target/consumer.jar:target/lib/logkv-$version.jar" \
-    --add-modules example --output "$work/image"
-expect "jlink image" "10000 entries, NONE, module path" \
-    "$work/image/bin/java" -m example/example.Consumer "$work/d" NONE
+"$JAVA_HOME/bin/jlink" --module-path target/consumer.jar:target/lib \
+    --add-modules example,dev.logkv.zstd --output "$work/image"
+expect "jlink image" "10000 entries, ZSTD, module path" \
+    "$work/image/bin/java" $native=com.github.luben.zstd_jni -m example/example.Consumer "$work/d" ZSTD
 
 # Prints the first code block of the given language in README.md.
 readme() {
@@ -99,11 +103,11 @@ rm -r target
 mvn=$(sed -n 's/^Maven home: //p' "$work/log")/bin/mvn JAVA_HOME=$jdk21 maven --offline --show-version -Dlogkv.version="$version" package
 expect "a build with JDK 21" "Java version: 21" grep -o '^Java version: [0-9]*' "$work/log"
 rm target/lib/rocksdbjni-*.jar # so that only LogKV can hold the state of Kafka Streams
-shop=(-cp "target/consumer.jar:target/lib/*" example.Shop "$work/shop")
+shop=("$native=ALL-UNNAMED" -cp "target/consumer.jar:target/lib/*" example.Shop "$work/shop")
 expect "a project on JDK 21" "Java 21: 2500 by index, 2500 by Kafka Streams" "$jdk21/bin/java" "${shop[@]}"
 feature=$("$java" --version | sed -n '1s/^[^ ]* \([0-9]*\).*/\1/p')
 expect "its store on a later JDK" "Java $feature: 5000 by index, 5000 by Kafka Streams" "$java" "${shop[@]}"
 expect "its store on JDK 21 again" "Java 21: 7500 by index, 7500 by Kafka Streams" "$jdk21/bin/java" "${shop[@]}"
-expect "the JDK's members that the jars use exist in 21" "checked 7 jars" "$java" -cp "target/lib/*" \
+expect "the JDK's members that the jars use exist in 21" "checked 8 jars" "$java" -cp "target/lib/*" \
     "$root/tests/testkit/src/shared/java/dev/logkv/build/Java21Linkage.java" "$jdk21" target/lib/logkv-*.jar
 echo "$passed passed, 0 failed"

@@ -35,6 +35,11 @@
         </dependency>
         <dependency>
             <groupId>dev.logkv</groupId>
+            <artifactId>logkv-zstd</artifactId>
+            <scope>runtime</scope>
+        </dependency>
+        <dependency>
+            <groupId>dev.logkv</groupId>
             <artifactId>logkv-testkit</artifactId>
         </dependency>
         <dependency>

@@ -23,7 +23,7 @@
         <!-- This module ends the build, and one JVM would leave a core idle. -->
         <forkCount>2</forkCount>
         <!-- In Git Bash, picocli would color the help although it is captured. -->
-        <test.jvm.args>-Dpicocli.ansi=false</test.jvm.args>
+        <test.jvm.args>-Dpicocli.ansi=false --enable-native-access=ALL-UNNAMED</test.jvm.args>
     </properties>
 
     <dependencies>
@@ -37,10 +37,15 @@
             <groupId>dev.logkv</groupId>
             <artifactId>logkv</artifactId>
         </dependency>
-        <!-- Found by the engine where a table needs it: stores with Compression.LZ4 are read, too. -->
+        <!-- The engine finds these where a table needs them, so every command reads compressed stores. -->
         <dependency>
             <groupId>dev.logkv</groupId>
             <artifactId>logkv-lz4</artifactId>
+            <scope>runtime</scope>
+        </dependency>
+        <dependency>
+            <groupId>dev.logkv</groupId>
+            <artifactId>logkv-zstd</artifactId>
             <scope>runtime</scope>
         </dependency>
         <dependency>

@@ -18,6 +18,7 @@
     <properties>
         <!-- These tests mostly wait, for elections and for Ratis to close. -->
         <forkCount>2</forkCount>
+        <test.jvm.args>--enable-native-access=ALL-UNNAMED</test.jvm.args>
     </properties>
 
     <dependencies>
@@ -29,6 +30,11 @@
         <dependency>
             <groupId>dev.logkv</groupId>
             <artifactId>logkv-lz4</artifactId>
+            <scope>runtime</scope>
+        </dependency>
+        <dependency>
+            <groupId>dev.logkv</groupId>
+            <artifactId>logkv-zstd</artifactId>
             <scope>runtime</scope>
         </dependency>
         <dependency>

@@ -45,10 +45,39 @@
             </plugin>
 
             <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-dependency-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>locate-libraries</id>
+                        <goals>
+                            <goal>properties</goal>
+                        </goals>
+                    </execution>
+                </executions>
+            </plugin>
+
+            <plugin>
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>exec-maven-plugin</artifactId>
                 <version>3.7.0</version>
                 <executions>
+                    <execution>
+                        <id>zstd-jar</id>
+                        <phase>prepare-package</phase>
+                        <goals>
+                            <goal>java</goal>
+                        </goals>
+                        <configuration>
+                            <mainClass>dev.logkv.distribution.ZstdJar</mainClass>
+                            <arguments>
+                                <argument>${com.github.luben:zstd-jni:jar}</argument>
+                                <argument>${project.build.directory}/zstd/portable</argument>
+                                <!-- The 64-bit platforms with common builds of Java 25. -->
+                                <argument>(darwin|win)/(aarch64|amd64|x86_64)|linux/(aarch64|amd64|ppc64le|riscv64|s390x)|freebsd/amd64</argument>
+                            </arguments>
+                        </configuration>
+                    </execution>
                     <execution>
                         <id>system-files</id>
                         <phase>prepare-package</phase>
@@ -211,6 +240,22 @@
                         <groupId>org.codehaus.mojo</groupId>
                         <artifactId>exec-maven-plugin</artifactId>
                         <executions>
+                            <execution>
+                                <id>zstd-jar-for-runtime</id>
+                                <phase>prepare-package</phase>
+                                <goals>
+                                    <goal>java</goal>
+                                </goals>
+                                <configuration>
+                                    <mainClass>dev.logkv.distribution.ZstdJar</mainClass>
+                                    <arguments>
+                                        <argument>${com.github.luben:zstd-jni:jar}</argument>
+                                        <argument>${project.build.directory}/zstd/runtime</argument>
+                                        <!-- An image can be built from this archive for either common processor. -->
+                                        <argument>linux/(aarch64|amd64|${os.arch})</argument>
+                                    </arguments>
+                                </configuration>
+                            </execution>
                             <execution>
                                 <id>link-runtime</id>
                                 <phase>prepare-package</phase>

@@ -39,6 +39,10 @@
         </dependency>
         <dependency>
             <groupId>dev.logkv</groupId>
+            <artifactId>logkv-zstd</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.logkv</groupId>
             <artifactId>logkv-s3</artifactId>
         </dependency>
         <dependency>

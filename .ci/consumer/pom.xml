@@ -36,6 +36,11 @@
             <artifactId>logkv-lz4</artifactId>
             <scope>runtime</scope>
         </dependency>
+        <dependency>
+            <groupId>dev.logkv</groupId>
+            <artifactId>logkv-zstd</artifactId>
+            <scope>runtime</scope>
+        </dependency>
     </dependencies>
 
     <build>

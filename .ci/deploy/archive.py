@@ -70,7 +70,8 @@ def commands_on_a_store():
     for line, printed in [
         ("put db größe 1", ""), ("cas db größe 2 --expect 1", ""), ("get db größe", "2"), ("incr db n 5", "5"),
         ("write db batch", ""), ("buckets db", "web"), ("drop db web", ""), ("delete db n", ""),
-        ("export db", "größe"), ("flush db", ""), ("compact db --compression lz4", ""), ("stats db", ""),
+        ("export db", "größe"), ("flush db", ""), ("compact db --compression lz4", ""),
+        ("compact db --compression zstd", ""), ("stats db", "zstd"),
         ("checkpoint db copy", ""), ("verify copy", ""), ("repair copy repaired", ""), ("completion", "logkv"),
     ]:
         expect(printed, run(*logkv(line)))

@@ -142,7 +142,7 @@ def rolling_update_keeps_a_majority():
         return is_rolled_out()
 
     old = ready_pods()
-    VALUES["args"].append("--compression=lz4")
+    VALUES["args"].append("--compression=zstd")
     Path("values.json").write_text(json.dumps(VALUES))
     run(*helm())
     wait_for("the update", is_done, 600)

@@ -83,6 +83,11 @@ def any_user_id_and_ipv6():
     assert server.stop() == 0
 
 
+def zstd_without_a_temporary_directory():
+    expect("zstd", run(*ONCE, "--read-only", "--read-only-tmpfs=false", "logkv", "sh", "-c",
+                       "logkv put db k v && logkv compact db --compression zstd && logkv stats db"))
+
+
 def logkv_commands_keep_their_defaults():
     expect("logkv", run(*ONCE, "logkv", "--version"))
     expect("# scripts: no", run(*ONCE, f"--env=LOGKV_PASSWORD={PASSWORD}", "logkv", "serve", "--check"))
@@ -90,4 +95,4 @@ def logkv_commands_keep_their_defaults():
 
 main(prepare, engine_loads_the_image, no_start_without_a_password, runtime_has_the_cache_and_root_certificates,
      compose_service_as_a_normal_user, restart_with_a_password_file_and_mutual_tls, any_user_id_and_ipv6,
-     logkv_commands_keep_their_defaults, *redis_services.STEPS, *redis_trials.STEPS)
+     zstd_without_a_temporary_directory, logkv_commands_keep_their_defaults, *redis_services.STEPS, *redis_trials.STEPS)

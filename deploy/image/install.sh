@@ -15,6 +15,12 @@ mkdir -p "$target/image"
 cp -R bin launcher lib LICENSE copyright "$target"
 rm -f "$target"/launcher/*.aot # of another JVM
 sh "$scripts/link-runtime.sh" "$jdk" "$target/runtime"
+# zstd-jni looks in the runtime's libraries first, so compressed stores open without a writable temporary directory.
+platform=linux/$("$target/runtime/bin/java" -XshowSettings:properties -version 2>&1 | sed -n 's/^ *os.arch = //p')
+unpacked=$(mktemp -d)
+"$jdk/bin/jar" --extract --file "$target"/lib/zstd-jni-*.jar --dir "$unpacked" "$platform"
+find "$unpacked" -name '*.so' -exec mv {} "$target/runtime/lib" ';'
+rm -r "$unpacked"
 for name in entrypoint health redis-server sh share-volume; do
     cp "$scripts/$name.sh" "$target/image"
 done

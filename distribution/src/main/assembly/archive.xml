@@ -17,5 +17,10 @@
             <outputDirectory>bin</outputDirectory>
             <fileMode>0644</fileMode>
         </file>
+        <file>
+            <source>${project.build.directory}/zstd/portable/zstd-jni-${zstd.version}.jar</source>
+            <outputDirectory>lib</outputDirectory>
+            <fileMode>0644</fileMode>
+        </file>
     </files>
 </assembly>

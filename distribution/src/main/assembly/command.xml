@@ -86,9 +86,11 @@
         <dependencySet>
             <outputDirectory>lib</outputDirectory>
             <useProjectArtifact>false</useProjectArtifact>
-            <!-- Only compilers need these annotations. -->
             <excludes>
+                <!-- Only compilers need these annotations. -->
                 <exclude>org.jspecify:jspecify</exclude>
+                <!-- Each archive has a copy with its own platforms. -->
+                <exclude>com.github.luben:zstd-jni</exclude>
             </excludes>
             <fileMode>0644</fileMode>
         </dependencySet>

@@ -9,6 +9,13 @@
     <componentDescriptors>
         <componentDescriptor>command.xml</componentDescriptor>
     </componentDescriptors>
+    <files>
+        <file>
+            <source>${project.build.directory}/zstd/runtime/zstd-jni-${zstd.version}.jar</source>
+            <outputDirectory>lib</outputDirectory>
+            <fileMode>0644</fileMode>
+        </file>
+    </files>
     <fileSets>
         <fileSet>
             <directory>${project.build.directory}/runtime</directory>

@@ -35,7 +35,7 @@ public final class Shop {
 
     public static void main(String[] arguments) {
         Path directory = Path.of(arguments[0]);
-        Options options = Options.builder().compression(Compression.LZ4).build();
+        Options options = Options.builder().compression(Compression.ZSTD).build();
         try (LogKV db = LogKV.open(directory.resolve("store"), options)) {
             TypedBucket<Long, Order> orders = orders(db);
             for (int i = 0; i < 10_000; i++) {

@@ -60,9 +60,10 @@ record Preset(String name, String description, Map<String, String> defaults) {
                     COMPARE,
                     of(
                             "compressible",
-                            "Size and speed on trades as JSON, with and without LZ4, three rounds.",
+                            "Size and speed on trades as JSON, with each compression, three rounds.",
                             "--workloads trades,index,documents --entries 800000 --rounds 3"
-                                    + " --engines logkv-lz4,rocksdb-lz4,rocksdb-lz4-16k,logkv"
+                                    + " --engines logkv-zstd,rocksdb-zstd,rocksdb-zstd-16k,"
+                                    + "logkv-lz4,rocksdb-lz4,logkv"
                                     + " --warm-up 1 --seconds 1"),
                     of(
                             "slow-device",

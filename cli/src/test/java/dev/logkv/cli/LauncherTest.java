@@ -27,6 +27,7 @@ class LauncherTest {
             List.of(
                     "engine/target/launcher/logkv.jar",
                     "lz4/target/launcher/logkv-lz4.jar",
+                    "zstd/target/launcher/logkv-zstd.jar",
                     "integrations/micrometer/target/launcher/logkv-micrometer.jar",
                     "server/target/launcher/logkv-server.jar",
                     "cli/target/launcher/logkv-cli.jar");
@@ -103,6 +104,7 @@ class LauncherTest {
                 .containsExactlyInAnyOrder(
                         "engine/target/launcher/logkv.jar",
                         "lz4/target/launcher/logkv-lz4.jar",
+                        "zstd/target/launcher/logkv-zstd.jar",
                         "cli/target/launcher/logkv-cli.jar",
                         "cli/target/launcher/lib/picocli-4.jar");
     }

@@ -404,8 +404,8 @@ public final class ServerOptions {
         /**
          * Sets the compression of new tables in the stores that the server opens. By default, each
          * store keeps {@linkplain LogKV#compressionOf its own}. {@link Compression#LZ4} needs
-         * {@code logkv-lz4} on the class path. The nodes of a cluster may use different
-         * compressions.
+         * {@code logkv-lz4} on the class path, and {@link Compression#ZSTD} needs {@code
+         * logkv-zstd}. The nodes of a cluster may use different compressions.
          */
         public Builder compression(Compression compression) {
             return set(Option.COMPRESSION, compression);

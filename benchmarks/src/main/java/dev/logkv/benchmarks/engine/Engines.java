@@ -17,6 +17,9 @@ public final class Engines {
         var kinds = new ArrayList<EngineKind>();
         kinds.add(logkv(LogKVEngine.WATCH));
         kinds.add(new LogKVKind("logkv-lz4", "LogKV LZ4", LogKVEngine.WATCH, Compression.LZ4));
+        kinds.add(
+                new LogKVKind(
+                        "logkv-zstd", "LogKV Zstandard", LogKVEngine.WATCH, Compression.ZSTD));
         ServiceLoader.load(EngineKind.class).forEach(kinds::add);
         return List.copyOf(kinds);
     }

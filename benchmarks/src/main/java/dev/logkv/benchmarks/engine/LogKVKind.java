@@ -50,12 +50,16 @@ sealed class LogKVKind extends EngineKind permits LogKVBuild {
 
     @Override
     public List<String> jvmFlags() {
-        return List.of();
+        return compression == Compression.ZSTD
+                ? List.of("--enable-native-access=ALL-UNNAMED")
+                : List.of();
     }
 
     @Override
     public List<String> jars() {
-        return List.of("logkv.jar");
+        return compression == Compression.ZSTD
+                ? List.of("logkv.jar", "zstd-jni-")
+                : List.of("logkv.jar");
     }
 
     @Override

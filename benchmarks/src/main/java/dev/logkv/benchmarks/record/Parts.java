@@ -15,7 +15,7 @@ import java.util.List;
 
 /**
  * The parts of the record, in report order. Sizes and peers are chosen so that every store is
- * filled completely and the whole takes at most 80 minutes, unless rounds are repeated.
+ * filled completely and the whole takes at most 90 minutes, unless rounds are repeated.
  */
 final class Parts {
 
@@ -70,7 +70,7 @@ final class Parts {
                     new Part(
                             "compressible",
                             "Compressible data",
-                            165,
+                            260,
                             List.of(),
                             "compressible --rounds 1",
                             SUITE_TRIAL,
@@ -161,10 +161,10 @@ final class Parts {
                     new Part(
                             "application",
                             "A whole application",
-                            240,
+                            180,
                             List.of(),
-                            "application --rounds 2",
-                            "--blocks 50 --rounds 1",
+                            "application --rounds 1",
+                            "--blocks 50",
                             """
                             An imitation of a blockchain's node imports 10,000 blocks into a new
                             store, in a new JVM. A block reads 200 accounts, commits 400 small
@@ -255,9 +255,9 @@ Strings of 4 to 200 KB, and replies with 20 to 500 elements of a collection. The
                     new Part(
                             "server-cold",
                             "Server: beside Kvrocks, beyond memory",
-                            210,
+                            400,
                             List.of(LAUNCHER, REDIS_BENCHMARK, KVROCKS, MEMORY_LIMIT),
-                            "server beyond-memory --data strings --rounds 3 --seconds 2 --rest 36",
+                            "server beyond-memory --data strings,zstd --rounds 3 --seconds 2 --rest 36",
                             "--data large --memory-limit 256 --times 1 --rounds 1 --seconds 0.2 --rest 1",
                             """
                             The values take three times each server's 512 MiB of memory, page

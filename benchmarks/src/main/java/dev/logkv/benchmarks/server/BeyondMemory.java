@@ -30,7 +30,7 @@ final class BeyondMemory extends ServerPart {
     private String servers = "logkv,kvrocks";
 
     @Option(names = "--data", paramLabel = "NAMES", description = "The data sets.")
-    private String dataSets = "strings,hashes,large,lz4";
+    private String dataSets = "strings,hashes,large,lz4,zstd";
 
     @Option(names = "--memory-limit", paramLabel = "MIB", description = "Memory, with page cache.")
     private int memoryLimit = 512;
@@ -87,10 +87,16 @@ final class BeyondMemory extends ServerPart {
             Server server = server(sandbox, kind, false, sandbox.limitMemory(memoryLimit).prefix());
             server.start(argumentsFor(kind, data));
             long began = System.nanoTime();
+            double cpuSeconds = server.cpuSeconds();
             try (Connection connection = server.connect()) {
                 data.load(connection, range);
                 record(name + ": load, keys/s", kind, data.count(range) / secondsSince(began));
                 rest(server, restSeconds);
+                record(
+                        name + ": load and compaction, CPU s",
+                        kind,
+                        server.cpuSeconds() - cpuSeconds);
+                record(name + ": disk MB", kind, server.diskBytes() / 1e6);
                 verify(connection, data, range);
             }
             server.suspend();
@@ -109,17 +115,19 @@ final class BeyondMemory extends ServerPart {
     }
 
     private String[] argumentsFor(ServerKind kind, ColdData data) {
-        boolean isCompressed = data == ColdData.LZ4;
         if (kind == ServerKind.LOGKV) {
-            return isCompressed ? new String[] {"--compression", "lz4"} : new String[0];
+            return data.isCompressed()
+                    ? new String[] {"--compression", Names.of(data)}
+                    : new String[0];
         }
         return String.format(
                         Locale.ROOT,
                         "--workers 16 --rocksdb.block_cache_size %d --rocksdb.write_buffer_size %d"
-                                + " --rocksdb.block_size 4096 --rocksdb.compression %s",
+                                + " --rocksdb.block_size %d --rocksdb.compression %s",
                         memoryLimit / 4,
                         memoryLimit / 16,
-                        isCompressed ? "lz4" : "no")
+                        data == ColdData.ZSTD ? 16_384 : 4_096, // its default, for smaller files
+                        data.isCompressed() ? Names.of(data) : "no")
                 .split(" ", -1);
     }
 

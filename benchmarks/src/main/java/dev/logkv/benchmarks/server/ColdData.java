@@ -1,31 +1,36 @@
 package dev.logkv.benchmarks.server;
 
+import dev.logkv.benchmarks.workload.Trades;
 import java.io.IOException;
 import java.util.List;
 
-/** The data sets of {@link BeyondMemory}. Each takes about the same space on disk. */
+/** The data sets of {@link BeyondMemory}. All but the last take about the same space on disk. */
 enum ColdData {
     STRINGS(400),
     /** As many hashes as each has fields, because redis-benchmark has one range for both. */
     HASHES(400),
     LARGE(4096),
     /** Each value repeats its first half. */
-    LZ4(400);
+    LZ4(400),
+    /** Documents of eight trades as JSON, whose size is counted before compression. */
+    ZSTD(960);
+
+    private static final int TRADES_PER_DOCUMENT = 8;
 
     /** A prime, so that the load visits every index once, in scattered order. */
     private static final long STRIDE = 1_000_003;
 
     private static final int BATCH = 500;
 
-    private final int randomBytes;
+    private final int valueBytes;
 
-    ColdData(int randomBytes) {
-        this.randomBytes = randomBytes;
+    ColdData(int valueBytes) {
+        this.valueBytes = valueBytes;
     }
 
     /** Returns the range of redis-benchmark's random numbers for some bytes of values. */
     int range(long bytes) {
-        long values = bytes / randomBytes;
+        long values = bytes / valueBytes;
         return Math.toIntExact(this == HASHES ? (long) Math.sqrt((double) values) : values);
     }
 
@@ -34,7 +39,14 @@ enum ColdData {
     }
 
     String value(int index) {
-        return new Dataset(randomBytes).value(index).repeat(this == LZ4 ? 2 : 1);
+        return this == ZSTD
+                ? Trades.document(index, TRADES_PER_DOCUMENT)
+                : new Dataset(valueBytes).value(index).repeat(this == LZ4 ? 2 : 1);
+    }
+
+    /** Returns whether the servers use the compression that has this constant's name. */
+    boolean isCompressed() {
+        return this == LZ4 || this == ZSTD;
     }
 
     List<String> randomRead() {

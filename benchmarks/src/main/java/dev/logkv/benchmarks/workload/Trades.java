@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 
 /**
  * A source of exchange trades, market by market, and in order of time within a market.
@@ -62,7 +63,16 @@ public final class Trades {
 
     /** Returns generated trades, which differ in every market. */
     static Trades generate(long seed) {
-        return new Trades(market -> randomWalk(new SplittableRandom(Mix.of(seed) + market)));
+        return new Trades(
+                market ->
+                        randomWalk(new SplittableRandom(Mix.of(seed) + market), TRADES_PER_MARKET));
+    }
+
+    /** Returns a JSON array of consecutive generated trades, about 120 bytes for each. */
+    public static String document(long seed, int count) {
+        return randomWalk(new SplittableRandom(Mix.of(seed)), count).stream()
+                .map(Trade::json)
+                .collect(Collectors.joining(",", "[", "]"));
     }
 
     /**
@@ -103,14 +113,14 @@ public final class Trades {
         return markets.apply(number);
     }
 
-    private static List<Trade> randomWalk(SplittableRandom random) {
+    private static List<Trade> randomWalk(SplittableRandom random, int count) {
         long millis = random.nextLong(1_560_000_000_000L, 1_580_000_000_000L);
         long id = random.nextLong(10_000_000, 90_000_000);
         long price = random.nextLong(100_000, 900_000);
         long amount = 1;
         boolean buys = true;
         var trades = new ArrayList<Trade>();
-        while (trades.size() < TRADES_PER_MARKET) {
+        while (trades.size() < count) {
             if (random.nextDouble() < 0.2) {
                 // The same order takes the next level of the book.
                 price += (buys ? 1 : -1) * logNormal(random, 7, 1.4);

@@ -35,8 +35,8 @@ class RecorderTest {
     }
 
     @Test
-    void parts_estimates_addUpToAtMostEightyTwoMinutes() {
-        assertThat(Parts.ALL.stream().mapToInt(Part::seconds).sum()).isLessThanOrEqualTo(82 * 60);
+    void parts_estimates_addUpToAtMostNinetyMinutes() {
+        assertThat(Parts.ALL.stream().mapToInt(Part::seconds).sum()).isLessThanOrEqualTo(90 * 60);
     }
 
     @Test

@@ -23,8 +23,8 @@ public final class CompressionArgument {
             converter = Names.class,
             completionCandidates = Names.class,
             description =
-                    "Compression of the tables written from now on, also by later commands: none"
-                            + " or lz4. Default: that of the store's newest table, or none.")
+                    "Compression of the tables written from now on, also by later commands: none,"
+                            + " lz4 or zstd. Default: that of the store's newest table, or none.")
     private @Nullable Compression compression;
 
     /** Returns the name that the option takes for a compression. */

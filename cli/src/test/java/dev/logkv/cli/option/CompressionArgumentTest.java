@@ -74,16 +74,20 @@ class CompressionArgumentTest {
         assertThat(LogKV.compressionOf(store)).isEqualTo(Compression.NONE);
     }
 
-    @Test
-    void compact_withAnotherCompression_convertsTablesAndLargeValues() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"lz4", "zstd"})
+    void compact_withAnotherCompression_convertsTablesAndLargeValues(String name)
+            throws IOException {
         importRows(500);
         run("put", store, "large", TEXT.repeat(100));
         run("compact", store);
         String content = run("export", store);
         long plainBytes = tree().bytes();
 
-        run("compact", store, "--compression=lz4");
+        run("compact", store, "--compression=" + name);
         run("compact", store);
+        assertThat(run("stats", store)).containsPattern("compression +" + name + ", ratio");
+        assertThat(run("verify", store)).contains("intact");
         assertThat(tree().bytes() + tree().valueBytes()).isLessThan(plainBytes / 3);
         assertThat(tree().valueSegments()).isEmpty();
         assertThat(run("export", store)).isEqualTo(content);
@@ -96,14 +100,14 @@ class CompressionArgumentTest {
 
     @Test
     void embeddedServer_withoutAChoice_keepsTheStoresCompression() throws IOException {
-        importRows(5, "--compression=lz4");
+        importRows(5, "--compression=zstd");
 
         try (var server = LogKVServer.start(store, ServerOptions.builder().port(0).build())) {
             server.execute("SET", "k", TEXT);
             server.store().compact();
         }
 
-        assertThat(LogKV.compressionOf(store)).isEqualTo(Compression.LZ4);
+        assertThat(LogKV.compressionOf(store)).isEqualTo(Compression.ZSTD);
     }
 
     @Test
@@ -118,10 +122,10 @@ class CompressionArgumentTest {
 
     @Test
     void unknownName_isAUsageError_thatListsTheNames() {
-        Cli.Result result = Cli.run("compact", store, "--compression", "zstd");
+        Cli.Result result = Cli.run("compact", store, "--compression", "gzip");
 
         assertThat(result.exitCode()).isEqualTo(ExitCodes.USAGE);
-        assertThat(result.err()).contains("'zstd' is not one of none, lz4");
+        assertThat(result.err()).contains("'gzip' is not one of none, lz4, zstd");
     }
 
     @Test

@@ -93,7 +93,8 @@ final class SnapshotFetch {
                                         .putString(peers.self().id())
                                         .putAddress(peers.self().address())
                                         .putBoolean(isCleared)
-                                        .putLong(indexMin));
+                                        .putLong(indexMin)
+                                        .putInt(TableFormats.NEWEST));
         UUID session = manifest.getUuid();
         try {
             index = manifest.getLong();

@@ -80,6 +80,7 @@ public final class SnapshotSource {
         var receiver = Voter.of(request.getString(), request.getAddress());
         boolean isCleared = request.getBoolean();
         long indexMin = request.getLong();
+        int tableFormatMax = request.hasMore() ? request.getInt() : TableFormats.UNNAMED;
         if (replica == null || !replica.store().stats().corruptFiles().isEmpty()) {
             throw new RetryException("the source node has no intact replica");
         }
@@ -95,6 +96,12 @@ public final class SnapshotSource {
         Path directory = Files.createDirectories(root).resolve(id.toString());
         replica.store().checkpoint(directory);
         List<Path> files = DurableFiles.list(directory).stream().map(directory::resolve).toList();
+        try {
+            TableFormats.checkReadable(files, tableFormatMax);
+        } catch (IOException | RuntimeException e) {
+            DurableFiles.deleteRecursively(directory);
+            throw e;
+        }
         sessions.put(id, new Session(directory, files, new AtomicLong(clock.nanos())));
         reply.putUuid(id)
                 .putLong(index)

@@ -1,5 +1,6 @@
 package dev.logkv.jcache;
 
+import dev.logkv.Compression;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
@@ -79,6 +80,15 @@ final class SettingValues {
             case "h" -> ChronoUnit.HOURS;
             default -> ChronoUnit.DAYS;
         };
+    }
+
+    /** Parses the name of a compression, ignoring case. */
+    static Compression compression(String text) {
+        try {
+            return Compression.valueOf(text.toUpperCase(Locale.ROOT));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("must be none, lz4 or zstd", e);
+        }
     }
 
     /**

@@ -11,7 +11,6 @@ import static dev.logkv.jcache.LogKVCachingProvider.UNREADABLE;
 import static dev.logkv.jcache.LogKVCachingProvider.VERSION;
 import static java.util.Objects.requireNonNull;
 
-import dev.logkv.Compression;
 import dev.logkv.Options;
 import java.io.ObjectInputFilter;
 import java.time.Duration;
@@ -177,9 +176,7 @@ final class Settings {
                 parse(
                         MEMORY_BYTES,
                         text -> options.memoryBudget(SettingValues.bytes(text)).build());
-        parse(COMPRESSION, text -> SettingValues.isFirst(text, "lz4", "none"))
-                .ifPresent(
-                        isLz4 -> options.compression(isLz4 ? Compression.LZ4 : Compression.NONE));
+        parse(COMPRESSION, SettingValues::compression).ifPresent(options::compression);
         long largestBound =
                 Stream.concat(Stream.of(""), cachesWithOverrides())
                         .mapToLong(cache -> of(cache).maxBytes())

@@ -30,7 +30,8 @@ public final class LogKVDslStoreSuppliers implements DslStoreSuppliers {
     public static final String MEMORY_BYTES_CONFIG = "logkv.memory.bytes";
 
     /**
-     * Setting: table compression, {@code none} (the default) or {@code lz4}, which needs logkv-lz4.
+     * Setting: table compression, {@code none} (the default), {@code lz4} or {@code zstd}. The last
+     * two need logkv-lz4 or logkv-zstd.
      */
     public static final String COMPRESSION_CONFIG = "logkv.compression";
 

@@ -41,6 +41,19 @@ class SettingsTest {
     }
 
     @Test
+    void zstd_needsItsOwnArtifact() {
+        Map<String, String> configuration = Map.of("logkv.compression", "zstd");
+        BlockCompressor zstd = mock(BlockCompressor.class);
+        when(zstd.id()).thenReturn(Compression.ZSTD.id());
+
+        assertThat(Settings.options(configuration, List.of(zstd)).compression())
+                .isEqualTo(Compression.ZSTD);
+        assertThatThrownBy(() -> withLz4(configuration))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("add dev.logkv:logkv-zstd");
+    }
+
+    @Test
     void options_followTheConfiguration() {
         Options options =
                 withLz4(Map.of("logkv.memory.bytes", "33554432", "logkv.compression", "lz4"));

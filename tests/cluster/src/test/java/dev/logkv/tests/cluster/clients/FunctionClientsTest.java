@@ -23,10 +23,7 @@ class FunctionClientsTest {
 
     @Test
     void library_sentToEveryMaster_reachesEveryShardAndSurvivesAFailover() throws Exception {
-        cluster.start(
-                3,
-                4,
-                node -> node.set("scripts", true).jvmOption("--enable-native-access=ALL-UNNAMED"));
+        cluster.start(3, 4, node -> node.set("scripts", true));
         Await.until(
                 () -> {
                     cluster.assertSettled();

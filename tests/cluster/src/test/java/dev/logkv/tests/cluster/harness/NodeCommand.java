@@ -19,6 +19,7 @@ final class NodeCommand {
                     "-Xmx256m",
                     "-XX:-UsePerfData",
                     "--sun-misc-unsafe-memory-access=allow",
+                    "--enable-native-access=ALL-UNNAMED",
                     "-Dio.netty.noUnsafe=true",
                     "-Dio.netty.leakDetection.level=disabled",
                     "-Dio.netty.jfr.enabled=false",

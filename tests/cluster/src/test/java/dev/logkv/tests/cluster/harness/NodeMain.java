@@ -2,6 +2,7 @@ package dev.logkv.tests.cluster.harness;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.logkv.Compression;
 import dev.logkv.build.ColdStore;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
@@ -96,6 +97,7 @@ public final class NodeMain {
             case "notify" -> options.notifyKeyspaceEvents(value);
             case "localKeyspaceEvents" -> options.localKeyspaceEvents(Boolean.parseBoolean(value));
             case "memoryBytes" -> options.memoryBytes(Long.parseLong(value));
+            case "compression" -> options.compression(Compression.valueOf(value));
             case "cache" ->
                     options.diskBytesMax(Long.parseLong(value)).evictionPolicy("allkeys-lru");
             case "clusterTls" ->

@@ -83,6 +83,11 @@ final class Release {
         }
     }
 
+    /** Returns whether this release can read tables with Zstandard. */
+    boolean hasZstd() {
+        return Files.isDirectory(launcher.resolveSibling("zstd"));
+    }
+
     /** Returns whether a node's process runs the current build rather than the release. */
     static boolean isUpgraded(TestNode node) {
         try {

@@ -3,6 +3,8 @@ package dev.logkv.tests.cluster.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.Compression;
+import dev.logkv.LogKV;
 import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
 import dev.logkv.build.InSuite;
@@ -115,6 +117,31 @@ class UpgradeTest {
         nodes.get(0).restart();
         awaitService();
         check("all nodes upgraded, and an empty one has found its peers");
+    }
+
+    @Test
+    void zstd_enabledDuringTheUpgrade_reachesNoNodeThatCannotReadIt() throws IOException {
+        List<TestNode> nodes = found(1);
+        for (TestNode node : nodes.subList(0, 2)) {
+            upgrade(node.set("compression", Compression.ZSTD));
+            assertThat(node.call("KV.COMPACT", "START").isError()).isFalse();
+            Await.until(() -> assertThat(node.run("KV.COMPACT STATUS")).contains("done"));
+            assertThat(LogKV.compressionOf(node.store(0))).isEqualTo(Compression.ZSTD);
+        }
+        awaitService();
+        check("an old node follows nodes with Zstandard");
+
+        TestNode last = nodes.get(2);
+        last.wipe();
+        release.start(last, "--join " + address(nodes.get(0)));
+        if (!release.hasZstd()) {
+            Await.until(() -> assertThat(last.log()).contains("upgrade this node"));
+            assertThat(last.store(0)).doesNotExist();
+            awaitWrites();
+        }
+        upgrade(last);
+        assertThat(LogKV.compressionOf(last.store(0))).isEqualTo(Compression.ZSTD);
+        check("the upgraded node has copied tables with Zstandard");
     }
 
     private List<TestNode> found(int shardCount) throws IOException {
