@@ -19,6 +19,11 @@ final class Frames {
     /** Zstandard's default level. */
     static final int LEVEL = 3;
 
+    /** The level for short inputs without a dictionary, on which a higher one gains little. */
+    private static final int FAST_LEVEL = 1;
+
+    private static final int FAST_BYTES_MAX = 16 << 10;
+
     // The sizes of the contexts. That of a compression context is its size after a block of 1 MiB.
     private static final long COMPRESSION_CONTEXT_BYTES = 1_280 << 10;
     private static final long DECOMPRESSION_CONTEXT_BYTES = 96 << 10;
@@ -49,11 +54,7 @@ final class Frames {
     }
 
     private static ZstdCompressCtx newCompressionContext() {
-        return new ZstdCompressCtx()
-                .setLevel(LEVEL)
-                .setMagicless(true)
-                .setContentSize(false)
-                .setDictID(false);
+        return new ZstdCompressCtx().setMagicless(true).setContentSize(false).setDictID(false);
     }
 
     /** Returns the count of native memory, to which dictionaries and trainings add theirs. */
@@ -70,6 +71,8 @@ final class Frames {
         ZstdCompressCtx context = compression.take();
         int length;
         try {
+            context.setLevel(
+                    dictionary == null && sourceBytes <= FAST_BYTES_MAX ? FAST_LEVEL : LEVEL);
             if (dictionary != null) {
                 context.loadDict(dictionary);
             }

@@ -72,6 +72,7 @@ final class StatsJson {
         json.writeNumberProperty("misses", cache.misses());
         json.writeNumberProperty("bytes", cache.bytes());
         json.writeNumberProperty("capacityBytes", cache.capacityBytes());
+        json.writeNumberProperty("compressorBytes", cache.compressorBytes());
         json.writeNumberProperty("diskReadsInFlight", cache.diskReadsInFlight());
         json.writeObjectPropertyStart("diskReads");
         json.writeNumberProperty("count", cache.diskReads().count());

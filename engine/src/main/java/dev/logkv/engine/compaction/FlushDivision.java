@@ -2,6 +2,7 @@ package dev.logkv.engine.compaction;
 
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
 import org.jspecify.annotations.Nullable;
 
@@ -15,12 +16,24 @@ import org.jspecify.annotations.Nullable;
  */
 final class FlushDivision {
 
+    /**
+     * A flush is a negligible part of a store that is this many times larger, so the space that its
+     * tables take until their compaction matters less than the time to write them.
+     */
+    private static final int NEGLIGIBLE_PART = 16;
+
     private final Version version;
     private final Retention retention;
     private final long tableBytes;
 
     /** The size at which a table ends if it overlaps existing tables. */
     private final long partBytes;
+
+    private final boolean isSmall;
+    private final boolean isNegligible;
+
+    /** See {@link #isShortLived}. */
+    private boolean isShortLived;
 
     /** Estimated bytes left to flush, including the current table. */
     private long leftBytes;
@@ -37,13 +50,21 @@ final class FlushDivision {
     /**
      * @param version the version with the existing tables
      * @param retention the flush's retention
-     * @param logBytes size in the log of the data to flush
-     * @param tableBytes size of a full table
+     * @param logBytes size in the log of the data to flush, without large values
+     * @param usedBytes the same with large values
+     * @param shape gives the sizes of tables
      */
-    FlushDivision(Version version, Retention retention, long logBytes, long tableBytes) {
+    FlushDivision(
+            Version version, Retention retention, long logBytes, long usedBytes, TreeShape shape) {
         this.version = version;
         this.retention = retention;
-        this.tableBytes = tableBytes;
+        this.tableBytes = shape.tableBytes();
+        this.isSmall = usedBytes < shape.smallBytes();
+        this.isNegligible =
+                usedBytes
+                        <= new Tree(version)
+                                        .tables().stream().mapToLong(TableMeta::rewriteBytes).sum()
+                                / NEGLIGIBLE_PART;
         // Do not write small tables if there are range tombstones. Splitting tables also splits the
         // tombstones, which are then less likely to cover entire older tables.
         this.partBytes =
@@ -51,7 +72,7 @@ final class FlushDivision {
                         ? Long.MAX_VALUE
                         : Math.max(tableBytes / TreeShape.SMALL_PART, TreeShape.TABLE_BYTES_LEAST);
         this.leftBytes = logBytes;
-        beginTable(null);
+        beginTable();
     }
 
     /**
@@ -61,7 +82,7 @@ final class FlushDivision {
      */
     @Nullable BucketKey endBefore(Operation next, long bytes) {
         if (first == null) {
-            first = BucketKey.of(next);
+            startAt(BucketKey.of(next));
         }
         if (bytes < nextCheckBytes || !retention.startsKey(next)) {
             return null;
@@ -72,17 +93,30 @@ final class FlushDivision {
             return null;
         }
         leftBytes = Math.max(0, leftBytes - bytes);
-        beginTable(key);
+        beginTable();
+        startAt(key);
         return key;
     }
 
-    private void beginTable(@Nullable BucketKey key) {
+    /**
+     * Returns whether a compaction is certain to rewrite the current table, and its size until then
+     * hardly matters.
+     */
+    boolean isShortLived() {
+        return isShortLived;
+    }
+
+    private void startAt(BucketKey key) {
+        first = key;
+        isShortLived = isSmall || (isNegligible && isOnKeysOfOthers(key, key));
+    }
+
+    private void beginTable() {
         // Operations take about as many bytes in tables as in the log. Once that estimate is used
         // up, the remaining size is unknown.
         long share = leftBytes == 0 ? tableBytes : leftBytes / Math.ceilDiv(leftBytes, tableBytes);
         shareBytes = Math.max(share + share / 8, tableBytes / 2);
         nextCheckBytes = Math.min(shareBytes, partBytes);
-        first = key;
     }
 
     private boolean isOnKeysOfOthers(BucketKey from, BucketKey to) {

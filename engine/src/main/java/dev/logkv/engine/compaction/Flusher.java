@@ -99,15 +99,10 @@ public final class Flusher {
                         version,
                         retention,
                         Math.max(0, source.usedBytes() - source.longBytes()),
-                        tools.shape().tableBytes());
-        boolean isSmall =
-                source.usedBytes() < tools.shape().smallBytes(); // and so will be rewritten
+                        source.usedBytes(),
+                        tools.shape());
         try (TableOutputs outputs =
-                new TableOutputs(
-                        isSmall ? tools.withoutTraining() : tools,
-                        retention,
-                        values(source, nowMillis),
-                        control)) {
+                new TableOutputs(tools, retention, values(source, nowMillis), control)) {
             while (operations.next()) {
                 Operation operation = operations.operation();
                 if (operation.kind() == OperationKind.DELETE_RANGE) {
@@ -120,6 +115,7 @@ public final class Flusher {
                 if (end != null) {
                     outputs.divide(end);
                 }
+                outputs.trainIf(!division.isShortLived());
                 outputs.add(operation, operations.sequence());
             }
             List<TableMeta> tables = outputs.finish(null);

@@ -39,6 +39,7 @@ public final class TableOutputs implements AutoCloseable {
     private long finishedBytes;
     private long unreadable;
     private boolean areTemporary;
+    private boolean trains = true;
     private boolean finished;
 
     /**
@@ -59,7 +60,13 @@ public final class TableOutputs implements AutoCloseable {
      */
     public TableOutputs temporary() {
         areTemporary = true;
+        trains = false;
         return this;
+    }
+
+    /** Sets whether the tables that start from now on may get compression dictionaries. */
+    void trainIf(boolean isWorthwhile) {
+        trains = isWorthwhile;
     }
 
     /** Writes the next operation if the retention keeps it, and returns the decision. */
@@ -162,7 +169,7 @@ public final class TableOutputs implements AutoCloseable {
                     TableWriter.create(
                             tools.directory(),
                             number,
-                            areTemporary ? tools.settings().withoutTraining() : tools.settings());
+                            trains ? tools.settings() : tools.settings().withoutTraining());
         }
         return writer;
     }

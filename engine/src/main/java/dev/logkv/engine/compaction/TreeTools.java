@@ -37,11 +37,6 @@ public record TreeTools(
         return new TreeTools(directory, settings.forColdTables(), values, shape, numbers);
     }
 
-    /** Returns these tools for tables that are too short-lived for dictionaries. */
-    TreeTools withoutTraining() {
-        return new TreeTools(directory, settings.withoutTraining(), values, shape, numbers);
-    }
-
     /**
      * Returns these tools with the {@linkplain TreeShape#underLoad table size under write load}.
      */

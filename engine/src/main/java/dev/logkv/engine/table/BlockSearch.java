@@ -274,8 +274,9 @@ final class BlockSearch {
     }
 
     private @Nullable Block walkAt(long start) {
-        Block plain = walkPlain(start);
-        Block block = plain != null ? plain : walkPacked(start);
+        // Try the packed form first, because few bytes pass its decompression by chance.
+        Block packed = walkPacked(start);
+        Block block = packed != null ? packed : walkPlain(start);
         return block != null && layout.canDescribe(start, block.entries()) ? block : null;
     }
 

@@ -79,11 +79,13 @@ public record TableSettings(
     }
 
     /**
-     * Returns the settings for tables that do not fit into memory. They use smaller blocks, except
-     * with compression, where blocks are already small.
+     * Returns the settings for tables that do not fit into memory, whose blocks are small because
+     * few gets find them cached.
      */
     public TableSettings forColdTables() {
-        int bytes = compressor != null ? blockBytes : Math.min(blockBytes, COLD_BLOCK_BYTES);
+        int bytes =
+                Math.min(
+                        blockBytes, compressor == null ? COLD_BLOCK_BYTES : COMPRESSED_BLOCK_BYTES);
         return new TableSettings(storeId, hashSeed, bytes, compressor, true, helpers, mayTrain);
     }
 

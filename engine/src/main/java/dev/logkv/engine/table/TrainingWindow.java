@@ -26,7 +26,9 @@ final class TrainingWindow {
 
     private static final int SAMPLES_MIN = 16;
 
-    private static final int DICTIONARY_BYTES_MIN = 1 << 10;
+    /** Zstandard trains smaller dictionaries unreliably. */
+    private static final int DICTIONARY_BYTES_MIN = 4 << 10;
+
     private static final int DICTIONARY_BYTES_MAX = 32 << 10;
 
     /** The least fraction of the compressed size that a dictionary must save. */

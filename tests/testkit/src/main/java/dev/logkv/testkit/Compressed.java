@@ -39,6 +39,23 @@ public final class Compressed {
         return random.nextBoolean() ? repeating(value) : value;
     }
 
+    /**
+     * Returns a JSON record of about 180 bytes, which compresses well only with a dictionary.
+     * Golden files contain these records, so they must never change.
+     */
+    public static String record(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        return "{\"customer\":"
+                + random.nextInt(100_000)
+                + ",\"status\":\""
+                + (random.nextBoolean() ? "delivered" : "awaiting payment")
+                + "\",\"warehouse\":\"Rotterdam\",\"currency\":\"EUR\",\"total\":"
+                + random.nextInt(1_000)
+                + ",\"shipping\":{\"method\":\"express\",\"insured\":true},\"gift\":false,\"items\":"
+                + random.nextInt(9)
+                + "}";
+    }
+
     /** Overwrites a value with repetitions of its first bytes, and returns it. */
     public static byte[] repeating(byte[] value) {
         for (int i = PATTERN_BYTES; i < value.length; i++) {

@@ -39,8 +39,16 @@ public record ModelOptions(Options options, TreeShape shape) {
         sets.add(of(LARGE_SEGMENT_BYTES, sync, new TreeShape(1 << 20, 3, 1, 4096)));
         sets.add(of(16 << 10, buffered, TreeShape.of(64 << 10)));
 
-        sets.add(compressed(of(4 << 10, buffered, new TreeShape(4 << 10, 2, 3, 256))));
-        sets.add(compressed(of(16 << 10, sync, new TreeShape(16 << 10, 2, 1, 2048))));
+        sets.add(
+                compressed(
+                        Compression.LZ4, of(4 << 10, buffered, new TreeShape(4 << 10, 2, 3, 256))));
+        sets.add(
+                compressed(
+                        Compression.LZ4, of(16 << 10, sync, new TreeShape(16 << 10, 2, 1, 2048))));
+        sets.add(
+                compressed(
+                        Compression.ZSTD,
+                        of(16 << 10, buffered, new TreeShape(64 << 10, 2, 2, 256))));
 
         return sets;
     }
@@ -63,8 +71,8 @@ public record ModelOptions(Options options, TreeShape shape) {
         return new ModelOptions(options, shape);
     }
 
-    private static ModelOptions compressed(ModelOptions set) {
-        return new ModelOptions(Compressed.with(set.options, Compression.LZ4), set.shape);
+    private static ModelOptions compressed(Compression compression, ModelOptions set) {
+        return new ModelOptions(Compressed.with(set.options, compression), set.shape);
     }
 
     @Override

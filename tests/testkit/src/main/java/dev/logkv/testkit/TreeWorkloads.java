@@ -52,7 +52,8 @@ public final class TreeWorkloads {
                 new TreeWorkloads(seed, 9).copies(),
                 new TreeWorkloads(seed, 60).drainedQueue(),
                 new TreeWorkloads(seed, 40).expiredTimers(),
-                new TreeWorkloads(seed, 12).conversions());
+                new TreeWorkloads(seed, 12).conversions(),
+                new TreeWorkloads(seed, 120).dictionaries());
     }
 
     private CrashWorkload flushes() {
@@ -269,6 +270,17 @@ public final class TreeWorkloads {
         reopenWith(Compression.NONE);
         script.add(new StoreAction.Compact());
         return script.workload("compressed and converted", STEEP, 5, 128);
+    }
+
+    /** Flushes a Zstandard table with a dictionary, and compacts it into another. */
+    private CrashWorkload dictionaries() {
+        reopenWith(Compression.ZSTD);
+        script.putRecords();
+        script.add(new StoreAction.Flush());
+        script.putCompressible(2, 50, 200);
+        script.add(new StoreAction.Compact());
+        return script.workload(
+                "dictionaries", new TreeShape(64 << 10, 20, 1, 256), 32 << 10, 2, 512);
     }
 
     /** Flushes small values, and large ones of which only some compress. */

@@ -101,6 +101,15 @@ public final class WorkloadScript {
         }
     }
 
+    /** Adds one buffered batch that puts a {@link Compressed#record} for each key. */
+    public void putRecords() {
+        List<Change> changes = new ArrayList<>();
+        for (int i = 0; i < keys; i++) {
+            changes.add(Change.put(key(i), Compressed.record(random.nextLong())));
+        }
+        actions.add(new StoreAction.Write(changes, BUFFERED));
+    }
+
     public List<Change> changes(int count, int bytesMin, int bytesMax) {
         List<Change> changes = new ArrayList<>();
         for (int i = 0; i < count; i++) {

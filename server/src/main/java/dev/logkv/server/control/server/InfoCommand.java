@@ -342,6 +342,7 @@ public final class InfoCommand {
         report.add("store_cache_misses", cache.misses());
         report.add("store_cache_bytes", cache.bytes());
         report.add("store_cache_capacity_bytes", cache.capacityBytes());
+        report.add("store_compressor_bytes", cache.compressorBytes());
         report.add("store_disk_reads", reads.count());
         report.add("store_disk_reads_in_flight", cache.diskReadsInFlight());
         report.add("store_disk_read_usec", reads.totalNanos() / 1000);

@@ -24,6 +24,7 @@ import dev.logkv.testkit.SimulatedFileSystem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * compaction step explicitly.
  */
 final class TreeFixture implements AutoCloseable {
+
+    /** Stands for the log segment of each flush, which has no large values. */
+    private static final MemorySegment LOG_FILE = MemorySegment.ofArray(new byte[1]);
 
     /** A log that needs no maintenance. */
     static final LogState NO_LOG = new LogState(0, 0, true, 0, false, 0);
@@ -110,7 +114,7 @@ final class TreeFixture implements AutoCloseable {
                             new Flusher.Source(
                                     cursor(written, memory),
                                     1,
-                                    MemorySegment.NULL,
+                                    LOG_FILE,
                                     written.stream()
                                             .mapToLong(one -> 30 + one.value().length)
                                             .sum(),

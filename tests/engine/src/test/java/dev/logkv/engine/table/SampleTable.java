@@ -15,6 +15,8 @@ enum SampleTable {
 
     V2_LZ4("table-v2.table"),
 
+    V3_ZSTD("table-v3.table"),
+
     /** Shows the packed bytes, most of which {@link ZeroRuns} leaves as they are. */
     V2_ZERO_RUNS("table-v2-zero-runs.table");
 

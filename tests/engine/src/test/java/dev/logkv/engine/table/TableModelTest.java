@@ -49,6 +49,7 @@ class TableModelTest {
                 switch (random.nextInt(4)) {
                     case 0 -> new ZeroRuns();
                     case 1 -> Compressors.of(Compression.LZ4);
+                    case 2 -> random.nextBoolean() ? Compressors.of(Compression.ZSTD) : null;
                     default -> null;
                 };
         try (TableFixture tables = new TableFixture()) {

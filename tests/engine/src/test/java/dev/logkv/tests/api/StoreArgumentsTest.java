@@ -122,6 +122,12 @@ class StoreArgumentsTest {
         assertThat(hugeValue("value-limit", directory, "-Xmx5g")).containsExactly("stored");
     }
 
+    @Test
+    @InSuite("huge")
+    void value_ofTheLimit_isStoredInAZstandardTable(@TempDir Path directory) throws Exception {
+        assertThat(hugeValue("value-limit-zstd", directory, "-Xmx5g")).containsExactly("stored");
+    }
+
     /** Needs several gigabytes of memory. */
     @Test
     @InSuite("huge")

@@ -61,7 +61,10 @@ final class CorruptibleStore implements AutoCloseable {
 
     private SimulatedStore open() {
         boolean isCompressed = variesCompression && seed % 3 != 0;
-        Compression compression = isCompressed ? Compression.LZ4 : Compression.NONE;
+        Compression compression =
+                isCompressed
+                        ? (seed % 3 == 1 ? Compression.LZ4 : Compression.ZSTD)
+                        : Compression.NONE;
         return SimulatedStore.open(fs, Compressed.with(options, compression), shape, seed, clock);
     }
 

@@ -17,7 +17,7 @@ class RepairOfCompressionTest {
     @TempDir Path root;
 
     @ParameterizedTest
-    @CsvSource({"NONE, LZ4", "LZ4, NONE"})
+    @CsvSource({"NONE, LZ4", "LZ4, NONE", "LZ4, ZSTD"})
     void repair_smallTableWithANewCompression_usesThatOne(Compression older, Compression newer) {
         Path store = root.resolve("store");
         Path repaired = root.resolve("repaired");

@@ -98,6 +98,16 @@ public final class SmallTrees {
         return DamagedStore.withTables(7, options, shape, script.actions());
     }
 
+    /** Returns a store with one Zstandard table, which has a dictionary. */
+    static DamagedStore withDictionary() throws IOException {
+        TreeShape shape = new TreeShape(64 << 10, 20, 1, 256);
+        WorkloadScript script = new WorkloadScript(8, 120);
+        script.putRecords();
+        script.add(new StoreAction.Compact());
+        return DamagedStore.withTables(
+                8, Compressed.with(OPTIONS, Compression.ZSTD), shape, script.actions());
+    }
+
     /** Returns a store with several log segments and no tables. */
     static DamagedStore logOnly() throws IOException {
         WorkloadScript script = new WorkloadScript(3, 12);

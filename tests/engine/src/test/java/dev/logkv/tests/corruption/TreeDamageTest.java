@@ -350,7 +350,7 @@ public class TreeDamageTest {
         names.add(manifest(store));
         for (String name : names) {
             byte[] newer = store.content(name).clone();
-            newer[10] = (byte) (newer[10] + 2); // the format version
+            newer[10] = (byte) (newer[10] + 9); // the format version
             boolean isTable = TableFiles.number(name).isPresent();
             Envelope.seal(
                     MemorySegment.ofArray(newer),

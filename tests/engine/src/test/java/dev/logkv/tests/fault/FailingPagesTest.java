@@ -43,7 +43,11 @@ class FailingPagesTest {
     @TempDir Path directory;
 
     @ParameterizedTest
-    @CsvSource({"-XX:TieredStopAtLevel=1, LZ4", "-XX:TieredStopAtLevel=4, NONE"})
+    @CsvSource({
+        "-XX:TieredStopAtLevel=1, LZ4",
+        "-XX:TieredStopAtLevel=4, NONE",
+        "-XX:TieredStopAtLevel=4, ZSTD"
+    })
     @Tag("long")
     void read_ofPagesThatFail_givesTheRightValueOrIo(String compiler, String compression) {
         Seeds.run(1, Budget.startShare(1, 2), seed -> read(compiler, compression, seed));

@@ -96,7 +96,9 @@ final class YearSite {
     SimulatedStore open(FileSystem files, Path path) {
         long seed = random.nextLong();
         Compression compression =
-                variesCompression && seed < 0 ? Compression.LZ4 : Compression.NONE;
+                variesCompression && seed < 0
+                        ? (seed % 2 == 0 ? Compression.LZ4 : Compression.ZSTD)
+                        : Compression.NONE;
         return SimulatedStore.open(
                 files,
                 path,

@@ -70,6 +70,36 @@ class CompressionTest {
     }
 
     @Test
+    void compact_toZstandardAndBack_givesSmallerAndThenTheSameTables() {
+        putAll(6_000, ignored -> json(1));
+        long lz4 = total(convert(Compression.LZ4));
+
+        assertThat(total(convert(Compression.ZSTD))).isLessThan(lz4 * 7 / 10);
+        assertThat(total(convert(Compression.LZ4))).isBetween(lz4 * 9 / 10, lz4 * 11 / 10);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LZ4", "ZSTD"})
+    void flush_onlyIncompressibleLargeValues_leavesThemInTheLog(Compression compression) {
+        reopen(compression);
+        putAll(400, ignored -> noise(4_000));
+        db.flush();
+
+        Stats.TreeStats tree = db.stats().tree();
+        assertThat(tree.flushedBytes()).isLessThan(tree.appendedBytes() / 4);
+    }
+
+    @Test
+    void flush_documentsAfterIncompressibleValues_separatesFewOfThem() {
+        reopen(Compression.ZSTD);
+        putAll(120, i -> i < 40 ? noise(4_000) : json(32));
+        db.flush();
+
+        assertThat(db.stats().tree().valueBytes()).isBetween(160_000L, 190_000L);
+        assertThat(convert(Compression.ZSTD).valueBytes()).isLessThan(165_000);
+    }
+
+    @Test
     void flush_mixedLargeValues_separatesOnlyTheIncompressible() {
         reopen(Compression.LZ4);
         putAll(100, i -> i % 2 == 0 ? noise(4_000) : Compressed.repeating(noise(4_000)));
