@@ -37,8 +37,13 @@ final class OwnWrites {
 
     private static final Write DELETED = new Write(false, 0, 0, Operation.NEVER);
 
-    /** The puts that the transaction has not deleted again. */
+    private record Put(BucketKey place, Write write) {}
+
+    /** The puts that the transaction has not deleted again, except {@link #putsToIndex}. */
     private PersistentMap<Write> puts = new PersistentMap<>();
+
+    /** The latest puts, buffered so that a transaction that only writes never sorts them. */
+    private final List<Put> putsToIndex = new ArrayList<>();
 
     private final Set<BucketKey> deletedKeys = new HashSet<>();
     private final JoinedRanges deletedRanges = new JoinedRanges();
@@ -63,9 +68,9 @@ final class OwnWrites {
     void add(byte kind, int bucket, byte[] key, byte[] value, int valueFrom, long expiryMillis) {
         BucketKey place = new BucketKey(bucket, key);
         if (OperationKind.isPut(kind)) {
-            puts = puts.with(place, new Write(true, valueFrom, value.length, expiryMillis));
+            putsToIndex.add(new Put(place, new Write(true, valueFrom, value.length, expiryMillis)));
         } else if (kind == OperationKind.DELETE) {
-            PersistentMap<Write> left = puts.get(place) == null ? puts : puts.without(place);
+            PersistentMap<Write> left = puts().get(place) == null ? puts : puts.without(place);
             deletedKeys.add(place);
             keysToHide.add(place);
             puts = left;
@@ -79,7 +84,7 @@ final class OwnWrites {
     }
 
     private PersistentMap<Write> putsOutside(BucketKey from, BucketKey to) {
-        PersistentMap<Write> left = puts;
+        PersistentMap<Write> left = puts();
         PersistentMap.Node<Write> put = left.ceiling(from, true);
         while (put != null && put.key().compareTo(to) < 0) {
             left = left.without(put.key());
@@ -91,7 +96,7 @@ final class OwnWrites {
     /** Returns the transaction's newest write to a key, or null if it has not written the key. */
     @Nullable Write find(int bucket, byte[] key) {
         BucketKey place = new BucketKey(bucket, key);
-        Write put = puts.get(place);
+        Write put = puts().get(place);
         if (put != null) {
             return put;
         }
@@ -107,6 +112,11 @@ final class OwnWrites {
     }
 
     PersistentMap<Write> puts() {
+        for (int i = 0; i < putsToIndex.size(); i++) {
+            Put put = putsToIndex.get(i);
+            puts = puts.with(put.place(), put.write());
+        }
+        putsToIndex.clear();
         return puts;
     }
 
@@ -124,6 +134,7 @@ final class OwnWrites {
     WrittenKeys all() {
         WrittenKeys written = new WrittenKeys();
         puts.entries().forEach(put -> written.add(put.key()));
+        putsToIndex.forEach(put -> written.add(put.place()));
         written.addAll(deletedKeys);
         deletedRanges()
                 .all()
