@@ -1,5 +1,7 @@
 package dev.logkv.benchmarks.application;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.logkv.Bucket;
 import dev.logkv.Cursor;
 import dev.logkv.Entry;
@@ -11,8 +13,9 @@ import dev.logkv.Transaction;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The storage layer on LogKV. It has the default options, but like RocksDB no background sync. */
@@ -32,11 +35,13 @@ final class LogKVStorage implements Storage {
             };
 
     private final LogKV db;
-    private final List<Bucket> buckets;
+    private final Map<Column, Bucket> buckets = new EnumMap<>(Column.class);
 
     private LogKVStorage(Path directory) {
         db = LogKV.open(directory, Options.builder().syncInterval(Duration.ZERO).build());
-        buckets = Stream.of(Column.values()).map(column -> db.bucket(column.name())).toList();
+        for (Column column : Column.values()) {
+            buckets.put(column, db.bucket(column.name()));
+        }
     }
 
     @Override
@@ -88,6 +93,6 @@ final class LogKVStorage implements Storage {
     }
 
     private Bucket bucket(Column column) {
-        return buckets.get(column.ordinal());
+        return requireNonNull(buckets.get(column));
     }
 }

@@ -120,9 +120,11 @@ final class BeyondMemory extends ServerPart {
                     ? new String[] {"--compression", Names.of(data)}
                     : new String[0];
         }
+        // Kvrocks would keep its flushed log for replicas, and that would count as its disk space.
         return String.format(
                         Locale.ROOT,
-                        "--workers 16 --rocksdb.block_cache_size %d --rocksdb.write_buffer_size %d"
+                        "--workers 16 --rocksdb.wal_ttl_seconds 0 --rocksdb.wal_size_limit_mb 0"
+                                + " --rocksdb.block_cache_size %d --rocksdb.write_buffer_size %d"
                                 + " --rocksdb.block_size %d --rocksdb.compression %s",
                         memoryLimit / 4,
                         memoryLimit / 16,

@@ -112,6 +112,7 @@ final class RocksDbStorage implements Storage {
         reads.close();
     }
 
+    @SuppressWarnings("EnumOrdinal") // the families were opened in that order
     private ColumnFamilyHandle family(Column column) {
         return families.get(column.ordinal());
     }
