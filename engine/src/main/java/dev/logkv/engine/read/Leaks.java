@@ -17,8 +17,11 @@ import org.jspecify.annotations.Nullable;
  * are released and an {@link Event.Leaked} is fired. Thread-safe.
  *
  * <p>Capturing a stack trace costs more than many scans. So it is captured for the first {@value
- * #TRACED_FIRST} objects, then for one in {@value #TRACED_EACH}, and for all once a leak is found.
- * There is no cleaner thread: leaks are collected when another object is opened, by compactions,
+ * #TRACED_FIRST} objects, then for one in {@value #TRACED_EACH}. Until a leak has been reported
+ * with its stack trace, each leak starts a burst of captures that is twice as long as the one
+ * before. One leak thus costs little, and a recurring one is soon located.
+ *
+ * <p>There is no cleaner thread: leaks are collected when another object is opened, by compactions,
  * and when statistics are read.
  */
 public final class Leaks {
@@ -26,12 +29,20 @@ public final class Leaks {
     private static final long TRACED_FIRST = 1_000;
     private static final long TRACED_EACH = 1_024;
 
+    /** The most objects that are traced after one leak; it bounds the cost of leaks that cease. */
+    private static final long BURST_MAX = 1_000_000;
+
     private final Scheduler scheduler;
     private final Events events;
     private final ReferenceQueue<Object> unreachable = new ReferenceQueue<>();
     private final Set<Handle> open = ConcurrentHashMap.newKeySet();
     private final AtomicLong opened = new AtomicLong();
-    private volatile boolean anyForgotten;
+
+    /** The number of the last object in the current burst of captures. */
+    private volatile long tracedUntil = TRACED_FIRST;
+
+    /** The length of the next burst, or 0 once a leak has been located. Guarded by this. */
+    private long burst = TRACED_FIRST;
 
     public Leaks(Scheduler scheduler, Events events) {
         this.scheduler = scheduler;
@@ -63,7 +74,7 @@ public final class Leaks {
 
         private void forgotten() {
             if (open.remove(this)) {
-                anyForgotten = true;
+                adjustTracing(place != null);
                 release.run();
                 events.fire(new Event.Leaked(what, scheduler.millis() - openedMillis, place));
             }
@@ -79,7 +90,7 @@ public final class Leaks {
     public Handle opened(Object holder, String what, Runnable release) {
         poll();
         long number = opened.incrementAndGet();
-        boolean traced = number <= TRACED_FIRST || anyForgotten || number % TRACED_EACH == 0;
+        boolean traced = number <= tracedUntil || number % TRACED_EACH == 0;
         Handle handle =
                 new Handle(
                         holder,
@@ -99,6 +110,14 @@ public final class Leaks {
             }
             found = unreachable.poll();
         }
+    }
+
+    private synchronized void adjustTracing(boolean isLocated) {
+        if (isLocated) {
+            burst = 0;
+        }
+        tracedUntil = Math.max(TRACED_FIRST, opened.get() + burst);
+        burst = Math.min(2 * burst, BURST_MAX);
     }
 
     /** Returns the number of open objects of a kind. */

@@ -109,6 +109,23 @@ class StoreLeakTest {
     }
 
     @Test
+    void cursor_forgottenUntraced_tracesOnlyAFewLaterOnesAndLocatesARecurringLeak() {
+        assertThat(leakAfter(1_100).place()).isNull();
+        assertThat(leakAfter(1_100).place()).as("after the first burst").isNull();
+        assertThat(leakAfter(1_100).place()).as("within the second burst").isNotNull();
+        assertThat(leakAfter(0).place()).as("once it is located").isNull();
+    }
+
+    private Event.Leaked leakAfter(int closedCursors) {
+        for (int i = 0; i < closedCursors; i++) {
+            db.scan(Range.all()).close();
+        }
+        events.clear();
+        forgetCursor();
+        return awaitLeak();
+    }
+
+    @Test
     void closed_orStillInUse_isNoLeak() {
         try (Snapshot snapshot = db.snapshot();
                 Cursor cursor = db.scan(Range.all())) {
