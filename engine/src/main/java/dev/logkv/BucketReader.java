@@ -4,7 +4,9 @@ import java.lang.foreign.MemorySegment;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +47,7 @@ public interface BucketReader {
      * is none.
      */
     default @Nullable Entry floor(byte[] key) {
-        return first(Range.to(Range.all().after(key).from()).reversed());
+        return first(Range.all().through(key).reversed());
     }
 
     /**
@@ -106,4 +108,15 @@ public interface BucketReader {
      * writes. The caller must close it.
      */
     Cursor scan(Range range);
+
+    /**
+     * Returns copies of the entries of a range as a stream. Its terminal operation opens a cursor,
+     * reads the entries one by one, and closes the cursor, so the stream needs no closing. Its
+     * {@code iterator()} and {@code spliterator()} read all entries into memory first; to pull a
+     * long result, use {@link #scan}.
+     */
+    default Stream<Entry> stream(Range range) {
+        Objects.requireNonNull(range, "range");
+        return Stream.of(range).flatMap(selected -> EntryStreams.of(scan(selected)));
+    }
 }

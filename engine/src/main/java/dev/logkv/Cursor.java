@@ -5,17 +5,29 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An iterator over the entries of a {@link Range}. It visits each key once, and sees the entries as
- * they were when the scan began.
+ * A seekable, bidirectional iterator over the entries of a {@link Range}. It sees the entries as
+ * they were when it was opened, however it moves.
  *
- * <p>A new cursor is positioned before the first entry. It must be closed. Every method except
- * {@link #close} throws {@link IllegalStateException} once the cursor or the store is closed. The
- * methods that return a key or a value also throw it unless the last call of {@link #next} returned
- * true.
+ * <p>A new cursor is positioned before the first entry. Each <i>move</i>, which is a step or a
+ * seek, returns whether the cursor is at an entry. A move that finds none leaves the cursor after
+ * the last entry or before the first, from where it can step back in, or seek.
+ *
+ * <pre>{@code
+ * for (boolean found = cursor.seek(key); found; found = cursor.previous()) { ... }
+ * }</pre>
+ *
+ * <p>"First", "next" and "after" refer to the direction of the range, so a {@linkplain
+ * Range#reversed reversed} range mirrors every move. No move leaves the entries that the range's
+ * bounds and {@linkplain Range#limit(long) limit} select. With a limit, the first move other than
+ * {@link #next} reads on to the last of those entries, so omit a large limit if you seek.
+ *
+ * <p>A cursor must be closed. Every method except {@link #close} throws {@link
+ * IllegalStateException} once the cursor or the store is closed. The methods that return a key or a
+ * value also throw it unless the last move returned true.
  *
  * <p>A cursor is not thread-safe, but can be handed from one thread to another, and any thread can
- * close it. Once {@link #next} has overlapped with a call on another thread, the cursor throws
- * {@link IllegalStateException}.
+ * close it. Once a move has overlapped with a call on another thread, the cursor throws {@link
+ * IllegalStateException}.
  *
  * <p>On Java 21, only callers of the methods that return a {@link MemorySegment} need {@code
  * --enable-preview}.
@@ -37,13 +49,51 @@ import org.jspecify.annotations.Nullable;
  * <p>They may also return heap segments, as they do for compressed tables. Those have no native
  * address.
  *
- * <p>Every method that reads throws {@link LogKVException.Io} on a disk failure. Once {@link #next}
- * has thrown any exception, the cursor cannot advance; open a new one.
+ * <p>Every method that reads throws {@link LogKVException.Io} on a disk failure. Once a move has
+ * failed, the cursor cannot move again; open a new one.
  */
 public interface Cursor extends AutoCloseable {
 
     /** Advances to the next entry. Returns false if there is none. */
     boolean next();
+
+    /**
+     * Steps back to the previous entry. Returns false if there is none. A change of direction costs
+     * as much as a seek.
+     */
+    default boolean previous() {
+        throw new UnsupportedOperationException("previous");
+    }
+
+    /**
+     * Moves to the first entry at or after a key. A seek a short way ahead is the fastest.
+     *
+     * @param key any key, which need not exist or be within the range
+     * @return false if there is no such entry; the cursor is then after the last one
+     */
+    default boolean seek(byte[] key) {
+        throw new UnsupportedOperationException("seek");
+    }
+
+    /**
+     * Moves to the last entry at or before a key.
+     *
+     * @param key any key, which need not exist or be within the range
+     * @return false if there is no such entry; the cursor is then before the first one
+     */
+    default boolean seekForPrevious(byte[] key) {
+        throw new UnsupportedOperationException("seekForPrevious");
+    }
+
+    /** Moves to the first entry. Returns false if the range has none. */
+    default boolean seekToFirst() {
+        throw new UnsupportedOperationException("seekToFirst");
+    }
+
+    /** Moves to the last entry. Returns false if the range has none. */
+    default boolean seekToLast() {
+        throw new UnsupportedOperationException("seekToLast");
+    }
 
     /** Returns a copy of the current key. */
     byte[] key();
@@ -58,14 +108,14 @@ public interface Cursor extends AutoCloseable {
 
     /**
      * Returns the current key as a read-only memory segment, without copying it. It is valid until
-     * the cursor advances or is closed. See the {@linkplain Cursor class description} for
+     * the cursor moves or is closed. See the {@linkplain Cursor class description} for
      * restrictions.
      */
     MemorySegment keySegment();
 
     /**
      * Returns the current value as a read-only memory segment, without copying it. It is valid
-     * until the cursor advances or is closed. See the {@linkplain Cursor class description} for
+     * until the cursor moves or is closed. See the {@linkplain Cursor class description} for
      * restrictions.
      */
     MemorySegment valueSegment();

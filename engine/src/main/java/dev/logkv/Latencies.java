@@ -18,9 +18,9 @@ import java.util.Map;
  * @param get point reads, including those of operations such as {@code compareAndSet}; a multi-key
  *     read records its mean time for each key
  * @param put buffered writes: puts, deletes and batches
- * @param scan opening a cursor, including its first step
- * @param step later cursor steps. One in 256 steps of each cursor is measured, so short scans
- *     contribute none
+ * @param scan opening a cursor, including its first move
+ * @param step later cursor steps and seeks. One in 256 moves of each cursor is measured, so short
+ *     scans contribute none
  * @param commit synced writes and transaction commits
  * @param stalls the write stalls for each {@link Cause}, in declaration order
  */

@@ -100,6 +100,18 @@ public final class Range {
         return isBefore ? this : new Range(next(key), to, false, limit);
     }
 
+    /**
+     * Returns the part of this range with keys less than or equal to a key, in either direction.
+     * For example, {@code Range.from(a).through(b)} includes both ends. The limit is unchanged.
+     *
+     * @param key the upper bound, inclusive; it need not exist in the store
+     */
+    public Range through(byte[] key) {
+        byte[] end = next(key);
+        boolean isWithin = to == null || Arrays.compareUnsigned(end, to) < 0;
+        return isWithin ? new Range(from, end, reversed, limit) : this;
+    }
+
     /** Returns the least key that is greater than the given key. */
     private static byte[] next(byte[] key) {
         return Arrays.copyOf(key, key.length + 1);

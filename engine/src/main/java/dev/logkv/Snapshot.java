@@ -33,7 +33,7 @@ public interface Snapshot extends AutoCloseable {
 
     /** Returns an entry with its expiry, or null if the key is absent. */
     default @Nullable Entry entry(Bucket bucket, byte[] key) {
-        return reader(bucket).first(Range.of(key, Range.all().after(key).from()));
+        return reader(bucket).first(Range.from(key).through(key));
     }
 
     /** Returns copies of the values of several keys; see {@link Bucket#getAll}. */

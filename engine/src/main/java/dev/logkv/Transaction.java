@@ -111,8 +111,9 @@ public interface Transaction extends Batch, AutoCloseable {
 
     /**
      * Returns a cursor over a range of a bucket. It sees the writes that this transaction made
-     * before this call, but no later ones. Only the part of the range that the cursor traverses
-     * counts as read.
+     * before this call, but no later ones. Only the parts of the range that the cursor traverses
+     * count as read. A seek traverses the keys from its argument to the entry that it finds, and
+     * not those that it jumps over.
      */
     Cursor scan(Bucket bucket, Range range);
 

@@ -129,4 +129,21 @@ class RangeTest {
 
         assertThat(range).isEqualTo(Range.of(bytes(1), bytes(2)));
     }
+
+    @Test
+    void through_anyRangeAndKey_keepsTheKeysUpToAndIncludingIt() {
+        for (Range range : ranges()) {
+            for (byte[] bound : KEYS) {
+                Range through = range.reversed().limit(3).through(bound);
+
+                assertThat(through.isReversed()).isNotEqualTo(range.isReversed());
+                assertThat(through.limit()).isEqualTo(3);
+                assertThat(KEYS.stream().filter(through::contains))
+                        .containsExactlyElementsOf(
+                                KEYS.subList(0, KEYS.indexOf(bound) + 1).stream()
+                                        .filter(range::contains)
+                                        .toList());
+            }
+        }
+    }
 }

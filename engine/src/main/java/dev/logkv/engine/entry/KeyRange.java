@@ -31,6 +31,46 @@ public record KeyRange(int bucket, byte @Nullable [] from, byte @Nullable [] to,
         return to == null ? BucketKey.endOf(bucket) : new BucketKey(bucket, to);
     }
 
+    /** Returns the bound at which a scan starts. */
+    public BucketKey start() {
+        return reversed ? end() : first();
+    }
+
+    /** Returns this range in the opposite direction. */
+    public KeyRange turned() {
+        return new KeyRange(bucket, from, to, !reversed);
+    }
+
+    /** Returns the rest of this range from a key on, in the scan direction. */
+    public KeyRange startingAt(byte[] key, boolean isInclusive) {
+        byte[] bound = isInclusive == reversed ? Arrays.copyOf(key, key.length + 1) : key;
+        if (reversed) {
+            boolean isWithin = to == null || Arrays.compareUnsigned(bound, to) < 0;
+            return isWithin ? new KeyRange(bucket, from, bound, true) : this;
+        }
+        boolean isWithin = from == null || Arrays.compareUnsigned(bound, from) > 0;
+        return isWithin ? new KeyRange(bucket, bound, to, false) : this;
+    }
+
+    /** Returns a range without keys, in the same direction. */
+    public KeyRange emptied() {
+        return new KeyRange(bucket, from, new byte[0], reversed);
+    }
+
+    public boolean isEmpty() {
+        return to != null
+                && (from == null ? to.length == 0 : Arrays.compareUnsigned(from, to) >= 0);
+    }
+
+    /**
+     * Returns whether another range of the bucket has the same direction, and ends at the same
+     * bound.
+     */
+    public boolean endsLike(KeyRange other) {
+        return reversed == other.reversed
+                && (reversed ? Arrays.equals(from, other.from) : Arrays.equals(to, other.to));
+    }
+
     /** Returns whether a key is within the bounds. */
     public boolean contains(BucketKey place) {
         return place.bucket() == bucket

@@ -133,6 +133,14 @@ final class GapTracker {
         }
     }
 
+    /**
+     * Notes that the scan has jumped from a live key to a bound. It knows nothing about the keys in
+     * between, so the next gap can start no earlier than that bound.
+     */
+    void jumpedTo(BucketKey bound) {
+        open(bound);
+    }
+
     /** Ends the current gap, if any, before a key. */
     void endBefore(Operation key) {
         if (isOpen && close()) {

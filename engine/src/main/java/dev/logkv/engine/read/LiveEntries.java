@@ -74,6 +74,9 @@ final class LiveEntries {
 
     private boolean isStarted;
 
+    /** Whether {@link #current} is the live entry that {@link #next} has returned last. */
+    private boolean isAtEntry;
+
     /**
      * Whether the merging cursor is at an operation. {@link #isKeyPassed} tells whether the cursor
      * has moved past all versions of the current key.
@@ -100,6 +103,11 @@ final class LiveEntries {
 
         Reader withoutGaps() {
             return new Reader(view, visible, nowMillis, hints, Gaps.NONE, hashSeed, verifies);
+        }
+
+        /** Returns this reader with a fork of its hints, and the gaps that the fork has now. */
+        Reader with(SkipHints fork) {
+            return new Reader(view, visible, nowMillis, fork, fork.gaps(), hashSeed, verifies);
         }
     }
 
@@ -128,7 +136,7 @@ final class LiveEntries {
         // Record new gaps at a sequence number that this view fully contains. A view that was just
         // replaced lacks the newest visible operations.
         long sequence = Math.min(visible, view.active().lastSequence());
-        BucketKey start = start();
+        BucketKey start = range.start();
         Consumer<Gap> record =
                 gap -> {
                     ReadPath.settle(view);
@@ -164,7 +172,7 @@ final class LiveEntries {
         ScanDeletions deletions = new ScanDeletions(view, visible, keys.reversed());
         int memtables = view.memtables.length;
         @Nullable SkippingCursor[] sources = new SkippingCursor[memtables + view.runs.length];
-        int count = from.compareTo(to) < 0 ? sources.length : 0;
+        int count = keys.isEmpty() ? 0 : sources.length;
         for (int i = 0; i < count; i++) {
             int source = i;
             if (i < memtables) {
@@ -181,10 +189,6 @@ final class LiveEntries {
             }
         }
         return new LiveEntries(reader, keys, sources, deletions, overlay);
-    }
-
-    private BucketKey start() {
-        return reversed ? range.end() : range.first();
     }
 
     /** Returns the current entry. It is always the same object, which {@link #next} repositions. */
@@ -225,6 +229,29 @@ final class LiveEntries {
     }
 
     /**
+     * Moves the open sources to the start of {@code rest}, if that is a part of the range after the
+     * current entry. If this returns false, the iterator must no longer be used.
+     */
+    boolean seekAhead(KeyRange rest) {
+        if (!isAtEntry || !rest.endsLike(range) || rest.isEmpty()) {
+            return false;
+        }
+        BucketKey bound = rest.start();
+        if (!bound.isAheadOf(current, reversed)) {
+            return false;
+        }
+        isAtEntry = false;
+        isKeyPassed = true;
+        hasEntry = hasEntry && merge.skip(bound, Long.MAX_VALUE, 0);
+        gaps.jumpedTo(bound);
+        if (hidden != null) {
+            hidden.jumpedTo(bound);
+        }
+        // A source cannot pass the barrier before a corrupt block, but a new one starts beyond it.
+        return !hasEntry || !bound.isAheadOf(merge.operation(), reversed);
+    }
+
+    /**
      * Tries the fast path of a forward scan that is at a live key: advances by one operation, and
      * returns true if that is the live version of another key. Otherwise {@link #findLiveKey}
      * continues from that operation.
@@ -243,6 +270,7 @@ final class LiveEntries {
     }
 
     private boolean findLiveKey() {
+        isAtEntry = false;
         if (isStarted) {
             passKey();
         } else {
@@ -255,6 +283,7 @@ final class LiveEntries {
                 if (hidden != null) {
                     hidden.endBefore(current);
                 }
+                isAtEntry = true;
                 return true;
             }
             if (hasEntry && --deadKeysLeft < 0) {
@@ -272,7 +301,7 @@ final class LiveEntries {
 
     private void begin() {
         isStarted = true;
-        Gap gap = gaps.at(start());
+        Gap gap = gaps.at(range.start());
         if (gap == null) {
             hasEntry = merge.next();
         } else {

@@ -494,16 +494,16 @@ public final class ReadPath {
                 entries = new LiveEntries(reader.withoutGaps(), keys, sources, deletions, overlay);
             }
             settle(view);
+            var scan = new ViewScan(state, reader, overlay, entries);
             return new StoreCursor(
-                    entries,
-                    limit,
+                    scan,
+                    new Navigator(scan, keys, limit),
                     values(view),
                     health,
                     leaks,
                     measures,
                     measured,
-                    began,
-                    () -> state.unpin(view));
+                    began);
         } catch (RuntimeException | Error e) {
             Throwable cause = view.values.causeOf(e);
             state.unpin(view);

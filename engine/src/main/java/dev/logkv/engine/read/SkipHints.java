@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * long sequences of tombstones and expired entries. Thread-safe.
  *
  * <p>A reader takes the gaps before its view and sequence number, so that no gap is newer than the
- * state it reads. A snapshot or transaction therefore has a {@linkplain #fork fork}: the gaps that
- * were known when it began, and those that it finds itself.
+ * state it reads. A snapshot, a transaction or a cursor that seeks therefore has a {@linkplain
+ * #fork fork}: the gaps that were known when it began, and those that it finds itself.
  */
 public final class SkipHints {
 
@@ -21,7 +21,7 @@ public final class SkipHints {
 
     private final long bytesMax;
 
-    /** The store's hints if this is a fork, else null. */
+    /** The hints from which this fork was made, or null. */
     private final @Nullable SkipHints origin;
 
     /** The bytes that all open forks have added. */
@@ -49,7 +49,12 @@ public final class SkipHints {
      * {@link #close} the copy.
      */
     public SkipHints fork() {
-        return new SkipHints(bytesMax, this, forkBytes, gaps);
+        return fork(gaps);
+    }
+
+    /** Like {@link #fork()}, for a reader that began when these hints had the given gaps. */
+    SkipHints fork(Gaps known) {
+        return new SkipHints(bytesMax, this, forkBytes, known);
     }
 
     /**

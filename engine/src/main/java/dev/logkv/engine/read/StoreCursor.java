@@ -3,6 +3,7 @@ package dev.logkv.engine.read;
 import dev.logkv.Cursor;
 import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.MappedReads;
+import dev.logkv.engine.entry.KeyRange;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.log.values.ValueSegments;
 import dev.logkv.engine.measure.Measures;
@@ -14,11 +15,11 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The implementation of the public {@link Cursor}. It wraps {@link LiveEntries} and adds the limit,
- * value access, latency metrics, and checks for misuse and unreadable files. Not thread-safe;
- * overlapping calls are detected and fail.
+ * The implementation of the public {@link Cursor}. It wraps a {@link ViewScan}, and adds value
+ * access, latency metrics, and checks for misuse and unreadable files. Not thread-safe; overlapping
+ * calls are detected and fail.
  */
-public final class StoreCursor implements Cursor {
+public final class StoreCursor implements SeekableCursor {
 
     /** The kind under which {@link Leaks} tracks cursors. */
     public static final String KIND = "cursor";
@@ -29,17 +30,13 @@ public final class StoreCursor implements Cursor {
      */
     private static final int STEPS_MEASURED = 256;
 
-    private final LiveEntries entries;
+    private final ViewScan scan;
+    private final Navigator navigator;
     private final ValueSegments values;
     private final Health health;
     private final Measures measures;
     private final Runnable release;
     private final OverlapGuard guard = new OverlapGuard(KIND);
-
-    /** The current entry. */
-    private final Operation current;
-
-    private long left;
 
     /**
      * The number of scans that this scan represents in the latency metrics. It is 0 if the scan is
@@ -72,39 +69,37 @@ public final class StoreCursor implements Cursor {
     /**
      * Creates a cursor.
      *
+     * @param scan owned by this cursor, which closes it
      * @param values the value segments that contain separated values
      * @param leaks the leak tracker, or null if this cursor is not tracked
      * @param measured the sampling weight of this scan, or 0 if it is not sampled
      * @param beganNanos the start time of a sampled scan
-     * @param unpin releases the view that contains the entries
      */
     StoreCursor(
-            LiveEntries entries,
-            long limit,
+            ViewScan scan,
+            Navigator navigator,
             ValueSegments values,
             Health health,
             @Nullable Leaks leaks,
             Measures measures,
             int measured,
-            long beganNanos,
-            Runnable unpin) {
-        this.entries = entries;
-        this.current = entries.current();
-        this.left = limit;
+            long beganNanos) {
+        this.scan = scan;
+        this.navigator = navigator;
         this.values = values;
         this.health = health;
         this.measures = measures;
         this.measured = measured;
         this.toMeasured = measured == 0 ? STEPS_MEASURED : 1;
-        this.release = leaks == null ? unpin : leaks.opened(this, KIND, unpin)::close;
+        this.release = leaks == null ? scan::close : leaks.opened(this, KIND, scan::close)::close;
         this.openNanos = measured == 0 ? 0 : System.nanoTime() - beganNanos;
     }
 
     @Override
-    public boolean next() {
+    public boolean move(Move move) {
         int stamp = guard.beginChange();
         try {
-            return --toMeasured > 0 ? move() : moveMeasured();
+            return --toMeasured > 0 ? perform(move) : performMeasured(move);
         } finally {
             guard.endChange(stamp);
             if (closed) {
@@ -113,13 +108,13 @@ public final class StoreCursor implements Cursor {
         }
     }
 
-    private boolean moveMeasured() {
+    private boolean performMeasured(Move move) {
         int scans = measured;
         measured = 0;
         toMeasured = STEPS_MEASURED;
         Recorded event = measures.read(scans == 0 ? "step" : "scan");
         long began = System.nanoTime();
-        boolean found = move();
+        boolean found = perform(move);
         long nanos = System.nanoTime() - began;
         if (scans > 0) {
             measures.scans().add(openNanos + nanos, scans);
@@ -130,7 +125,7 @@ public final class StoreCursor implements Cursor {
         return found;
     }
 
-    private boolean move() {
+    private boolean perform(Move move) {
         checkOpen();
         atEntry = false;
         if (failure != null) {
@@ -138,23 +133,42 @@ public final class StoreCursor implements Cursor {
         }
         try {
             checkLent();
-            boolean found = left > 0 && entries.next();
+            boolean found = navigator.prepare(move) && scan.next();
             MappedReads.settle();
             values.checkNotRecycled();
             atEntry = found;
         } catch (RuntimeException | Error e) {
-            // Record the failure first, because explain() throws most Errors instead of returning.
-            failure = e;
-            RuntimeException explained = explain(e);
-            failure = explained;
-            throw explained;
+            throw fail(e);
         } finally {
             Reference.reachabilityFence(this); // or it could be reported as leaked mid-move
         }
-        if (atEntry) {
-            left--;
-        }
+        navigator.arrived(atEntry);
         return atEntry;
+    }
+
+    /**
+     * Moves before the first entry of another range of the bucket. It is for a transaction, which
+     * has its own {@link Navigator}, calls only {@link #next}, and excludes other threads.
+     */
+    public void restart(KeyRange rest) {
+        checkOpen();
+        atEntry = false;
+        try {
+            checkLent();
+            scan.restart(rest);
+        } catch (RuntimeException | Error e) {
+            throw fail(e);
+        } finally {
+            Reference.reachabilityFence(this);
+        }
+    }
+
+    private RuntimeException fail(Throwable thrown) {
+        // Record the failure first, because explain() throws most Errors instead of returning.
+        failure = thrown;
+        RuntimeException explained = explain(thrown);
+        failure = explained;
+        return explained;
     }
 
     @Override
@@ -254,7 +268,7 @@ public final class StoreCursor implements Cursor {
     }
 
     LiveEntries entries() {
-        return entries;
+        return scan.entries();
     }
 
     /** Returns when the entry expires, or {@link Operation#NEVER}. */
@@ -272,12 +286,12 @@ public final class StoreCursor implements Cursor {
         if (!atEntry) {
             throw notAtEntry();
         }
-        return current;
+        return entries().current();
     }
 
     private Operation entryWithValue() {
         entry();
-        return entries.currentWithValue();
+        return entries().currentWithValue();
     }
 
     /** Ends a read, and throws if another thread moved or closed this cursor during it. */
@@ -293,7 +307,7 @@ public final class StoreCursor implements Cursor {
     /** Returns the exception for reading a cursor that is not positioned at an entry. */
     public static IllegalStateException notAtEntry() {
         return new IllegalStateException(
-                "the cursor is not at an entry: call next(), and read only if it returns true");
+                "the cursor is not at an entry: call next() or seek(), and read only if it returns true");
     }
 
     private void checkOpen() {
@@ -310,7 +324,7 @@ public final class StoreCursor implements Cursor {
     @Override
     public void close() {
         closed = true;
-        // If another thread is inside next(), it still needs the files. That thread then calls
+        // If another thread is inside move(), it still needs the files. That thread then calls
         // close() again and releases them.
         if (!released && !guard.isChanging()) {
             released = true;

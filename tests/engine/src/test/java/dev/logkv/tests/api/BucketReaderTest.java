@@ -14,6 +14,8 @@ import dev.logkv.Transaction;
 import java.lang.foreign.MemorySegment;
 import java.time.Instant;
 import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a bucket, a snapshot and a transaction give the same reads. */
@@ -45,6 +47,23 @@ class BucketReaderTest {
         }
     }
 
+    @Test
+    void stream_unusedCutShortOrFailing_leavesNoCursorOpen() {
+        try (LogKV db = LogKV.inMemory()) {
+            db.put(A, A);
+            Stream<Entry> unused = db.stream(Range.all());
+            db.put(B, B);
+
+            assertThat(db.stream(Range.all()).findFirst()).contains(new Entry(A, A, null));
+            assertThatThrownBy(() -> db.stream(Range.all()).forEach(entry -> List.of().getFirst()))
+                    .isInstanceOf(NoSuchElementException.class);
+            assertThat(db.stream(Range.all()).iterator().next().key()).isEqualTo(A);
+
+            assertThat(db.stats().cursors()).isZero();
+            assertThat(unused.count()).isEqualTo(2);
+        }
+    }
+
     private static void assertReads(BucketReader reader) {
         var first = new Entry(A, B, END);
         var last = new Entry(C, C, null);
@@ -56,6 +75,8 @@ class BucketReaderTest {
                 .containsOnly(first);
         assertThat(new Entry[] {reader.last(), reader.ceiling(B), reader.first(Range.from(B))})
                 .containsOnly(last);
+        assertThat(reader.stream(Range.all().reversed())).containsExactly(last, first);
+        assertThat(reader.stream(Range.all().through(A))).containsExactly(first);
         assertThat(reader.<Long>read(A, END.minusMillis(1), MemorySegment::byteSize)).isEqualTo(1);
         assertThat(reader.<Long>read(A, END, MemorySegment::byteSize)).isNull();
     }

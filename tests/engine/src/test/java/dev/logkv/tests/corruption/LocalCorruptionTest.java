@@ -115,6 +115,27 @@ public class LocalCorruptionTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void seek_overTheCorruptBlockSucceeds_intoItFailsForGood(boolean reversed) throws IOException {
+        corruptTableOverAllKeys();
+        db().compact();
+        Range lost = store.lostRanges().getFirst().range();
+        int[] inside = IntStream.range(0, KEYS).filter(i -> lost.contains(key(i))).toArray();
+        byte[] below = key(inside[0] - 1);
+        byte[] above = key(inside[inside.length - 1] + 1);
+
+        try (Cursor cursor = db().scan(reversed ? Range.all().reversed() : Range.all())) {
+            for (byte[] key : List.of(below, above, below)) {
+                assertThat(cursor.seek(key)).isTrue();
+                assertThat(cursor.key()).isEqualTo(key);
+            }
+            assertThatThrownBy(() -> cursor.seek(key(BAD)))
+                    .isInstanceOf(LogKVException.Corruption.class);
+            assertThatThrownBy(cursor::seekToFirst).isInstanceOf(LogKVException.Corruption.class);
+        }
+    }
+
     @Test
     void scan_afterARolledBackTransactionDeletedTheCorruptBlock_stillFails() throws IOException {
         for (int i = 0; i < KEYS; i++) {

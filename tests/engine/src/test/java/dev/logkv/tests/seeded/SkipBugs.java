@@ -61,7 +61,7 @@ final class SkipBugs {
                         TRANSACTIONS),
                 SeededBug.of(
                         "the keys that a transaction's scan skips cause no conflict",
-                        "store/TransactionCursor.java",
+                        "store/TransactionScan.java",
                         "reads.add(range.first(), new BucketKey(range.bucket(), last).successor());",
                         """
                         reads.add(new BucketKey(range.bucket(), last),

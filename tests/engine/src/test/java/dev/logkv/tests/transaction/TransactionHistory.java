@@ -17,6 +17,7 @@ import dev.logkv.testkit.QueuedWrite;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
+import dev.logkv.tests.support.CursorMove;
 import dev.logkv.tests.transaction.TransactionModel.Outcome;
 import dev.logkv.tests.transaction.TransactionModel.Write;
 import java.nio.ByteBuffer;
@@ -209,7 +210,8 @@ public final class TransactionHistory {
     List<Integer> read(Pair pair, int from, int to, boolean reversed, int limit) {
         Scans scans = scan(pair, from, to, reversed, limit);
         List<Integer> found = new ArrayList<>();
-        for (Integer key = move(pair, scans); key != null; key = move(pair, scans)) {
+        Integer key;
+        while ((key = move(pair, scans, CursorMove.NEXT, 0)) != null) {
             found.add(key);
         }
         scans.real().close();
@@ -239,7 +241,9 @@ public final class TransactionHistory {
         } else if (choice == 6 && pair.scans().size() < SCANS_MAX) {
             scan(pair);
         } else if (choice < 11 && !pair.scans().isEmpty()) {
-            move(pair, pair.scans().get(random.nextInt(pair.scans().size())));
+            Scans scans = pair.scans().get(random.nextInt(pair.scans().size()));
+            CursorMove move = random.nextInt(3) == 0 ? CursorMove.NEXT : CursorMove.any(random);
+            move(pair, scans, move, random.nextInt(keyCount));
         } else if (choice == 11) {
             commit(pair);
         }
@@ -249,29 +253,31 @@ public final class TransactionHistory {
         int from = random.nextInt(keyCount);
         int to = random.nextInt(keyCount + 1);
         boolean reversed = random.nextBoolean();
-        int limit = random.nextInt(10) == 0 ? 2 : keyCount;
+        long limit = random.nextInt(10) == 0 ? 2 : Long.MAX_VALUE;
         pair.scans().add(scan(pair, from, to, reversed, limit));
     }
 
-    private Scans scan(Pair pair, int from, int to, boolean reversed, int limit) {
+    private Scans scan(Pair pair, int from, int to, boolean reversed, long limit) {
         return new Scans(
                 pair.real().scan(range(from, to, reversed, limit)),
                 pair.model().scan(from, to, reversed, limit, clock.millis()));
     }
 
-    private Range range(int from, int to, boolean reversed, int limit) {
+    private Range range(int from, int to, boolean reversed, long limit) {
         Range range = Range.of(key(from), key(to)).limit(limit);
         return reversed ? range.reversed() : range;
     }
 
-    /** Returns the next key, or null at the end or after a conflict. */
-    private @Nullable Integer move(Pair pair, Scans scans) {
-        Map.@Nullable Entry<Integer, Integer> expected = scans.model().next(clock.millis());
+    /** Returns the key that a move finds, or null at the end or after a conflict. */
+    private @Nullable Integer move(Pair pair, Scans scans, CursorMove move, int target) {
+        Map.@Nullable Entry<Integer, Integer> expected =
+                scans.model().move(move, target, clock.millis());
         if (pair.model().isOutdated(clock.millis())) {
-            assertConflict(scans.real()::next);
+            assertConflict(() -> move.apply(scans.real(), key(target)));
             return null;
         }
-        assertThat(scans.real().next() ? entryAt(scans.real()) : null).isEqualTo(expected);
+        boolean isFound = move.apply(scans.real(), key(target));
+        assertThat(isFound ? entryAt(scans.real()) : null).isEqualTo(expected);
         return expected == null ? null : expected.getKey();
     }
 

@@ -1,9 +1,9 @@
 package dev.logkv.tests.transaction;
 
+import dev.logkv.tests.support.CursorMove;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -108,7 +108,6 @@ final class TransactionModel {
         private final BitSet own = new BitSet();
 
         private final BitSet asked = new BitSet();
-        private final List<Scan> scans = new ArrayList<>();
         private final List<Write> writes = new ArrayList<>();
         private @Nullable Write following;
         private long expiryMillis = NEVER;
@@ -154,15 +153,12 @@ final class TransactionModel {
             return value.value();
         }
 
-        Scan scan(int from, int to, boolean reversed, int limit, long nowMillis) {
-            Scan scan = new Scan(from, to, reversed, limit, nowMillis);
-            scans.add(scan);
-            return scan;
+        Scan scan(int from, int to, boolean reversed, long limit, long nowMillis) {
+            return new Scan(from, to, reversed, limit, nowMillis);
         }
 
         /** Returns the expected outcome of a commit at the given time. */
         Outcome outcome(long nowMillis) {
-            scans.forEach(Scan::addAsked);
             if (isOutdated(nowMillis)) {
                 return Outcome.CONFLICTS;
             }
@@ -195,54 +191,80 @@ final class TransactionModel {
         /** A cursor over the transaction's view at the time the cursor was opened. */
         final class Scan {
 
-            private final Places range;
             private final boolean reversed;
-            private final Iterator<Map.Entry<Integer, Value>> entries;
+            private final NavigableMap<Integer, Value> part = new TreeMap<>(seen);
             private final BitSet ownThen = (BitSet) own.clone();
-            private int left;
-            private boolean isStarted;
-            private boolean isExhausted;
-            private int last;
+            private int from;
+            private int to;
 
-            private Scan(int from, int to, boolean reversed, int limit, long nowMillis) {
-                this.range = new Places(from, to);
+            /** The entries that the limit still allows, until it has become a bound. */
+            private long left;
+
+            private boolean isLimited;
+
+            /** The key of the last entry found, or the place just outside the range. */
+            private int position;
+
+            private Scan(int from, int to, boolean reversed, long limit, long nowMillis) {
+                this.from = from;
+                this.to = limit == 0 ? from : Math.max(from, to);
                 this.reversed = reversed;
                 this.left = limit;
-                NavigableMap<Integer, Value> part = new TreeMap<>();
-                if (from < to) {
-                    part.putAll(seen.subMap(from, to));
-                }
+                this.isLimited = limit != Long.MAX_VALUE;
+                this.position = reversed ? this.to : from - 1;
                 part.entrySet()
                         .removeIf(entry -> !isLive(entry.getKey(), entry.getValue(), nowMillis));
-                entries = (reversed ? part.descendingMap() : part).entrySet().iterator();
             }
 
-            /** Returns the next entry, or null. The read may make the transaction outdated. */
-            Map.@Nullable Entry<Integer, Integer> next(long nowMillis) {
-                if (left == 0 || isExhausted) {
-                    return null;
+            /** Returns the entry found, or null. The read may make the transaction outdated. */
+            Map.@Nullable Entry<Integer, Integer> move(CursorMove move, int key, long nowMillis) {
+                if (isLimited && move != CursorMove.NEXT) {
+                    int current = position;
+                    finishLimit(nowMillis);
+                    position = current;
                 }
-                isStarted = true;
-                while (entries.hasNext()) {
-                    Map.Entry<Integer, Value> entry = entries.next();
-                    last = entry.getKey();
-                    long expiry = entry.getValue().expiryMillis();
-                    if (!ownThen.get(last) || expiry > nowMillis) {
-                        expiryMillis = Math.min(expiryMillis, expiry);
-                        left--;
-                        return Map.entry(last, entry.getValue().value());
+                int step = reversed == move.isBackwards() ? 1 : -1;
+                int start =
+                        switch (move) {
+                            case NEXT, PREVIOUS -> position + step;
+                            case SEEK, SEEK_FOR_PREVIOUS -> key;
+                            case FIRST, LAST -> step > 0 ? from : to - 1;
+                        };
+                Map.Entry<Integer, Integer> found = search(start, step, nowMillis);
+                if (found != null && isLimited && --left == 0) {
+                    from = reversed ? position : from;
+                    to = reversed ? to : position + 1;
+                    isLimited = false;
+                }
+                return found;
+            }
+
+            /** Reads on to the last entry that the limit selects. */
+            private void finishLimit(long nowMillis) {
+                while (isLimited) {
+                    if (move(CursorMove.NEXT, 0, nowMillis) == null) {
+                        isLimited = false;
                     }
                 }
-                isExhausted = true;
-                return null;
             }
 
-            private void addAsked() {
-                if (isExhausted) {
-                    range.addTo(asked);
-                } else if (isStarted) {
-                    asked.set(reversed ? last : range.from(), reversed ? range.to() : last + 1);
+            /** Finds the first live key from {@code start} on, and notes each key as read. */
+            private Map.@Nullable Entry<Integer, Integer> search(
+                    int start, int step, long nowMillis) {
+                position =
+                        step > 0
+                                ? Math.clamp(start, from, to)
+                                : Math.clamp(start, from - 1, to - 1);
+                for (; position >= from && position < to; position += step) {
+                    asked.set(position);
+                    Value value = part.get(position);
+                    if (value != null
+                            && (!ownThen.get(position) || value.expiryMillis() > nowMillis)) {
+                        expiryMillis = Math.min(expiryMillis, value.expiryMillis());
+                        return Map.entry(position, value.value());
+                    }
                 }
+                return null;
             }
         }
     }

@@ -107,8 +107,11 @@ class TransactionThreadsTest {
         int group = number / OF_ONE_GROUP * LISTS;
         List<Saw> saw = new ArrayList<>();
         try (Transaction transaction = db.begin()) {
-            if (random.nextInt(4) == 0) {
+            int choice = random.nextInt(4);
+            if (choice == 0) {
                 scan(transaction, group, number, saw);
+            } else if (choice == 1) {
+                seek(transaction, group, number, random, saw);
             } else {
                 int list = group + random.nextInt(LISTS);
                 saw.add(new Saw(number, list, read(transaction, db, list).length));
@@ -136,6 +139,32 @@ class TransactionThreadsTest {
         }
         for (int i = 0; i < LISTS; i++) {
             saw.add(new Saw(number, group + i, lengths[i]));
+        }
+    }
+
+    /**
+     * Seeks twice with one cursor, in random directions. Records each list that a seek finds, and
+     * the absent ones before it as empty.
+     */
+    private static void seek(
+            Transaction transaction,
+            int group,
+            int number,
+            SplittableRandom random,
+            List<Saw> saw) {
+        try (Cursor cursor = transaction.scan(Range.of(key(group), key(group + LISTS)))) {
+            for (int i = 0; i < 2; i++) {
+                int list = group + random.nextInt(LISTS);
+                int step = random.nextBoolean() ? 1 : -1;
+                int end = step > 0 ? group + LISTS : group - 1;
+                if (step > 0 ? cursor.seek(key(list)) : cursor.seekForPrevious(key(list))) {
+                    end = ByteBuffer.wrap(cursor.key()).getInt();
+                    saw.add(new Saw(number, end, numbers(cursor.value()).length));
+                }
+                for (; list != end; list += step) {
+                    saw.add(new Saw(number, list, 0));
+                }
+            }
         }
     }
 
