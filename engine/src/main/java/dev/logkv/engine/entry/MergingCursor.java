@@ -27,6 +27,12 @@ public final class MergingCursor implements EntryCursor {
 
     private static final Operation UNSTARTED = new Operation();
 
+    /** The most steps that a seek tries before it searches; together they cost about one search. */
+    private static final int SEEK_STEPS_MAX = 16;
+
+    /** The number of seeks that search at once, after one whose bound was too far for steps. */
+    private static final int SEARCHES_AFTER_MISS = 8;
+
     private final boolean reversed;
 
     /** The sources in the order given; null where a source is exhausted. */
@@ -45,6 +51,12 @@ public final class MergingCursor implements EntryCursor {
     private int second;
 
     private boolean started;
+
+    /**
+     * The number of seeks that search before one tries steps. Seeks to random keys seldom go ahead
+     * three times in a row, so they hardly ever try.
+     */
+    private int searchesLeft = 2;
 
     private MergingCursor(@Nullable EntryCursor[] cursors, boolean reversed) {
         this.reversed = reversed;
@@ -110,6 +122,47 @@ public final class MergingCursor implements EntryCursor {
         }
         heapify();
         return size > 0;
+    }
+
+    /**
+     * Moves a started cursor ahead to a bound, as {@link #skip} does without regard to sequence
+     * numbers. In a series of seeks to nearby keys, as in a merge join, it steps instead of
+     * searching.
+     */
+    public boolean seek(BucketKey bound) {
+        if (searchesLeft > 0) {
+            searchesLeft--;
+        } else if (size > 0 && stepTo(bound)) {
+            return true;
+        }
+        return skip(bound, Long.MAX_VALUE, 0);
+    }
+
+    /** Tries to reach a bound by a few steps that stay within the sources' current blocks. */
+    private boolean stepTo(BucketKey bound) {
+        long prefix = Keys.prefix(bound.key());
+        heap[0].load();
+        for (int steps = 0; isBehind(heap[0], bound, prefix); steps++) {
+            Source top = heap[0];
+            if (steps == SEEK_STEPS_MAX) {
+                searchesLeft = SEARCHES_AFTER_MISS;
+                return false;
+            }
+            if (top.stretch == null || !top.stretch.step()) {
+                return false;
+            }
+            top.load();
+            if (size > 1) {
+                sinkTop(top);
+            }
+        }
+        return true;
+    }
+
+    private boolean isBehind(Source source, BucketKey bound, long prefix) {
+        return source.bucket == bound.bucket() && source.prefix != prefix
+                ? (Long.compareUnsigned(source.prefix, prefix) < 0) != reversed
+                : bound.isAheadOf(source.operation, reversed);
     }
 
     @Override
@@ -183,14 +236,19 @@ public final class MergingCursor implements EntryCursor {
             }
         } else if (size > 1) {
             top.load();
-            if (second == 0) {
-                second = firstChild(0);
-            }
-            if (isBefore(heap[second], top)) {
-                heap[0] = heap[second];
-                sink(second, top);
-                second = 0;
-            }
+            sinkTop(top);
+        }
+    }
+
+    /** Restores the order of a heap of several sources, after its top source has advanced. */
+    private void sinkTop(Source top) {
+        if (second == 0) {
+            second = firstChild(0);
+        }
+        if (isBefore(heap[second], top)) {
+            heap[0] = heap[second];
+            sink(second, top);
+            second = 0;
         }
     }
 

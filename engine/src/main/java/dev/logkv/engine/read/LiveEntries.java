@@ -242,7 +242,7 @@ final class LiveEntries {
         }
         isAtEntry = false;
         isKeyPassed = true;
-        hasEntry = hasEntry && merge.skip(bound, Long.MAX_VALUE, 0);
+        hasEntry = hasEntry && merge.seek(bound);
         gaps.jumpedTo(bound);
         if (hidden != null) {
             hidden.jumpedTo(bound);

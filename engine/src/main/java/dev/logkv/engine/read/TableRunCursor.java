@@ -96,9 +96,12 @@ final class TableRunCursor implements SkippingCursor {
         if (barrier != null) {
             return true;
         }
-        BucketKey place = reversed ? skippableDownTo(bound, upTo) : skippableUpTo(bound, upTo);
-        if (current != null && !place.isAheadOf(current.operation(), reversed)) {
-            return true;
+        BucketKey place = bound;
+        if (upTo < Long.MAX_VALUE) {
+            place = reversed ? skippableDownTo(bound, upTo) : skippableUpTo(bound, upTo);
+            if (current != null && !place.isAheadOf(current.operation(), reversed)) {
+                return true;
+            }
         }
         try {
             return stepTo(place);
@@ -145,9 +148,7 @@ final class TableRunCursor implements SkippingCursor {
             return true;
         }
         if (reversed) {
-            while (begin < end && run.first(end - 1).compareTo(place) >= 0) {
-                end--;
-            }
+            end = Math.min(end, run.countBefore(place, begin));
         } else {
             begin = Math.clamp(run.indexFor(place), begin, end);
         }
