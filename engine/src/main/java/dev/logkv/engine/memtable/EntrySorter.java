@@ -91,11 +91,24 @@ final class EntrySorter {
 
     /** Sorts the first {@code count} entry numbers of an array in place. */
     static void sort(EntryTable entries, int[] numbers, int count) {
-        if (count > FEW) {
-            new EntrySorter(entries, numbers, count).sort(count);
-        } else if (count > 1) {
+        if (count <= FEW) {
             sortFew(entries, numbers, count);
+        } else if (!isSorted(entries, numbers, count)) {
+            new EntrySorter(entries, numbers, count).sort(count);
         }
+    }
+
+    /** Detects keys that were written in order. For random keys, it reads only two or three. */
+    private static boolean isSorted(EntryTable entries, int[] numbers, int count) {
+        Operation previous = entries.read(numbers[0], new Operation());
+        for (int i = 1; i < count; i++) {
+            Operation next = entries.peek(numbers[i]);
+            if (!isBefore(previous, numbers[i - 1], next, numbers[i], 0)) {
+                return false;
+            }
+            previous.copyFrom(next);
+        }
+        return true;
     }
 
     private static void sortFew(EntryTable entries, int[] numbers, int count) {
