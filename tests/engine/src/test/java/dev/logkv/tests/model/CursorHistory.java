@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * transactions with own writes, and to a read-only store. Each move is compared with a {@link
  * ModelCursor}, and so are new scans, which a wrong skip hint would leave incomplete.
  */
-final class CursorHistory implements AutoCloseable {
+public final class CursorHistory implements AutoCloseable {
 
     private static final int KEYS = 400;
     private static final int OPEN_MAX = 5;
@@ -58,7 +58,7 @@ final class CursorHistory implements AutoCloseable {
     private final LogKV readOnly;
     private final Bucket bucket;
 
-    CursorHistory(long seed, Compression compression) {
+    private CursorHistory(long seed, Compression compression) {
         random = new SplittableRandom(seed);
         Options options =
                 Options.builder()
@@ -78,7 +78,14 @@ final class CursorHistory implements AutoCloseable {
                 SimulatedStore.openReadOnly(new SimulatedLocation(fs), options, seed, clock).db();
     }
 
-    void run(int steps) {
+    /** Runs a history. With an even seed, all reads are verified. */
+    public static void run(long seed, Compression compression, int steps) {
+        try (var history = new CursorHistory(seed, compression)) {
+            history.run(steps);
+        }
+    }
+
+    private void run(int steps) {
         for (int step = 0; step < steps; step++) {
             int choice = random.nextInt(100);
             if (choice < 30) {

@@ -23,13 +23,9 @@ class CursorModelTest {
     @MethodSource("compressions")
     void randomMoves_amongWritesAndCompactions_equalTheModel(Compression compression) {
         Seeds.run(
-                SEED + 100L * compression.id(),
+                SEED + 101L * compression.id(),
                 Budget.startShare(1, compressions().size()),
-                seed -> {
-                    try (var history = new CursorHistory(seed, compression)) {
-                        history.run(STEPS);
-                    }
-                });
+                seed -> CursorHistory.run(seed, compression, STEPS));
     }
 
     static List<Compression> compressions() {

@@ -7,6 +7,7 @@ final class SkipBugs {
 
     private static final String MODEL = "delete-heavy model";
     private static final String TRANSACTIONS = "delete-heavy transactions";
+    private static final String CURSORS = "cursors";
     private static final String CRASH = "crash queue drained and refilled";
 
     private SkipBugs() {}
@@ -67,6 +68,24 @@ final class SkipBugs {
                         reads.add(new BucketKey(range.bucket(), last),
                         new BucketKey(range.bucket(), last).successor());""",
                         TRANSACTIONS),
+                SeededBug.of(
+                        "a hint covers the keys that a seek jumps over",
+                        "read/LiveEntries.java",
+                        "gaps.jumpedTo(bound);",
+                        "gaps.jumpedTo(BucketKey.boundBefore(current, !reversed));",
+                        CURSORS),
+                SeededBug.of(
+                        "the keys that a cursor saw before a seek cause no conflict",
+                        "store/TransactionScan.java",
+                        "addReadsTo(transaction.reads());",
+                        "",
+                        "transactions"),
+                SeededBug.of(
+                        "a reversed seek steps as if it were a forward one",
+                        "entry/MergingCursor.java",
+                        "(Long.compareUnsigned(source.prefix, prefix) < 0) != reversed",
+                        "Long.compareUnsigned(source.prefix, prefix) < 0",
+                        CURSORS),
                 SeededBug.of(
                         "the rest of a split hint takes the newer sequence number",
                         "read/Gaps.java",

@@ -22,6 +22,7 @@ import dev.logkv.tests.fault.FaultSweep;
 import dev.logkv.tests.fault.HeapFaults;
 import dev.logkv.tests.fault.ShortageRun;
 import dev.logkv.tests.feed.FeedContinuityTest;
+import dev.logkv.tests.model.CursorHistory;
 import dev.logkv.tests.model.OperatorYear;
 import dev.logkv.tests.space.RangeCompactionModelTest;
 import dev.logkv.tests.space.SpaceScenario;
@@ -45,6 +46,7 @@ import java.util.stream.IntStream;
  *   <li>{@code damage}, followed by {@code of the log}, {@code of tables}, {@code of values} or
  *       {@code of the manifest}
  *   <li>{@code model} or {@code transactions}, optionally preceded by {@code delete-heavy}
+ *   <li>{@code cursors}, their random moves
  *   <li>{@code compressed}, the model with compression
  *   <li>{@code holds}, {@code feeds}, or {@code readers} for readers of the log
  *   <li>{@code backups}, followed by {@code made}, {@code deleted} or {@code restored}
@@ -62,6 +64,7 @@ final class SmallSuite implements Function<String, List<Callable<?>>> {
     private static final long MODEL_SEED = 3;
 
     private static final int MODEL_OPERATIONS = 2_000;
+    private static final int CURSOR_STEPS = 400;
     private static final int TRANSACTIONS = 1_000;
 
     /** One seed for each configuration, and one that finds a rarely visible bug in skipping. */
@@ -99,6 +102,10 @@ final class SmallSuite implements Function<String, List<Callable<?>>> {
                                             .compact_corruptBlock_reportsItOnceAndKeepsItAcrossRestarts());
             case "model" -> each(ModelOptions.sets(Compression.NONE), SmallSuite::model);
             case "compressed" -> each(ModelOptions.sets(Compression.LZ4), SmallSuite::model);
+            case "cursors" ->
+                    each(
+                            numbers(4),
+                            seed -> CursorHistory.run(seed, Compression.NONE, CURSOR_STEPS));
             case "transactions" -> one(() -> new TransactionHistory(SEED).run(TRANSACTIONS));
             case "delete-heavy" -> each(DELETE_HEAVY_SEEDS, seed -> deleteHeavy(rest, seed));
             case "holds" ->
