@@ -32,7 +32,7 @@ class JavaSamplesTest {
     private static final String IMPORTS =
             """
             import dev.logkv.*; import dev.logkv.micrometer.*; import java.lang.invoke.*;
-            import java.nio.file.*; import java.time.*; import java.util.*; import java.util.stream.*;
+            import java.nio.*; import java.nio.file.*; import java.time.*; import java.util.*; import java.util.stream.*;
             """;
 
     /** The declarations that each page's samples leave to the reader, besides {@code db}. */
@@ -45,6 +45,8 @@ class JavaSamplesTest {
                     List<String> rows; abstract byte[] key(String row); abstract byte[] value(String row);
                     abstract void use(byte[] key, byte[] value); abstract byte[] changed(byte[] old);
                     """,
+                    "from-rocksdb.md",
+                    "Bucket bucket; byte[] key, value; long number; abstract void use(byte[] key);",
                     "change-feeds.md",
                     """
                     interface Search {

@@ -8,14 +8,18 @@ import dev.logkv.ChangeFeed;
 import dev.logkv.Compression;
 import dev.logkv.Cursor;
 import dev.logkv.Durability;
+import dev.logkv.Entry;
 import dev.logkv.FeedStart;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Resources;
 import dev.logkv.Snapshot;
+import dev.logkv.Transaction;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,12 +55,6 @@ class MigratingTest {
             assertThat(length).isOne();
             byte[] read = db.transact(tx -> tx.get(bucket, key));
             assertThat(read).isEqualTo(value);
-            db.begin().close();
-            try (Cursor forward = bucket.scan(Range.from(key));
-                    Cursor backward = bucket.scan(Range.all().reversed())) {
-                assertThat(forward.next() && backward.next()).isTrue();
-                assertThat(List.of(forward.key(), backward.key())).containsExactly(key, to);
-            }
 
             Snapshot snapshot = db.snapshot();
             bucket.deleteRange(Range.of(from, to));
@@ -69,6 +67,56 @@ class MigratingTest {
             assertThat(bucket.get(key)).containsExactly(0, 0, 0, 0, 0, 0, 0, 1);
             assertThat(db.bucketNames()).containsExactly(name);
             assertThat(db.dropBucket(name)).isTrue();
+        }
+    }
+
+    @Test
+    void iterator() {
+        try (LogKV bucket = LogKV.inMemory()) {
+            byte[] lowest = {0};
+            List.of(lowest, key, value).forEach(each -> bucket.put(each, value));
+            List<byte[]> used = new ArrayList<>();
+
+            try (Cursor cursor = bucket.scan(Range.all())) {
+                for (boolean found = cursor.seek(key); found; found = cursor.previous()) {
+                    used.add(cursor.key());
+                }
+            }
+
+            assertThat(used).containsExactly(key, lowest);
+        }
+    }
+
+    @Test
+    void growingList() {
+        try (LogKV bucket = LogKV.inMemory()) {
+            for (long number = 255; number <= 256; number++) {
+                byte[] value = {(byte) number};
+                bucket.put(
+                        ByteBuffer.allocate(key.length + 8).put(key).putLong(number).array(),
+                        value);
+            }
+
+            List<byte[]> list = bucket.stream(Range.prefix(key)).map(Entry::value).toList();
+            bucket.deleteRange(Range.prefix(key));
+
+            assertThat(list).containsExactly(new byte[] {-1}, new byte[] {0});
+            assertThat(bucket.first()).isNull();
+        }
+    }
+
+    @Test
+    void longLivedBatch() {
+        try (LogKV db = LogKV.inMemory()) {
+            Bucket bucket = db.bucket(name);
+
+            try (Transaction batch = db.begin()) {
+                batch.put(bucket, key, value);
+                bucket.put(key, key); // causes no conflict
+                batch.commit();
+            }
+
+            assertThat(bucket.get(key)).isEqualTo(value);
         }
     }
 
