@@ -34,12 +34,21 @@ public final class SnapshotSource {
 
     private record Session(Path directory, List<Path> files, AtomicLong usedNanos) {}
 
+    /** How long a refusal is repeated without a new checkpoint, while an old node retries. */
+    private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** The refusal of a receiver that reads tables only up to a format. */
+    private record Refusal(int formatMax, long nanos, String reason) {}
+
     private final Path root;
     private final IntFunction<@Nullable ShardReplica> replicas;
     private final Peers peers;
     private final ClusterView view;
     private final NodeClock clock;
     private final Map<UUID, Session> sessions = new ConcurrentHashMap<>();
+
+    /** The latest refusal for each shard. */
+    private final Map<Integer, Refusal> refusals = new ConcurrentHashMap<>();
 
     /**
      * Creates the source of a node.
@@ -76,7 +85,8 @@ public final class SnapshotSource {
     }
 
     private void open(Decoder request, Encoder reply) throws IOException {
-        ShardReplica replica = replicas.apply(request.getInt());
+        int shard = request.getInt();
+        ShardReplica replica = replicas.apply(shard);
         var receiver = Voter.of(request.getString(), request.getAddress());
         boolean isCleared = request.getBoolean();
         long indexMin = request.getLong();
@@ -86,6 +96,12 @@ public final class SnapshotSource {
         }
         if (!isCleared) {
             Voters.checkMayStartAfresh(view, replica, receiver);
+        }
+        Refusal refusal = refusals.get(shard);
+        if (refusal != null
+                && refusal.formatMax() == tableFormatMax
+                && clock.nanos() - refusal.nanos() < REFUSAL_NANOS) {
+            throw new RetryException(refusal.reason());
         }
         replica.replicaStore().sync();
         long index = replica.replicaStore().synced().index();
@@ -99,6 +115,11 @@ public final class SnapshotSource {
         try {
             TableFormats.checkReadable(files, tableFormatMax);
         } catch (IOException | RuntimeException e) {
+            if (e instanceof RetryException) {
+                refusals.put(
+                        shard,
+                        new Refusal(tableFormatMax, clock.nanos(), String.valueOf(e.getMessage())));
+            }
             DurableFiles.deleteRecursively(directory);
             throw e;
         }

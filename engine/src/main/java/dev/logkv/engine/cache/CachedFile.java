@@ -78,6 +78,11 @@ public final class CachedFile {
      *     must then read through the mapping
      */
     public byte @Nullable [] read(long offset, int length, int checksum) {
+        return read(offset, length, checksum, () -> {});
+    }
+
+    /** Like {@link #read(long, int, int)}, and runs an action if the caller waits for the disk. */
+    public byte @Nullable [] read(long offset, int length, int checksum, Runnable onDiskRead) {
         Residency store = residency;
         if (store == null || length > READ_BYTES_MAX) {
             return null;
@@ -95,6 +100,7 @@ public final class CachedFile {
         if (CacheOnly.isActive()) {
             throw new Miss(() -> fetch(store, offset, length, checksum, true));
         }
+        onDiskRead.run();
         return fetch(store, offset, length, checksum, false);
     }
 

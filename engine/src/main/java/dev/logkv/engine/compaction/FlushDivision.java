@@ -99,7 +99,7 @@ final class FlushDivision {
     }
 
     /**
-     * Returns whether a compaction is certain to rewrite the current table, and its size until then
+     * Returns whether the current table's first compaction will rewrite it, and its size until then
      * hardly matters.
      */
     boolean isShortLived() {

@@ -82,7 +82,7 @@ public final class Checkpointer {
         this.copiedLog = new CopiedLog(segmentBytesMax);
     }
 
-    /** Flushes the log, unless the disk is nearly full. */
+    /** Flushes the log, unless that would waste scarce space. */
     @FunctionalInterface
     public interface Flush {
         void run() throws IOException;

@@ -150,6 +150,10 @@ final class Blocks {
 
     /** Like {@link #stored}; avoids the mapping if memory is scarce. */
     private byte[] fetch(int block) {
+        return fetch(block, () -> {});
+    }
+
+    private byte[] fetch(int block, Runnable onDiskRead) {
         if (!cache.isScarce()) {
             touch(block);
             return stored(block);
@@ -158,7 +162,7 @@ final class Blocks {
         int length = index.storedBytes(block);
         int checksum = index.checksum(block);
         MappedReads.settle();
-        byte[] stored = cache.read(offset, length, checksum);
+        byte[] stored = cache.read(offset, length, checksum, onDiskRead);
         if (stored == null) {
             cache.load(offset, length);
         }
@@ -294,9 +298,16 @@ final class Blocks {
         if (cached != null) {
             return new PackedBlock(cached);
         }
-        PackedBlock packed = open(block, usesCache ? fetch(block) : stored(block), scratch);
+        boolean[] wasOnDisk = {false};
+        PackedBlock packed =
+                open(
+                        block,
+                        usesCache ? fetch(block, () -> wasOnDisk[0] = true) : stored(block),
+                        scratch);
+        // A server reads a block from the disk on one thread, and at once again on another.
+        boolean isReadAgain = wasOnDisk[0] && packed.isDecompressed();
         try {
-            if (usesCache && cache.admits(packed.decompressedBytes())) {
+            if (usesCache && (isReadAgain || cache.admits(packed.decompressedBytes()))) {
                 cache.keep(offset, packed.decompressed());
             }
             return packed;

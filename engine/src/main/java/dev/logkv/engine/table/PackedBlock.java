@@ -125,6 +125,11 @@ final class PackedBlock {
         valueEnd = keysEnd;
     }
 
+    /** Returns whether all of the block is decompressed already. */
+    boolean isDecompressed() {
+        return available == valuesEnd;
+    }
+
     int decompressedBytes() {
         return ENDS_BYTES + valuesEnd;
     }

@@ -80,12 +80,14 @@ public final class FlushTask implements Task {
     }
 
     /**
-     * Like {@link #flush}, but does nothing if the disk is nearly full. Sealing a segment gives up
-     * its unused part, which may be all the space that writers have left.
+     * Like {@link #flush}, but does nothing if the unused part of the sealed segment would be
+     * missed. On a nearly full disk, it may be all the space that writers have left. A change feed
+     * or backup would retain it, and reach its limit early.
      */
     public void flushIfSpaceIsAmple() throws IOException {
         DiskBudget budget = context.diskBudget();
-        if (budget.balance(0) >= AMPLE_SEGMENTS * budget.longestSegmentBytes()) {
+        if (budget.balance(0) >= AMPLE_SEGMENTS * budget.longestSegmentBytes()
+                && !finished.isHeldNow()) {
             flush();
         }
     }

@@ -3,6 +3,7 @@ package dev.logkv.tests.cost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Cursor;
+import dev.logkv.FeedStart;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
@@ -52,6 +53,21 @@ class CheckpointCostTest {
     @Test
     void checkpoint_onANearlyFullDisk_leavesTheWritersTheirSpace() throws IOException {
         assertThat(putsUntilFull(3)).isEqualTo(putsUntilFull(0)).isGreaterThan(500);
+    }
+
+    /** A feed retains whole segments, so an early flush would use up its limit. */
+    @Test
+    void checkpoint_withAPausedFeed_doesNotFlush() throws IOException {
+        try (Processor processor = new Processor()) {
+            processor.db().changes("paused", FeedStart.now()).close();
+            long flushes = processor.flushes();
+
+            for (int i = 0; i < 4; i++) {
+                processor.checkpoint();
+            }
+
+            assertThat(processor.flushes()).isEqualTo(flushes);
+        }
     }
 
     private static void addRow(Costs costs, int checkpoints, int puts) throws IOException {
