@@ -160,7 +160,8 @@ public final class MergingCursor implements EntryCursor {
     }
 
     private boolean isBehind(Source source, BucketKey bound, long prefix) {
-        return source.bucket == bound.bucket() && source.prefix != prefix
+        boolean prefixesDecide = source.bucket == bound.bucket() && source.prefix != prefix;
+        return prefixesDecide
                 ? (Long.compareUnsigned(source.prefix, prefix) < 0) != reversed
                 : bound.isAheadOf(source.operation, reversed);
     }
