@@ -37,8 +37,12 @@ public final class SnapshotSource {
     /** How long a refusal is repeated without a new checkpoint, while an old node retries. */
     private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** The refusal of a receiver that reads tables only up to a format. */
-    private record Refusal(int formatMax, long nanos, String reason) {}
+    /**
+     * The refusal of a receiver that reads tables only up to a format.
+     *
+     * @param steps the store's compaction steps so far; the next one may convert its tables
+     */
+    private record Refusal(int formatMax, long steps, long nanos, String reason) {}
 
     private final Path root;
     private final IntFunction<@Nullable ShardReplica> replicas;
@@ -97,9 +101,11 @@ public final class SnapshotSource {
         if (!isCleared) {
             Voters.checkMayStartAfresh(view, replica, receiver);
         }
+        long steps = replica.store().stats().tree().mergeSteps();
         Refusal refusal = refusals.get(shard);
         if (refusal != null
                 && refusal.formatMax() == tableFormatMax
+                && refusal.steps() == steps
                 && clock.nanos() - refusal.nanos() < REFUSAL_NANOS) {
             throw new RetryException(refusal.reason());
         }
@@ -118,7 +124,11 @@ public final class SnapshotSource {
             if (e instanceof RetryException) {
                 refusals.put(
                         shard,
-                        new Refusal(tableFormatMax, clock.nanos(), String.valueOf(e.getMessage())));
+                        new Refusal(
+                                tableFormatMax,
+                                steps,
+                                clock.nanos(),
+                                String.valueOf(e.getMessage())));
             }
             DurableFiles.deleteRecursively(directory);
             throw e;
