@@ -82,7 +82,8 @@ final class FlushDivision {
      */
     @Nullable BucketKey endBefore(Operation next, long bytes) {
         if (first == null) {
-            startAt(BucketKey.of(next));
+            first = BucketKey.of(next);
+            isShortLived = isShortLivedFrom(first);
         }
         if (bytes < nextCheckBytes || !retention.startsKey(next)) {
             return null;
@@ -94,7 +95,8 @@ final class FlushDivision {
         }
         leftBytes = Math.max(0, leftBytes - bytes);
         beginTable();
-        startAt(key);
+        first = key;
+        isShortLived = isShortLivedFrom(key);
         return key;
     }
 
@@ -106,9 +108,8 @@ final class FlushDivision {
         return isShortLived;
     }
 
-    private void startAt(BucketKey key) {
-        first = key;
-        isShortLived = isSmall || (isNegligible && isOnKeysOfOthers(key, key));
+    private boolean isShortLivedFrom(BucketKey key) {
+        return isSmall || (isNegligible && isOnKeysOfOthers(key, key));
     }
 
     private void beginTable() {

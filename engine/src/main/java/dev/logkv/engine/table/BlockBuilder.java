@@ -162,6 +162,13 @@ final class BlockBuilder implements AutoCloseable {
         filled += ValuePointer.BYTES;
     }
 
+    /** Counts the value of the current entry, which is in the value log. */
+    void countSeparated(int valueBytes) {
+        if (plain != null) {
+            plain.separatedBytes += valueBytes;
+        }
+    }
+
     /** Appends the rest of an entry. */
     void append(MemorySegment source, long from, long count) throws IOException {
         if (count <= bytes.length - filled) {

@@ -12,6 +12,12 @@ final class BlockPacker {
      */
     private static final int GAIN_MIN = 8;
 
+    /**
+     * A block that is smaller than 1/32 of the values that it points to is stored uncompressed. Its
+     * compression would slow their gets, and hardly shrink the store.
+     */
+    private static final int POINTERS_PART = 32;
+
     private final BlockCompressor compressor;
     private final boolean namesDictionary;
     private final byte[] header = new byte[PackedHeader.BYTES_MAX];
@@ -40,6 +46,9 @@ final class BlockPacker {
     byte[] stored(PlainBlock block, @Nullable BlockDictionary dictionary) {
         assert dictionary == null || namesDictionary;
         int dataBytes = block.dataBytes();
+        if (dataBytes < block.separatedBytes / POINTERS_PART) {
+            return block.uncompressed();
+        }
         int valuesEnd = pack(block);
         BlockCompressor algorithm =
                 dictionary == null ? compressor : dictionary.loaded().compressor();

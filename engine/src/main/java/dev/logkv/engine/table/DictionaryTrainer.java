@@ -23,8 +23,8 @@ final class DictionaryTrainer implements AutoCloseable {
 
     private static final int FIRST_PAUSE_BLOCKS = 512;
 
-    /** A dictionary is replaced once its gain is below 1/3 of its gain in the window. */
-    private static final int STALE_PART = 3;
+    /** A dictionary is replaced once its gain is below 1/2 of its gain in the window. */
+    private static final int STALE_PART = 2;
 
     private final FileOutput output;
     private final CompressionQueue queue;

@@ -26,6 +26,9 @@ final class PlainBlock {
 
     int entries;
 
+    /** The total length of the values in the value log that the entries point to. */
+    long separatedBytes;
+
     /** The offset of the block's separator in the index. */
     final long separator;
 

@@ -119,6 +119,7 @@ public final class TableWriter implements AutoCloseable {
                 headerBytes,
                 operation.end() - operation.valueOffset());
         if (operation.isSeparated()) {
+            block.countSeparated(operation.valueBytes());
             tally.addReference(
                     ValuePointer.segment(operation.bytes(), operation.valueOffset()),
                     operation.inlineBytes());
@@ -144,6 +145,7 @@ public final class TableWriter implements AutoCloseable {
         byte kind = OperationKind.separated(operation.kind());
         addHeaderAndKey(kind, operation, sequence, ValuePointer.BYTES);
         block.appendPointer(segment, offset, checksum);
+        block.countSeparated(operation.valueBytes());
         tally.addReference(segment, operation.inlineBytes());
     }
 

@@ -87,6 +87,7 @@ class CompressionTest {
 
         Stats.TreeStats tree = db.stats().tree();
         assertThat(tree.flushedBytes()).isLessThan(tree.appendedBytes() / 4);
+        assertThat(tree.compressionRatio()).as("of the pointers").isLessThan(1);
     }
 
     @Test
