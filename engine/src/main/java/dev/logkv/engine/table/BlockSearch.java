@@ -403,6 +403,7 @@ final class BlockSearch {
                 0,
                 blocks,
                 compression == 0 ? compressionOfHeader() : compression,
+                false,
                 indexOffset,
                 0,
                 indexBytes,

@@ -15,6 +15,7 @@ final class IndexBuilder implements AutoCloseable {
     private final GrowingMemory separators = new GrowingMemory(16 << 10);
     private final IndexLayout layout;
     private int blocks;
+    private boolean hasCompressedBlock;
 
     IndexBuilder(IndexLayout layout) {
         this.layout = layout;
@@ -23,6 +24,10 @@ final class IndexBuilder implements AutoCloseable {
     /** Returns the number of blocks so far. */
     int blocks() {
         return blocks;
+    }
+
+    boolean hasCompressedBlock() {
+        return hasCompressedBlock;
     }
 
     /** Returns the size of the index so far, in bytes. */
@@ -49,6 +54,7 @@ final class IndexBuilder implements AutoCloseable {
      * Blocks must be ended in the order in which they were started.
      */
     void endBlock(FileOutput output, long separator, int dataBytes, int entries, byte compression) {
+        hasCompressedBlock |= compression != 0;
         layout.writeDescriptor(
                 descriptors.append(layout.descriptorBytes()),
                 output.position() - output.sectionBytes(),

@@ -60,7 +60,7 @@ final class Locator {
         this.file = cache.mapping();
         this.offset = footer.locatorOffset();
         this.lines = footer.locatorLines();
-        this.layout = LocatorLayout.of(footer.version(), footer.blocks());
+        this.layout = footer.locatorLayout();
         this.index = index;
         this.name = cache.name();
         this.verifiesAlways = index.isVerifying();

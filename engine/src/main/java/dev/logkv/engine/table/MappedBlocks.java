@@ -67,7 +67,7 @@ final class MappedBlocks {
         this.index = index;
         this.blocks = blocks;
         this.verifiesAlways = index.isVerifying();
-        this.isPlain = !footer.isPacked() && footer.compression() == 0 && index.blocks() > 0;
+        this.isPlain = footer.isPlain() && index.blocks() > 0;
         this.extents = SideArray.ofLongs(cache, index.blocks()).large();
         long pieces = (footer.locatorOffset() >> PieceSums.PIECE_BITS) + index.blocks();
         this.sums = SideArray.ofInts(cache, pieces).large();

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param keys the number of distinct keys
  * @param blocks the number of data blocks
  * @param compression id of the compressor, or 0; in version 1 also 0 if no block is compressed
+ * @param isUncompressed whether a table of version 3 has no compressed block, and therefore the
+ *     locator of version 1
  * @param locatorOffset file offset of the locator
  * @param locatorLines the number of lines in the locator
  * @param indexBytes length of the index
@@ -43,6 +45,7 @@ record TableFooter(
         long keys,
         int blocks,
         byte compression,
+        boolean isUncompressed,
         long locatorOffset,
         long locatorLines,
         long indexBytes,
@@ -77,11 +80,16 @@ record TableFooter(
     static final int BOUNDS_CHECKSUM = 184;
     static final int BLOCKS = 188;
     private static final int COMPRESSION = 192;
+    private static final int UNCOMPRESSED = 193;
     private static final int EXPIRY_MIN = 200;
 
-    /** Returns whether the compressed blocks are {@link PackedBlock}s. */
-    boolean isPacked() {
-        return version >= TableHeader.PACKED;
+    /** Returns whether no block is compressed, and the locator has the offsets of entries. */
+    boolean isPlain() {
+        return isUncompressed || (version == TableHeader.PLAIN && compression == 0);
+    }
+
+    LocatorLayout locatorLayout() {
+        return isUncompressed ? LocatorLayout.WIDE : LocatorLayout.of(version, blocks);
     }
 
     /** Returns whether a {@link DictionarySection} may precede a data block. */
@@ -136,6 +144,7 @@ record TableFooter(
         bytes.set(Layouts.U32, BOUNDS_CHECKSUM, boundsChecksum);
         bytes.set(Layouts.U32, BLOCKS, blocks);
         bytes.set(Layouts.U8, COMPRESSION, compression);
+        bytes.set(Layouts.U8, UNCOMPRESSED, (byte) (isUncompressed ? 1 : 0));
         Envelope.seal(bytes, BYTES);
     }
 
@@ -311,6 +320,8 @@ record TableFooter(
                 bytes.get(Layouts.U64, KEYS),
                 bytes.get(Layouts.U32, BLOCKS),
                 bytes.get(Layouts.U8, COMPRESSION),
+                Envelope.version(bytes) >= TableHeader.WITH_DICTIONARIES
+                        && bytes.get(Layouts.U8, UNCOMPRESSED) != 0,
                 bytes.get(Layouts.U64, LOCATOR_OFFSET),
                 bytes.get(Layouts.U64, LOCATOR_LINES),
                 bytes.get(Layouts.U64, INDEX_BYTES),

@@ -39,7 +39,12 @@ final class TableTail {
             @Nullable BucketKey last,
             List<RangeDeletion> deletions)
             throws IOException {
-        LocatorLayout layout = LocatorLayout.of(settings.version(), index.blocks());
+        boolean isUncompressed =
+                settings.version() >= TableHeader.WITH_DICTIONARIES && !index.hasCompressedBlock();
+        LocatorLayout layout =
+                isUncompressed
+                        ? LocatorLayout.WIDE
+                        : LocatorLayout.of(settings.version(), index.blocks());
         output.pad(LocatorLayout.LINE_BYTES);
         long locatorOffset = output.position();
         try (GrowingMemory pageChecksums = new GrowingMemory(1 << 10)) {
@@ -83,6 +88,7 @@ final class TableTail {
                         locator.keys(),
                         index.blocks(),
                         settings.compression(),
+                        isUncompressed,
                         locatorOffset,
                         layout.lines(locator.keys()),
                         indexBytes,

@@ -92,6 +92,23 @@ final class DictionaryTableTest {
     }
 
     @Test
+    void write_onlyIncompressibleValues_isReadInTheMappingLikeAnUncompressedTable()
+            throws IOException {
+        List<Entry> entries = entries(400, i -> noise(200));
+        Table table = write(1, RecordTable.SETTINGS, entries);
+        Table mixed =
+                write(
+                        2,
+                        RecordTable.SETTINGS,
+                        entries(9, i -> i < 5 ? noise(200) : "a".repeat(200)));
+
+        assertThat(table.contents().mappedBlocks().isUsable()).isTrue();
+        assertThat(table.isWrittenWith(RecordTable.SETTINGS)).isTrue();
+        assertThat(mixed.contents().mappedBlocks().isUsable()).isFalse();
+        assertReads(tables.openScarce(1), entries);
+    }
+
+    @Test
     void close_unfinishedTable_freesItsDictionary() throws IOException {
         CompressorMemory.trim();
         long before = CompressorMemory.bytes();
