@@ -280,7 +280,7 @@ public final class TreeWorkloads {
         script.putCompressible(2, 50, 200);
         script.add(new StoreAction.Compact());
         return script.workload(
-                "dictionaries", new TreeShape(64 << 10, 20, 1, 256), 32 << 10, 2, 512);
+                "dictionaries", new TreeShape(64 << 10, 20, 1, 256), 32 << 10, 3, 512);
     }
 
     /** Flushes small values, and large ones of which only some compress. */
