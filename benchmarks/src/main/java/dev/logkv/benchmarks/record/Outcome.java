@@ -2,6 +2,7 @@ package dev.logkv.benchmarks.record;
 
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -11,6 +12,7 @@ import tools.jackson.databind.JsonNode;
  * @param programs the versions of the external programs that it used
  * @param started when it started, in UTC
  * @param seconds how long it took
+ * @param stolenPercent the steal time meanwhile; null in the records before 0.7.0
  * @param exit its exit code
  * @param summary its tables in Markdown; a failed part has those that it completed
  * @param results its raw results
@@ -20,11 +22,19 @@ record Outcome(
         Map<String, String> programs,
         String started,
         long seconds,
+        @Nullable Integer stolenPercent,
         int exit,
         String summary,
         JsonNode results) {
 
+    private static final int DISTURBING_PERCENT = 3;
+
     boolean succeeded() {
         return exit == 0;
+    }
+
+    /** Returns whether the host took enough CPU time to distort the results. */
+    boolean wasDisturbed() {
+        return stolenPercent != null && stolenPercent >= DISTURBING_PERCENT;
     }
 }

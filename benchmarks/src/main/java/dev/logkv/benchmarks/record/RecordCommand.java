@@ -50,7 +50,7 @@ public final class RecordCommand implements Callable<Integer> {
             completionCandidates = PartNames.class,
             showDefaultValue = CommandLine.Help.Visibility.NEVER,
             description =
-                    "Parts to run or repeat: ${COMPLETION-CANDIDATES}. Default: the missing and failed ones.")
+                    "Parts to run or repeat: ${COMPLETION-CANDIDATES}. Default: the missing, failed and disturbed ones.")
     private List<String> names = new ArrayList<>();
 
     @Option(
@@ -103,7 +103,8 @@ public final class RecordCommand implements Callable<Integer> {
                         Files.createDirectories(stores));
         requireBuild(commit);
         directory.open(setup);
-        var recorder = new Recorder(directory, setup, probe(), spec.commandLine().getOut());
+        var recorder =
+                new Recorder(directory, setup, probe(), CpuTicks::now, spec.commandLine().getOut());
         boolean succeeded =
                 recorder.run(
                         named,

@@ -108,6 +108,12 @@ record RecordReport(
         }
         Outcome outcome = outcomes.get(part);
         if (outcome != null) {
+            if (outcome.wasDisturbed()) {
+                page.paragraph(
+                        "**The host disturbed this part:** other machines took "
+                                + outcome.stolenPercent()
+                                + " % of the CPU time.");
+            }
             page.paragraph(part.description());
             page.paragraph(
                     "    benchmarks/run.sh "

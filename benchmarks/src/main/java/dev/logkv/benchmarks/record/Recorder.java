@@ -26,13 +26,20 @@ import tools.jackson.databind.JsonNode;
  * @param directory the open record
  * @param setup its setup
  * @param available the requirements that are met, with their versions
+ * @param cpu reads the machine's CPU time
  * @param out receives the plan, the progress and the durations
  */
 record Recorder(
         RecordDirectory directory,
         Setup setup,
         Map<Requirement, String> available,
+        CpuClock cpu,
         PrintWriter out) {
+
+    /** Reads the machine's CPU time. */
+    interface CpuClock {
+        CpuTicks read() throws IOException;
+    }
 
     /** Runs the benchmark command. */
     interface Launcher {
@@ -42,7 +49,7 @@ record Recorder(
     }
 
     /**
-     * Runs the named parts, or without names those that have not succeeded yet.
+     * Runs the named parts, or without names those that have not succeeded undisturbed yet.
      *
      * @return whether none of them failed
      */
@@ -68,7 +75,11 @@ record Recorder(
         var parts = new ArrayList<Part>();
         var rows = new ArrayList<List<String>>(List.of(List.of("part", "estimate", "plan")));
         for (Part part : Parts.ALL) {
-            boolean done = directory.outcome(part).filter(Outcome::succeeded).isPresent();
+            boolean done =
+                    directory
+                            .outcome(part)
+                            .filter(outcome -> outcome.succeeded() && !outcome.wasDisturbed())
+                            .isPresent();
             String plan = "run";
             if (named.isEmpty() ? done : !named.contains(part)) {
                 plan = done ? "already recorded" : "not selected";
@@ -103,6 +114,7 @@ record Recorder(
         Path output = Files.createTempDirectory("logkv-record-");
         try {
             Instant started = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+            CpuTicks before = cpu.read();
             int exit = launcher.run(part, arguments, output);
             long seconds = Duration.between(started, Instant.now()).toSeconds();
             JsonNode results = Json.LINES.readTree(read(output.resolve(ReportFiles.RESULTS), "{}"));
@@ -112,6 +124,7 @@ record Recorder(
                             versions(part),
                             started.toString(),
                             seconds,
+                            cpu.read().stolenPercentSince(before),
                             exit,
                             read(output.resolve(ReportFiles.SUMMARY), ""),
                             results);

@@ -55,6 +55,6 @@ class RecordReportTest {
     }
 
     private static Outcome outcome(int exit, String summary) {
-        return new Outcome(List.of(), Map.of(), "", 0, exit, summary, Json.LINES.readTree("{}"));
+        return new Outcome(List.of(), Map.of(), "", 0, 0, exit, summary, Json.LINES.readTree("{}"));
     }
 }

@@ -28,6 +28,9 @@ class RecorderTest {
     private final List<String> launched = new ArrayList<>();
     private final Map<Requirement, String> available = new EnumMap<>(Requirement.class);
 
+    private CpuTicks cpu = new CpuTicks(0, 0);
+    private String disturbed = "";
+
     @TempDir Path path;
 
     RecorderTest() {
@@ -93,6 +96,27 @@ class RecorderTest {
     }
 
     @Test
+    void run_disturbedPart_isMarkedAndRunsNextTime() throws Exception {
+        disturbed = "classic";
+        assertThat(record(List.of(), "")).isTrue();
+        assertThat(report())
+                .containsOnlyOnce("The host disturbed")
+                .containsSubsequence(
+                        "## Classic", "took 12 % of the CPU time", "tables of classic");
+
+        disturbed = "";
+        record(List.of(), "");
+        assertThat(launched).containsExactly("classic");
+        assertThat(report()).doesNotContain("The host disturbed");
+    }
+
+    @Test
+    void cpuTicks_lineOfLinux_omitsTheGuestTimes() {
+        assertThat(CpuTicks.parse("cpu  500 1 300 2000 50 2 10 87 400 9"))
+                .isEqualTo(new CpuTicks(2950, 87));
+    }
+
+    @Test
     void run_namedPart_isRepeatedAlone() throws Exception {
         record(List.of(Parts.named("shapes")), "");
         record(List.of(Parts.named("shapes")), "");
@@ -128,11 +152,13 @@ class RecorderTest {
         launched.clear();
         var directory = new RecordDirectory(path);
         directory.open(SETUP);
-        return new Recorder(directory, SETUP, available, new PrintWriter(console))
+        return new Recorder(directory, SETUP, available, () -> cpu, new PrintWriter(console))
                 .run(
                         named,
                         (part, _, output) -> {
                             launched.add(part.name());
+                            int stolen = part.name().equals(disturbed) ? 120 : 10;
+                            cpu = new CpuTicks(cpu.total() + 1000, cpu.stolen() + stolen);
                             if (part.name().equals(failing)) {
                                 return 1;
                             }
