@@ -104,10 +104,10 @@ mvn=$(sed -n 's/^Maven home: //p' "$work/log")/bin/mvn JAVA_HOME=$jdk21 maven --
 expect "a build with JDK 21" "Java version: 21" grep -o '^Java version: [0-9]*' "$work/log"
 rm target/lib/rocksdbjni-*.jar # so that only LogKV can hold the state of Kafka Streams
 shop=("$native=ALL-UNNAMED" -cp "target/consumer.jar:target/lib/*" example.Shop "$work/shop")
-expect "a project on JDK 21" "Java 21: 2500 by index, 2500 by Kafka Streams" "$jdk21/bin/java" "${shop[@]}"
+expect "a project on JDK 21" "Java 21: 2500 by index, 2500 by Kafka Streams, old price" "$jdk21/bin/java" "${shop[@]}"
 feature=$("$java" --version | sed -n '1s/^[^ ]* \([0-9]*\).*/\1/p')
-expect "its store on a later JDK" "Java $feature: 5000 by index, 5000 by Kafka Streams" "$java" "${shop[@]}"
-expect "its store on JDK 21 again" "Java 21: 7500 by index, 7500 by Kafka Streams" "$jdk21/bin/java" "${shop[@]}"
+expect "its store on a later JDK" "Java $feature: 5000 by index, 5000 by Kafka Streams, old price" "$java" "${shop[@]}"
+expect "its store on JDK 21 again" "Java 21: 7500 by index, 7500 by Kafka Streams, old price" "$jdk21/bin/java" "${shop[@]}"
 expect "the JDK's members that the jars use exist in 21" "checked 8 jars" "$java" -cp "target/lib/*" \
     "$root/tests/testkit/src/shared/java/dev/logkv/build/Java21Linkage.java" "$jdk21" target/lib/logkv-*.jar
 echo "$passed passed, 0 failed"

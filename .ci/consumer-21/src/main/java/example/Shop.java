@@ -1,12 +1,16 @@
 package example;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.logkv.Backup;
 import dev.logkv.Codec;
 import dev.logkv.Compression;
+import dev.logkv.Cursor;
 import dev.logkv.Index;
 import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
+import dev.logkv.Range;
 import dev.logkv.TypedBucket;
 import dev.logkv.kafka.streams.LogKVDslStoreSuppliers;
 import java.lang.invoke.MethodHandles;
@@ -24,7 +28,7 @@ import org.apache.kafka.streams.kstream.Materialized;
 
 /**
  * Adds 10,000 orders to the store of its earlier runs, restores a backup of it, and counts the
- * restored orders of one city through an index and with Kafka Streams.
+ * restored orders of one city through an index and with Kafka Streams. It also seeks a price.
  */
 public final class Shop {
 
@@ -37,6 +41,8 @@ public final class Shop {
         Path directory = Path.of(arguments[0]);
         Options options = Options.builder().compression(Compression.ZSTD).build();
         try (LogKV db = LogKV.open(directory.resolve("store"), options)) {
+            db.put("2027-01-01".getBytes(UTF_8), "old".getBytes(UTF_8));
+            db.put("2027-06-01".getBytes(UTF_8), "new".getBytes(UTF_8));
             TypedBucket<Long, Order> orders = orders(db);
             for (int i = 0; i < 10_000; i++) {
                 orders.insert(new Order(i % 4 == 0 ? "Oslo" : "Lima", i));
@@ -53,10 +59,18 @@ public final class Shop {
             TypedBucket<Long, Order> orders = orders(db);
             System.out.printf(
                     Locale.ROOT,
-                    "Java %s: %s by index, %s by Kafka Streams\n",
+                    "Java %s: %s by index, %s by Kafka Streams, %s price\n",
                     Runtime.version().feature(),
                     orders.query(BY_CITY).equalTo("Oslo").count(),
-                    streamedCount(orders, "Oslo", directory));
+                    streamedCount(orders, "Oslo", directory),
+                    priceOn(db, "2027-03-15"));
+        }
+    }
+
+    private static String priceOn(LogKV db, String date) {
+        try (Cursor prices = db.scan(Range.all())) {
+            boolean exists = prices.seekForPrevious(date.getBytes(UTF_8));
+            return exists ? new String(prices.value(), UTF_8) : "no";
         }
     }
 
