@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  * A queue of the keys that have changed since they were last verified. Recent keys are held in a
  * set in memory, which removes duplicates; older keys are spilled to disk.
  *
- * <p>This class also tracks <i>trusted</i> keys, for which only length and expiry time are
- * compared. These are large collections that were once found equal on both sides, and have since
- * been changed only by single-key commands that the target has acknowledged.
+ * <p>This class also tracks the large collections that need no complete comparison. Such a
+ * collection was once found equal on both sides, and has since been changed only by single-key
+ * commands that the target has acknowledged. Its key is called <i>trusted</i>, and only its length
+ * and expiry time are compared.
  */
 final class ChangedKeys implements AutoCloseable {
     private static final int BATCH_KEYS_MAX = 500;
@@ -39,7 +40,8 @@ final class ChangedKeys implements AutoCloseable {
     /**
      * Creates an empty queue.
      *
-     * @param heapBytesMax the heap limit, which applies separately to queued keys and trusted keys
+     * @param heapBytesMax the heap limit, which applies separately to the queue and to the tracked
+     *     collections
      */
     ChangedKeys(long heapBytesMax) {
         this.heapBytesMax = heapBytesMax;

@@ -41,7 +41,10 @@ public final class TableRun {
     /** The greatest sequence number of the tables that have range deletions, or 0. */
     private final long deletionsSequenceMax;
 
-    /** For each table, the newest sequence number that its operations had when first written. */
+    /**
+     * For each table, an upper bound of its sequence numbers, including those that a compaction has
+     * replaced with 0.
+     */
     private final long[] originalSequences;
 
     /**

@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the keys in a slot range of database 0 while commands keep running. A background thread
- * counts the keys in a snapshot, and commands add their changes since that snapshot to a delta. The
- * delta is an ordinary store entry, so rolling back a command also rolls back its contribution. Not
- * thread-safe.
+ * counts the keys in a snapshot, and commands count the keys that they add or remove after that
+ * snapshot. Those counts are an ordinary store entry, so rolling back a command also rolls back its
+ * contribution. Not thread-safe.
  */
 public final class Census {
     /** The number of entries that one {@link #advance} reads. */
     private static final int STEP_ENTRIES = 1 << 16;
 
-    /** The key of the delta's entry. Part of the disk format: never change. */
+    /** The key of the counts since the snapshot. Part of the disk format: never change. */
     private static final byte[] CHANGES_KEY = Text.bytes("census");
 
     private static final Counts ONE_KEY = new Counts(1, 0, 0);
@@ -59,7 +59,10 @@ public final class Census {
         keyspace.setCounted(slots);
     }
 
-    /** Stores the final counts of database 0 in a keyspace, and deletes the delta. */
+    /**
+     * Stores the final counts of database 0 in a keyspace, and deletes the counts since the
+     * snapshot.
+     */
     public static void conclude(Keyspace keyspace, Counts counts) {
         keyspace.database(0).setCounts(counts);
         state(keyspace).delete(CHANGES_KEY);

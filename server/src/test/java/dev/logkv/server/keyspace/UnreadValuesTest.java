@@ -78,6 +78,7 @@ class UnreadValuesTest {
                 Thread.getAllStackTraces().keySet().stream()
                         .filter(thread -> thread.getName().startsWith("logkv-server"))
                         .toList();
+        assertThat(serverThreads).isNotEmpty();
         long least = Long.MAX_VALUE;
         for (int run = 0; run < 3; run++) {
             long before = total(threads, serverThreads);
