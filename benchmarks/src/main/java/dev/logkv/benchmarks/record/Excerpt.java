@@ -12,6 +12,13 @@ final class Excerpt {
     private static final String SIZES =
             "^.*: (disk MB|files MB|resident MB / million keys) \\|.*\n";
 
+    /** A server's CPU times and cold rates for each test. Their means and extremes stay. */
+    private static final String DETAILS =
+            "^CPU time of the server:\n\n"
+                    + REST_OF_TABLE
+                    + "|(?<=are warm\\.\n\n)"
+                    + REST_OF_TABLE;
+
     /** For each part, a pattern of the text that the page omits. */
     private static final Map<String, String> OMITTED =
             Map.of(
@@ -32,7 +39,9 @@ final class Excerpt {
                     "^.*( - \\|){8}\n|^\\| (timers|stack|drop-prefix-scan|drain-backlog-reverse|queue-snapshot-tail) [^*\n]*\n",
                     // The geometric means cover the other commands.
                     "server-rates",
-                    "^\\| \\d+ \\| (?!GET |SET )[A-Z_]+ \\|.*\n",
+                    DETAILS + "|^\\| \\d+ \\| (?!GET |SET )[A-Z_]+ \\|.*\n",
+                    "server-pages",
+                    DETAILS,
                     "cluster-rates",
                     "^CPU time of the client:\n\n" + REST_OF_TABLE);
 
