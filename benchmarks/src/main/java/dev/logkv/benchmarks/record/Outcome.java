@@ -1,5 +1,7 @@
 package dev.logkv.benchmarks.record;
 
+import static java.util.Objects.requireNonNullElse;
+
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -36,5 +38,14 @@ record Outcome(
     /** Returns whether the host took enough CPU time to distort the results. */
     boolean wasDisturbed() {
         return stolenPercent != null && stolenPercent >= DISTURBING_PERCENT;
+    }
+
+    /** Returns whether this outcome is disturbed, but still better than its repetition. */
+    boolean outranks(Outcome repeated) {
+        return succeeded()
+                && wasDisturbed()
+                && (!repeated.succeeded()
+                        || requireNonNullElse(repeated.stolenPercent, 0)
+                                > requireNonNullElse(stolenPercent, 0));
     }
 }

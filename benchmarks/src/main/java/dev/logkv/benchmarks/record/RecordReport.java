@@ -74,7 +74,9 @@ record RecordReport(
                             outcome == null ? "-" : outcome.started(),
                             minutes(part.seconds()),
                             outcome == null ? "-" : minutes(outcome.seconds()),
-                            status(part)));
+                            outcome != null && outcome.succeeded() && outcome.wasDisturbed()
+                                    ? "disturbed by the host"
+                                    : status(part)));
         }
         rows.add(
                 List.of(
@@ -110,7 +112,7 @@ record RecordReport(
         if (outcome != null) {
             if (outcome.wasDisturbed()) {
                 page.paragraph(
-                        "**The host disturbed this part:** other machines took "
+                        "**The host disturbed this part:** the steal time was "
                                 + outcome.stolenPercent()
                                 + " % of the CPU time.");
             }

@@ -128,7 +128,9 @@ record Recorder(
                             exit,
                             read(output.resolve(ReportFiles.SUMMARY), ""),
                             results);
-            directory.store(part, outcome, output);
+            if (directory.outcome(part).filter(stored -> stored.outranks(outcome)).isEmpty()) {
+                directory.store(part, outcome, output);
+            }
             return outcome;
         } finally {
             Trees.delete(output);

@@ -101,8 +101,12 @@ class RecorderTest {
         assertThat(record(List.of(), "")).isTrue();
         assertThat(report())
                 .containsOnlyOnce("The host disturbed")
-                .containsSubsequence(
-                        "## Classic", "took 12 % of the CPU time", "tables of classic");
+                .containsSubsequence("## Classic", "was 12 % of the CPU time", "tables of classic");
+
+        assertThat(console.toString()).contains("disturbed by the host");
+
+        assertThat(record(List.of(), "classic")).isFalse();
+        assertThat(report()).contains("tables of classic").doesNotContain("FAILED");
 
         disturbed = "";
         record(List.of(), "");
