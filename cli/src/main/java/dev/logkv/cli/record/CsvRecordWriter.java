@@ -26,8 +26,19 @@ public final class CsvRecordWriter implements RecordWriter {
      * @param absent the text for a column that a row lacks, or null for the default. If this text
      *     is empty, empty strings are quoted, which is how databases tell them from missing values
      * @param isForSpreadsheet whether text is protected by {@link SpreadsheetText}
+     * @param hasDecimalPoint whether the spreadsheet's decimal mark is known to be a point
      */
-    public record Dialect(char separator, @Nullable String absent, boolean isForSpreadsheet) {}
+    public record Dialect(
+            char separator,
+            @Nullable String absent,
+            boolean isForSpreadsheet,
+            boolean hasDecimalPoint) {
+
+        /** Creates a dialect for any locale. */
+        public Dialect(char separator, @Nullable String absent, boolean isForSpreadsheet) {
+            this(separator, absent, isForSpreadsheet, false);
+        }
+    }
 
     private final CsvWriter csv;
     private final CsvShape shape;
@@ -41,6 +52,7 @@ public final class CsvRecordWriter implements RecordWriter {
 
     private long formulaLikeCells;
     private long prefixedCells;
+    private long numbersAsText;
 
     /** Writes the header in the default dialect. The writer takes ownership of the stream. */
     public CsvRecordWriter(OutputStream out, CsvShape shape) throws IOException {
@@ -135,6 +147,13 @@ public final class CsvRecordWriter implements RecordWriter {
     private void cell(String text, boolean isText) {
         boolean protects =
                 dialect.isForSpreadsheet() && SpreadsheetText.needsProtection(text, isText);
+        if (!protects
+                && dialect.isForSpreadsheet()
+                && !dialect.hasDecimalPoint()
+                && SpreadsheetText.looksGrouped(text)) {
+            protects = true;
+            numbersAsText++;
+        }
         line.add(protects ? SpreadsheetText.protect(text) : text);
         prefixedCells += protects && !line.getLast().startsWith("=") ? 1 : 0;
         formulaLikeCells +=
@@ -175,6 +194,11 @@ public final class CsvRecordWriter implements RecordWriter {
      */
     public long prefixedCells() {
         return prefixedCells;
+    }
+
+    /** Returns how many numbers were written as text only because the decimal mark is unknown. */
+    public long numbersAsText() {
+        return numbersAsText;
     }
 
     @Override

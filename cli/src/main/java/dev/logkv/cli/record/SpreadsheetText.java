@@ -26,11 +26,10 @@ final class SpreadsheetText {
     private static final Pattern PLAIN_NUMBER =
             Pattern.compile("-?(0|[1-9][0-9]{0,10})(\\.[0-9]+)?");
 
-    /**
-     * Matches the negative zero, more decimal places than LibreOffice saves, and three decimal
-     * places, which are a group of thousands in locales such as German and Brazilian.
-     */
-    private static final Pattern CHANGED_NUMBER = Pattern.compile("-[0.]+|.*\\.(\\d{3}|\\d{21,})");
+    /** Matches the negative zero, and more decimal places than LibreOffice saves. */
+    private static final Pattern CHANGED_NUMBER = Pattern.compile("-[0.]+|.*\\.\\d{21,}");
+
+    private static final Pattern THREE_DECIMALS = Pattern.compile("-?[0-9]+\\.[0-9]{3}");
 
     private static final Pattern NEGATIVE_NUMBER_OR_DASH =
             Pattern.compile("-[0-9.,]*+([eE][-+]?[0-9]++)?%?");
@@ -84,6 +83,14 @@ final class SpreadsheetText {
         }
         return CONVERTED.matcher(text).lookingAt()
                 || text.chars().anyMatch(c -> c < ' ' && c != '\n');
+    }
+
+    /**
+     * Returns whether text is a number with three decimal places. Locales with a decimal comma,
+     * such as German and Brazilian, read those as a group of thousands.
+     */
+    static boolean looksGrouped(String text) {
+        return THREE_DECIMALS.matcher(text).matches();
     }
 
     /** Returns the text from which {@link #protect} made a field, or else the field itself. */

@@ -158,6 +158,12 @@ public final class ExportCommand implements Callable<Integer> {
                             + " or 007, is written as =\"007\", which they show as text.")
     private boolean spreadsheet;
 
+    @Option(
+            names = "--decimal-point",
+            description =
+                    "With --spreadsheet: the spreadsheet's decimal mark is a point, so 0.415 stays a number. Default: it is written as text, because with a decimal comma it would become 415.")
+    private boolean decimalPoint;
+
     @Mixin private BucketArguments bucket;
     @Mixin private RangeArguments keys;
     @Mixin private HexArgument hex;
@@ -221,6 +227,9 @@ public final class ExportCommand implements Callable<Integer> {
         }
         if (spreadsheet && fileFormat() == RecordFormat.JSONL) {
             throw CommandFailure.usage("--spreadsheet needs --format csv or tsv");
+        }
+        if (decimalPoint && !spreadsheet) {
+            throw CommandFailure.usage("--decimal-point needs --spreadsheet");
         }
     }
 
@@ -343,7 +352,9 @@ public final class ExportCommand implements Callable<Integer> {
     private CsvRecordWriter csvWriter(OutputStream out, CsvShape shape) throws IOException {
         char separator = fileFormat() == RecordFormat.TSV ? '\t' : ',';
         return new CsvRecordWriter(
-                out, shape, new CsvRecordWriter.Dialect(separator, absent, spreadsheet));
+                out,
+                shape,
+                new CsvRecordWriter.Dialect(separator, absent, spreadsheet, decimalPoint));
     }
 
     private RecordFormat fileFormat() {

@@ -86,6 +86,11 @@ final class ExportNotices {
                     "text that is too long for a spreadsheet formula got a leading apostrophe instead (cells: %s)"
                             .formatted(Humanize.count(written.prefixedCells())));
         }
+        if (written.numbersAsText() > 0) {
+            streams.say(
+                    "numbers with three decimal places were written as text, which a spreadsheet's sums omit (cells: %s), because with a decimal comma it reads 0.415 as 415; if its decimal mark is a point, add --decimal-point"
+                            .formatted(Humanize.count(written.numbersAsText())));
+        }
     }
 
     void keyToImportWith(CsvShape.Table table) {

@@ -124,8 +124,24 @@ class ExportSpreadsheetTest {
 
         FORMULAS.forEach(text -> assertThat(result.out()).contains(text + "," + text + "\n"));
         assertThat(result.err()).hasLineCount(1).contains("formulas (cells: 12); --spreadsheet");
-        assertThat(Cli.run("export", store(), "--spreadsheet").err()).isEmpty();
+        assertThat(Cli.run("export", store(), "--spreadsheet", "--decimal-point").err()).isEmpty();
         assertThat(Cli.run("export", store(), "--format", "jsonl").err()).isEmpty();
+    }
+
+    @Test
+    void threeDecimalPlaces_areTextWithANotice_unlessTheDecimalMarkIsAPoint() {
+        put("k", List.of("26.062", "-0.415", "-0.000", "007.125", "24.90"));
+
+        Cli.Result anywhere = Cli.run("export", store(), "--spreadsheet");
+        Cli.Result point = Cli.run("export", store(), "--spreadsheet", "--decimal-point");
+
+        assertThat(anywhere.out()).contains(quoted("=\"26.062\""), quoted("=\"-0.415\""));
+        assertThat(anywhere.err()).contains("sums omit (cells: 2)", "--decimal-point");
+        assertThat(point.out())
+                .contains(",26.062\n", ",-0.415\n", ",24.90\n")
+                .contains(quoted("=\"-0.000\""), quoted("=\"007.125\""));
+        assertThat(point.err()).isEmpty();
+        assertThat(Cli.run("export", store(), "--decimal-point").exitCode()).isEqualTo(2);
     }
 
     private void put(String keyPrefix, List<String> texts) {
