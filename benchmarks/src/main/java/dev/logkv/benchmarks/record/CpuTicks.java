@@ -13,14 +13,19 @@ import java.util.Arrays;
  */
 record CpuTicks(long total, long stolen) {
 
-    /** The position of the steal time. The guest times after it repeat earlier columns. */
+    /**
+     * The column of the steal time in a {@code cpu} line, whose label is column 0. The later
+     * columns are guest times, which the user times already include, so the total omits them.
+     */
     private static final int STEAL_COLUMN = 8;
 
     static CpuTicks now() throws IOException {
         return parse(Files.readAllLines(Path.of("/proc/stat")).getFirst());
     }
 
-    /** Parses the first line of Linux's {@code /proc/stat}. */
+    /**
+     * Parses the first line of Linux's {@code /proc/stat}, which sums the ticks of all processors.
+     */
     static CpuTicks parse(String line) {
         long[] ticks =
                 Arrays.stream(line.split(" +", -1), 1, STEAL_COLUMN + 1)
@@ -29,7 +34,10 @@ record CpuTicks(long total, long stolen) {
         return new CpuTicks(Arrays.stream(ticks).sum(), ticks[STEAL_COLUMN - 1]);
     }
 
-    /** Returns the steal time since an earlier reading, in percent of the CPU time. */
+    /**
+     * Returns the steal time between an earlier reading and this one, in percent of the total time
+     * between them.
+     */
     int stolenPercentSince(CpuTicks earlier) {
         return Math.round(100f * (stolen - earlier.stolen) / Math.max(1, total - earlier.total));
     }

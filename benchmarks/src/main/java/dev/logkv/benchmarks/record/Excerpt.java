@@ -12,7 +12,10 @@ final class Excerpt {
     private static final String SIZES =
             "^.*: (disk MB|files MB|resident MB / million keys) \\|.*\n";
 
-    /** A server's CPU times and cold rates for each test. Their means and extremes stay. */
+    /**
+     * Matches the two tables with a row for each test: the server's CPU time, and the cold rates.
+     * The page keeps the tables of their geometric means and extremes.
+     */
     private static final String DETAILS =
             "^CPU time of the server:\n\n"
                     + REST_OF_TABLE

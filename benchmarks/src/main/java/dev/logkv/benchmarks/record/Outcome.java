@@ -14,7 +14,8 @@ import tools.jackson.databind.JsonNode;
  * @param programs the versions of the external programs that it used
  * @param started when it started, in UTC
  * @param seconds how long it took
- * @param stolenPercent the steal time meanwhile; null in the records before 0.7.0
+ * @param stolenPercent the steal time while it ran, in percent of all CPU time; null in the records
+ *     before 0.7.0
  * @param exit its exit code
  * @param summary its tables in Markdown; a failed part has those that it completed
  * @param results its raw results
@@ -35,12 +36,15 @@ record Outcome(
         return exit == 0;
     }
 
-    /** Returns whether the host took enough CPU time to distort the results. */
+    /** Returns whether the part's steal time was high enough to distort its results. */
     boolean wasDisturbed() {
         return stolenPercent != null && stolenPercent >= DISTURBING_PERCENT;
     }
 
-    /** Returns whether this outcome is disturbed, but still better than its repetition. */
+    /**
+     * Returns whether the record should keep this outcome instead of a later run of the same part.
+     * It keeps a disturbed outcome if the later run failed or had more steal time.
+     */
     boolean outranks(Outcome repeated) {
         return succeeded()
                 && wasDisturbed()

@@ -196,7 +196,10 @@ public final class CsvRecordWriter implements RecordWriter {
         return prefixedCells;
     }
 
-    /** Returns how many numbers were written as text only because the decimal mark is unknown. */
+    /**
+     * Returns how many numbers with three decimal places, such as 0.415, were protected as text
+     * because the spreadsheet may have a decimal comma.
+     */
     public long numbersAsText() {
         return numbersAsText;
     }

@@ -26,7 +26,10 @@ final class SpreadsheetText {
     private static final Pattern PLAIN_NUMBER =
             Pattern.compile("-?(0|[1-9][0-9]{0,10})(\\.[0-9]+)?");
 
-    /** Matches the negative zero, and more decimal places than LibreOffice saves. */
+    /**
+     * Matches the numbers that LibreOffice changes when it saves a file: a negative zero, and a
+     * number with over 20 decimal places.
+     */
     private static final Pattern CHANGED_NUMBER = Pattern.compile("-[0.]+|.*\\.\\d{21,}");
 
     private static final Pattern THREE_DECIMALS = Pattern.compile("-?[0-9]+\\.[0-9]{3}");

@@ -22,7 +22,10 @@ public final class Census {
     /** The number of entries that one {@link #advance} reads. */
     private static final int STEP_ENTRIES = 1 << 16;
 
-    /** The key of the counts since the snapshot. Part of the disk format: never change. */
+    /**
+     * The key of the store entry in which commands count the keys that they add or remove during a
+     * census. Part of the disk format: never change.
+     */
     private static final byte[] CHANGES_KEY = Text.bytes("census");
 
     private static final Counts ONE_KEY = new Counts(1, 0, 0);
