@@ -579,9 +579,10 @@ public interface LogKV extends Bucket, AutoCloseable {
      *
      * <p>On the same file system, this takes little time and space: immutable files are
      * hard-linked, and only the tail of the log is copied. If checkpoints keep copying the same
-     * tail, one of them {@linkplain #flush flushes} it first, unless the disk is nearly full, or a
-     * named feed or a continuous backup retains the log. Across file systems, or where link counts
-     * are unavailable, as on Windows, all files are copied.
+     * tail, one of them {@linkplain #flush flushes} it first, unless writes will soon fill its
+     * segment, the disk is nearly full, or a named feed or a continuous backup retains the log.
+     * Across file systems, or where link counts are unavailable, as on Windows, all files are
+     * copied.
      *
      * <p>The checkpoint of a {@linkplain #openReadOnly read-only} store also has the current state,
      * which may be newer than the state that its reads see.

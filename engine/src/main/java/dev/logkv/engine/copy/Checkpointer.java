@@ -97,8 +97,7 @@ public final class Checkpointer {
     public PinnedState begin(Flush flush) throws IOException {
         long began = System.nanoTime();
         View view = state.view();
-        if (copiedLog.isFlushDue(
-                view.segments()[0].header().number(), view.version().liveBytes())) {
+        if (copiedLog.isFlushDue(view.segments()[0], view.version().liveBytes())) {
             flush.run();
         }
         long syncBegan = System.nanoTime();

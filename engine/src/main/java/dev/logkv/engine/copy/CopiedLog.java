@@ -1,5 +1,7 @@
 package dev.logkv.engine.copy;
 
+import dev.logkv.engine.log.Segment;
+
 /**
  * Counts the bytes that checkpoints have copied from the active log segment, and decides when a
  * flush is cheaper than another copy. Thread-safe.
@@ -7,8 +9,8 @@ package dev.logkv.engine.copy;
  * <p>Each checkpoint repeats the previous one's copy, until a flush moves those bytes into a table
  * that can be hard-linked. An early flush has a price too: several fsyncs, and one more sorted run
  * to compact. As in the ski rental problem, the flush is due once the repeated copies reach that
- * price. So a single checkpoint never flushes, and neither do checkpoints of a writer that fills a
- * segment between them.
+ * price. So a single checkpoint never flushes. Neither do the checkpoints of a writer whose segment
+ * will soon be full and be flushed in the background.
  */
 final class CopiedLog {
 
@@ -21,9 +23,13 @@ final class CopiedLog {
      */
     private static final int PART_OF_TABLES = 512;
 
+    /** A caller waits about as long for the flush of a segment as for this many copies of it. */
+    private static final int COPIES_PER_FLUSH = 4;
+
     private final long segmentBytesMax;
     private long segment;
     private long copiedBytes;
+    private long lastCopyBytes;
 
     CopiedLog(long segmentBytesMax) {
         this.segmentBytesMax = segmentBytesMax;
@@ -32,12 +38,16 @@ final class CopiedLog {
     /** Counts a copy of the first {@code bytes} of a segment. */
     synchronized void add(long number, long bytes) {
         copiedBytes = number == segment ? copiedBytes + bytes : bytes;
+        lastCopyBytes = bytes;
         segment = number;
     }
 
     /** Returns whether the next checkpoint should flush the active segment. */
-    synchronized boolean isFlushDue(long activeNumber, long tableBytes) {
+    synchronized boolean isFlushDue(Segment active, long tableBytes) {
         long price = Math.max(segmentBytesMax / PART_OF_SEGMENT, tableBytes / PART_OF_TABLES);
-        return activeNumber == segment && copiedBytes >= price;
+        long usedBytes = active.usedBytes();
+        long growthBytes = usedBytes - lastCopyBytes;
+        boolean isFullSoon = usedBytes + COPIES_PER_FLUSH * growthBytes > active.capacity();
+        return active.header().number() == segment && copiedBytes >= price && !isFullSoon;
     }
 }

@@ -46,6 +46,7 @@ class CheckpointCostTest {
         addRow(costs, 20, 4);
         addRow(costs, 80, 4);
         addRow(costs, 20, 200);
+        addRow(costs, 20, 600);
         addRow(costs, 4, 2_500);
         costs.check();
     }
