@@ -177,11 +177,15 @@ public final class CachedFile {
     /** Like {@link #dictionary}, but loads it if necessary. The loader should not block. */
     public SharedDictionary loadDictionary(long offset, Supplier<Dictionary> loader) {
         hasDictionaries = true;
-        SharedDictionary dictionary = dictionaries().load(id, offset, loader);
-        if (isClosed) {
-            dictionaries().remove(id);
+        DictionaryCache cache = dictionaries();
+        // The monitor is taken once. A thread that waited for it again would hold its dictionary.
+        synchronized (cache) {
+            SharedDictionary dictionary = cache.load(id, offset, loader);
+            if (isClosed) {
+                cache.remove(id);
+            }
+            return dictionary;
         }
-        return dictionary;
     }
 
     private DictionaryCache dictionaries() {
