@@ -36,7 +36,10 @@ record Outcome(
         return exit == 0;
     }
 
-    /** Returns whether the part's steal time was high enough to distort its results. */
+    /**
+     * Returns whether this benchmark's results are unreliable because of steal time, which is CPU
+     * time that the host withheld from this virtual machine.
+     */
     boolean wasDisturbed() {
         return stolenPercent != null && stolenPercent >= DISTURBING_PERCENT;
     }

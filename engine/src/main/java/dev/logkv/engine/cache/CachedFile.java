@@ -178,7 +178,9 @@ public final class CachedFile {
     public SharedDictionary loadDictionary(long offset, Supplier<Dictionary> loader) {
         hasDictionaries = true;
         DictionaryCache cache = dictionaries();
-        // The monitor is taken once. A thread that waited for it again would hold its dictionary.
+        // The load and the removal share one acquisition of the cache's monitor. Otherwise a
+        // reader could wait for the monitor between them, and its reference would keep the
+        // dictionary in native memory. Many waiting readers would exceed the cache's limit.
         synchronized (cache) {
             SharedDictionary dictionary = cache.load(id, offset, loader);
             if (isClosed) {

@@ -23,7 +23,11 @@ final class CopiedLog {
      */
     private static final int PART_OF_TABLES = 512;
 
-    /** A caller waits about as long for the flush of a segment as for this many copies of it. */
+    /**
+     * The number of copies that an early flush must save, because a checkpoint waits longer for a
+     * flush than for a copy. If the writes will fill the segment within this many checkpoints, at
+     * their latest rate, the flush is left to the background.
+     */
     private static final int COPIES_PER_FLUSH = 4;
 
     private final long segmentBytesMax;
