@@ -64,6 +64,13 @@ final class GoldenHistory {
         this.random = new SplittableRandom(seed);
     }
 
+    /** Writes similar records to a bucket that no step changes. */
+    void putRecords(int count, @Nullable LogKV store) {
+        for (int i = 0; i < count; i++) {
+            put("orders", key(i), bytes(Compressed.record(i)), null, store);
+        }
+    }
+
     /** Runs the next {@code count} steps. */
     void run(int count, @Nullable LogKV store) {
         for (int i = 0; i < count; i++) {

@@ -17,7 +17,10 @@ public enum GoldenKind {
     DEFAULTS(3, 1_000),
 
     /** Like {@link #CLOSED}, with compressed tables. */
-    LZ4(4, 1_510);
+    LZ4(4, 1_510),
+
+    /** Like {@link #LZ4}, with Zstandard, and with enough similar records to train dictionaries. */
+    ZSTD(5, 1_520);
 
     final long seed;
     final int steps;
@@ -35,10 +38,18 @@ public enum GoldenKind {
         return Options.builder()
                 .segmentBytes(Options.SEGMENT_BYTES_MIN)
                 .memoryBudget(1 << 20)
-                .tableBytes(Options.TABLE_BYTES_MIN)
+                .tableBytes(this == ZSTD ? 1 << 20 : Options.TABLE_BYTES_MIN)
                 .valueSeparationBytes(Options.VALUE_SEPARATION_BYTES_MIN)
                 .freeSpaceFloor(0)
-                .compression(this == LZ4 ? Compression.LZ4 : Compression.NONE)
+                .compression(
+                        this == LZ4 || this == ZSTD
+                                ? Compression.valueOf(name())
+                                : Compression.NONE)
                 .build();
+    }
+
+    /** Returns the number of records that are written before the steps. */
+    int records() {
+        return this == ZSTD ? 8_000 : 0;
     }
 }

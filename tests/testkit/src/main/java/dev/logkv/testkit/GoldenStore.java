@@ -47,6 +47,7 @@ public final class GoldenStore {
         this.directory = directory;
         this.clock = new VirtualClock(packed.toEpochMilli() + 1);
         this.history = new GoldenHistory(kind.seed);
+        history.putRecords(kind.records(), null);
         history.run(kind.steps, null);
     }
 

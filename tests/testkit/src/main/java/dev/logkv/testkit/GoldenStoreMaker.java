@@ -57,6 +57,7 @@ final class GoldenStoreMaker {
     private static void make(GoldenKind kind, Path directory) throws IOException {
         GoldenHistory history = new GoldenHistory(kind.seed);
         LogKV store = LogKV.open(directory, kind.options());
+        history.putRecords(kind.records(), store);
         for (int left = kind.steps; left > 0; left -= STEPS_OF_A_ROUND) {
             history.run(Math.min(left, STEPS_OF_A_ROUND), store);
             if (kind == GoldenKind.DEFAULTS || left <= STEPS_OF_A_ROUND) {

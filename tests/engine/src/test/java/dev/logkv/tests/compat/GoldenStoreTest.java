@@ -50,7 +50,7 @@ class GoldenStoreTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"CLOSED, LZ4, 2", "LZ4, LZ4, 2", "LZ4, NONE, 1", "LZ4, ZSTD, 3"})
+    @CsvSource({"CLOSED, LZ4, 2", "LZ4, LZ4, 2", "LZ4, NONE, 1", "LZ4, ZSTD, 3", "ZSTD, NONE, 1"})
     void compact_storeOfARelease_convertsEveryTable(
             GoldenKind kind, Compression compression, byte version) throws IOException {
         for (Path archive : Releases.tested(GoldenStore.archives(kind))) {
