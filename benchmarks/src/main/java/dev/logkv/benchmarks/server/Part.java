@@ -132,7 +132,7 @@ public abstract class Part implements Callable<Integer> {
 
     /** Returns a loopback port that is free now. */
     final int nextPort() throws IOException {
-        return Server.freePort(firstPort == 0 ? 0 : firstPort + portsTaken++);
+        return firstPort == 0 ? Ports.next() : Ports.chosen(firstPort + portsTaken++);
     }
 
     /** Adds a line to the report's description of the setup. */

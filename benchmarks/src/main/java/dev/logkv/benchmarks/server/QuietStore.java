@@ -43,6 +43,7 @@ public record QuietStore(String name, List<Member> members, double startSeconds,
      * @param diskKibPerSecond what reaches the disk, or NaN if the sandbox does not count that
      * @param medianDiskKibPerSecond the same in a typical second, without a flush or a compaction
      * @param cpuMillisPerSecond user and system time of all threads
+     * @param compilerMillisPerSecond the part of that time that the JIT compiler takes
      * @param residentMib the resident set at the end, including mapped files
      */
     public record Costs(
@@ -51,10 +52,12 @@ public record QuietStore(String name, List<Member> members, double startSeconds,
             double diskKibPerSecond,
             double medianDiskKibPerSecond,
             double cpuMillisPerSecond,
+            double compilerMillisPerSecond,
             double residentMib) {}
 
     /** The sums of the members' counters. */
-    private record Counters(long nanos, double diskBytes, double cpuSeconds) {}
+    private record Counters(
+            long nanos, double diskBytes, double cpuSeconds, double compilerSeconds) {}
 
     /**
      * Starts a {@link TrickleProgram}.
@@ -125,12 +128,13 @@ public record QuietStore(String name, List<Member> members, double startSeconds,
             throws IOException, InterruptedException {
         var samples = new ArrayList<List<Counters>>();
         stores.forEach(_ -> samples.add(new ArrayList<>()));
+        List<CompilerTime> compilers = stores.stream().map(_ -> new CompilerTime()).toList();
         long began = System.nanoTime();
         for (int second = 0; second <= warmUpSeconds + seconds; second++) {
             Thread.sleep(SECOND.multipliedBy(second).minusNanos(System.nanoTime() - began));
             for (int i = 0; i < stores.size(); i++) {
                 if (second >= warmUpSeconds) {
-                    samples.get(i).add(stores.get(i).counters(sandbox));
+                    samples.get(i).add(stores.get(i).counters(sandbox, compilers.get(i)));
                 }
                 stores.get(i).tick.run(second);
             }
@@ -147,14 +151,16 @@ public record QuietStore(String name, List<Member> members, double startSeconds,
         members.forEach(member -> member.process().kill());
     }
 
-    private Counters counters(Sandbox sandbox) throws IOException {
+    private Counters counters(Sandbox sandbox, CompilerTime compilers) throws IOException {
         double diskBytes = 0;
         double cpuSeconds = 0;
         for (Member member : members) {
             diskBytes += sandbox.diskBytes(member.directory());
             cpuSeconds += member.process().cpuTicks() / Server.TICKS_PER_SECOND;
         }
-        return new Counters(System.nanoTime(), diskBytes, cpuSeconds);
+        List<ProcessHandle> processes =
+                members.stream().flatMap(member -> member.process().processes().stream()).toList();
+        return new Counters(System.nanoTime(), diskBytes, cpuSeconds, compilers.seconds(processes));
     }
 
     /**
@@ -178,6 +184,7 @@ public record QuietStore(String name, List<Member> members, double startSeconds,
                 (after.diskBytes - before.diskBytes) / 1024 / processSeconds,
                 Samples.median(diskBytes) / 1024 / members.size(),
                 (after.cpuSeconds - before.cpuSeconds) * 1e3 / processSeconds,
+                (after.compilerSeconds - before.compilerSeconds) * 1e3 / processSeconds,
                 residentKib / 1024 / members.size());
     }
 }

@@ -1,10 +1,8 @@
 package dev.logkv.benchmarks.server;
 
 import java.io.IOException;
-import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,16 +53,6 @@ public final class Server {
         var command = new ArrayList<>(program);
         command.addAll(kind.arguments(directory, port, sync));
         return new Server(sandbox, kind, command, directory, port);
-    }
-
-    /** Checks that a port is free and returns it; port 0 selects a free one. */
-    public static int freePort(int port) throws IOException {
-        try (var socket = new ServerSocket(port, 1, ADDRESS)) {
-            return socket.getLocalPort();
-        } catch (BindException e) {
-            throw new IllegalArgumentException(
-                    "cannot use port " + port + ": " + e.getMessage() + "; change --first-port", e);
-        }
     }
 
     static InetSocketAddress address(int port) {
@@ -208,9 +196,14 @@ public final class Server {
 
     /** Returns the sum of utime, stime, cutime and cstime in a {@code /proc/PID/stat}. */
     public static long parseCpuTicks(String stat) {
+        return parseTicks(stat, 4);
+    }
+
+    /** Sums the first CPU times of a {@code stat} file: user, system, and the same of children. */
+    static long parseTicks(String stat, int count) {
         // The second field is the program's name, which may contain spaces and parentheses.
         String[] fromThird = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-        return Arrays.stream(fromThird, 11, 15).mapToLong(Long::parseLong).sum();
+        return Arrays.stream(fromThird, 11, 11 + count).mapToLong(Long::parseLong).sum();
     }
 
     private long cpuTicks() throws IOException {

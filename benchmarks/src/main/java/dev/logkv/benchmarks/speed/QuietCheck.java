@@ -1,5 +1,6 @@
 package dev.logkv.benchmarks.speed;
 
+import dev.logkv.benchmarks.server.Ports;
 import dev.logkv.benchmarks.server.QuietStore;
 import dev.logkv.benchmarks.server.QuietStore.Costs;
 import dev.logkv.benchmarks.server.Sandbox;
@@ -34,6 +35,7 @@ record QuietCheck(List<Row> rows) {
         DISK("disk, KiB/s", 1.5, 16),
         START("start, s", 1.5, 0.3),
         RESIDENT("resident, MiB", 1.15, 5),
+        /** Without the JIT compiler, whose late compilations fall into the check at random. */
         CPU("CPU, ms/s", 2, 15);
 
         private final String title;
@@ -51,7 +53,7 @@ record QuietCheck(List<Row> rows) {
                 case DISK -> costs.diskKibPerSecond();
                 case START -> costs.startSeconds();
                 case RESIDENT -> costs.residentMib();
-                case CPU -> costs.cpuMillisPerSecond();
+                case CPU -> costs.cpuMillisPerSecond() - costs.compilerMillisPerSecond();
             };
         }
     }
@@ -135,7 +137,7 @@ record QuietCheck(List<Row> rows) {
         Server server = server(sandbox, build, "yes");
         // A node's warm-up would only lengthen this check.
         Server node = server(sandbox, build, "no");
-        node.addArguments("--raft-port", Integer.toString(Server.freePort(0)));
+        node.addArguments("--raft-port", Integer.toString(Ports.next()));
         return List.of(
                 QuietStore.ofLibrary(sandbox, "library", classPath, "LogKV", LIBRARY_RATE, 0),
                 QuietStore.ofServer("server", server).writingTo(server),
@@ -149,7 +151,7 @@ record QuietCheck(List<Row> rows) {
                         "LOGKV_WARM_UP=" + warmUp,
                         "LOGKV_JAVA_OPTIONS=-Xmx256m",
                         build.resolve("logkv").toString());
-        return Server.create(sandbox, ServerKind.LOGKV, program, false, Server.freePort(0));
+        return Server.create(sandbox, ServerKind.LOGKV, program, false, Ports.next());
     }
 
     private static String line(Object... cells) {

@@ -1,6 +1,7 @@
 package dev.logkv.benchmarks.speed;
 
 import dev.logkv.benchmarks.server.LocalCluster;
+import dev.logkv.benchmarks.server.Ports;
 import dev.logkv.benchmarks.server.Server;
 import dev.logkv.benchmarks.server.ServerKind;
 import dev.logkv.benchmarks.workload.Trees;
@@ -179,7 +180,7 @@ final class ServerInstance implements Instance {
 
     private Server newNode() throws IOException {
         Server node = newServer(NODE_HEAP);
-        node.addArguments("--raft-port", Integer.toString(Server.freePort(0)));
+        node.addArguments("--raft-port", Integer.toString(Ports.next()));
         node.addArguments("--election-timeout", ELECTION_TIMEOUT);
         return node;
     }
@@ -187,10 +188,8 @@ final class ServerInstance implements Instance {
     private Server newServer(String heap) throws IOException {
         String options = "LOGKV_JAVA_OPTIONS=" + heap + " " + String.join(" ", setup.jvmOptions());
         List<String> program = List.of("env", options, launcher());
-        servers.add(
-                Server.create(
-                        setup.sandbox(), ServerKind.LOGKV, program, false, Server.freePort(0)));
-        httpPorts.add(Server.freePort(0));
+        servers.add(Server.create(setup.sandbox(), ServerKind.LOGKV, program, false, Ports.next()));
+        httpPorts.add(Ports.next());
         servers.getLast().addArguments("--http-port", httpPorts.getLast().toString());
         return servers.getLast();
     }

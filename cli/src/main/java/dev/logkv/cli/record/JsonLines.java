@@ -4,12 +4,10 @@ import dev.logkv.cli.console.KeyText;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -35,9 +33,6 @@ class JsonLines implements Closeable {
     }
 
     private final LineInput in;
-    private final ReadAhead<byte[]> ahead =
-            new ReadAhead<>(
-                    this::nextObject, this::readPlace, bytes -> bytes, bytes -> bytes.length);
     private byte[] line = {};
 
     JsonLines(InputStream in) throws IOException {
@@ -46,38 +41,15 @@ class JsonLines implements Closeable {
 
     /** Moves to the next line; false when there is none left. */
     boolean next() throws IOException, BadRecordException {
-        byte[] next = ahead.next();
-        line = next == null ? line : next;
-        return next != null;
-    }
-
-    private byte @Nullable [] nextObject() throws IOException, BadRecordException {
         byte[] next;
         do {
             next = nextLine();
-        } while (next != null && next.length == 0);
-        return next;
-    }
-
-    /** Returns the values of a member in the following objects. */
-    LaterValues later(String name) {
-        return test ->
-                ahead.anyMatch(
-                        bytes -> {
-                            Object member = member(bytes, name);
-                            return member != null && test.test(member.toString().strip());
-                        });
-    }
-
-    private static @Nullable Object member(byte[] object, String name) {
-        try {
-            return Json.tree(new String(object, StandardCharsets.UTF_8))
-                            instanceof Map<?, ?> members
-                    ? members.get(name)
-                    : null;
-        } catch (IllegalArgumentException e) {
-            return null; // the malformed line is reported in its turn
-        }
+            if (next == null) {
+                return false;
+            }
+        } while (next.length == 0);
+        line = next;
+        return true;
     }
 
     /** Returns the next line without white space at its end, or null at the end of the file. */
@@ -186,11 +158,6 @@ class JsonLines implements Closeable {
 
     /** Returns the position of the current line, for messages. */
     String place() {
-        return ahead.place();
-    }
-
-    /** Returns the position of the line that {@link #nextLine} has read last. */
-    String readPlace() {
         return in.place();
     }
 

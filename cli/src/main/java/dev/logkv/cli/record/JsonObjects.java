@@ -39,7 +39,7 @@ final class JsonObjects extends JsonLines {
         if (b < 0) {
             if (isInArray) {
                 isInArray = false;
-                throw BadRecordException.finalAt(readPlace(), "not JSON: the end is missing");
+                throw BadRecordException.finalAt(place(), "not JSON: the end is missing");
             }
             return null;
         }
@@ -76,7 +76,7 @@ final class JsonObjects extends JsonLines {
             if (b < 0) {
                 isInArray = false;
                 throw BadRecordException.finalAt(
-                        readPlace(), "not JSON: the end of the object is missing");
+                        place(), "not JSON: the end of the object is missing");
             }
             object.write(b);
             isOnOneLine = isOnOneLine && b != '\n' && b != '\r';
@@ -94,12 +94,12 @@ final class JsonObjects extends JsonLines {
 
     private void checkLength(int bytes) throws BadRecordException {
         if (bytes >= RecordLimits.TEXT_RECORD_BYTES_MAX) {
-            throw BadRecordException.tooLong(readPlace());
+            throw BadRecordException.tooLong(place());
         }
     }
 
     @Override
-    String readPlace() {
+    String place() {
         return "line " + number;
     }
 
