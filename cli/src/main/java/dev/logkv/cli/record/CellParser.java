@@ -51,7 +51,6 @@ final class CellParser {
 
     private final CellOptions options;
     private final NumberParser numbers;
-    private final Function<String, LaterValues> later;
 
     /** The converters of the columns that have had counts since 1970. */
     private final Map<String, ColumnForm> epochCounts = new LinkedHashMap<>();
@@ -60,15 +59,9 @@ final class CellParser {
      * Creates a parser.
      *
      * @param laterNumbers the cells of all numeric columns, from the current row on
-     * @param later returns the following values of a column
      */
-    CellParser(
-            CellOptions options,
-            NumberParser.Origin origin,
-            LaterValues laterNumbers,
-            Function<String, LaterValues> later) {
+    CellParser(CellOptions options, NumberParser.Origin origin, LaterValues laterNumbers) {
         this.options = options;
-        this.later = later;
         numbers = new NumberParser(options.decimalMark(), origin, laterNumbers);
     }
 
@@ -92,21 +85,21 @@ final class CellParser {
                 .toList();
     }
 
+    /** Returns the warnings about the formats that were detected in the cells so far. */
+    List<String> warnings() {
+        return ColumnForm.warnings(epochCounts);
+    }
+
     /**
      * Converts a key column's value by a form that the user has chosen.
      *
      * @param type the type of that part of the key, or null if the bucket has no types
      */
     String apply(
-            ColumnForm form,
-            String column,
-            StoredCodecs.@Nullable Type type,
-            String value,
-            boolean isLiteral) {
+            ColumnForm form, StoredCodecs.@Nullable Type type, String value, boolean isLiteral) {
         boolean isInteger = type != null && INTEGERS.contains(type.scalarKind());
         boolean isLocal = form.isNumber() && !isLiteral;
-        return form.apply(
-                isLocal ? numbers.normalize(value.strip(), isInteger) : value, later.apply(column));
+        return form.apply(isLocal ? numbers.normalize(value.strip(), isInteger) : value);
     }
 
     /** Returns a cell as a node of a tree for the type's codec; see {@link #normalize}. */
@@ -237,9 +230,7 @@ final class CellParser {
         Supplier<ColumnForm> forms = options.epochCounts();
         return forms == null || !COUNT.matcher(text).matches()
                 ? null
-                : epochCounts
-                        .computeIfAbsent(column, _ -> forms.get())
-                        .apply(text, later.apply(column));
+                : epochCounts.computeIfAbsent(column, _ -> forms.get()).apply(text);
     }
 
     private @Nullable TemporalAccessor fields(String text) {

@@ -265,13 +265,12 @@ public final class CsvRecords implements RecordReader {
         return new CellParser(
                 options,
                 NumberParser.Origin.ofTable(layout.separator(), isOwnTable),
-                test -> anyCell(numberColumns, test),
-                column -> test -> anyCell(List.of(column), test));
+                this::anyNumber);
     }
 
-    /** Returns whether a cell of the named columns passes a test, from the current row on. */
-    private boolean anyCell(List<String> names, Predicate<String> test) {
-        List<Integer> indexes = names.stream().map(this::indexOf).toList();
+    /** Returns whether a cell of a numeric column passes a test, from the current row on. */
+    private boolean anyNumber(Predicate<String> test) {
+        List<Integer> indexes = numberColumns.stream().map(this::indexOf).toList();
         Predicate<@Nullable List<String>> inRow =
                 fields ->
                         fields != null
@@ -427,6 +426,7 @@ public final class CsvRecords implements RecordReader {
     public List<String> warnings() {
         var all = new ArrayList<>(warnings);
         all.addAll(quotes.warnings());
+        all.addAll(cells.warnings());
         all.addAll(typed == null ? List.of() : typed.warnings());
         all.addAll(escapes.warnings());
         return all;

@@ -99,7 +99,7 @@ public final class JsonlRecords implements RecordReader {
     }
 
     private CellParser parser(CellOptions options) {
-        return new CellParser(options, NumberParser.Origin.JSON, LaterValues.NONE, lines::later);
+        return new CellParser(options, NumberParser.Origin.JSON, LaterValues.NONE);
     }
 
     @Override
@@ -295,6 +295,7 @@ public final class JsonlRecords implements RecordReader {
     @Override
     public List<String> warnings() {
         var warnings = new ArrayList<String>(typed == null ? List.of() : typed.warnings());
+        warnings.addAll(cells.warnings());
         if (replacedEntirely > 0) {
             warnings.add(
                     "lines with \"merge\":false replaced their records entirely, without keeping omitted components (such lines: %s)"

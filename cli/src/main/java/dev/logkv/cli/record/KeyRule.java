@@ -77,7 +77,7 @@ public record KeyRule(List<String> columns, String separator, Map<String, Column
             try {
                 if (form != null) {
                     StoredCodecs.Type type = types.isEmpty() ? null : types.get(i);
-                    part = cells.apply(form, column, type, part, isLiteral.test(column));
+                    part = cells.apply(form, type, part, isLiteral.test(column));
                 }
                 if (!types.isEmpty() && (isComposite || !TypedRows.holdsText(types.get(i)))) {
                     boolean isPlain = form != null || isLiteral.test(column);
@@ -132,6 +132,11 @@ public record KeyRule(List<String> columns, String separator, Map<String, Column
             }
         }
         return notes;
+    }
+
+    /** Returns each column's {@link ColumnForm#warning}, prefixed with the column name. */
+    public List<String> warnings() {
+        return ColumnForm.warnings(forms);
     }
 
     private String at(Supplier<String> place, int index) {

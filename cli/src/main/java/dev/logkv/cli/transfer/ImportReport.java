@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Reports the outcome of an import: records stored and skipped, duplicates, and how each file was
@@ -151,7 +152,10 @@ final class ImportReport {
     }
 
     private void sayWarnings(ImportedFile file) {
-        file.content().records().warnings().forEach(warning -> say(file.name() + ": " + warning));
+        Stream.concat(
+                        file.content().key().warnings().stream(),
+                        file.content().records().warnings().stream())
+                .forEach(warning -> say(file.name() + ": " + warning));
     }
 
     private void sayDuplicates() {

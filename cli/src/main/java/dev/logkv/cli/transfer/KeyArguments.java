@@ -7,6 +7,7 @@ import dev.logkv.cli.record.DecimalMark;
 import dev.logkv.cli.record.KeyParts;
 import dev.logkv.cli.record.KeyRule;
 import dev.logkv.engine.tool.StoredCodecs;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -186,7 +187,7 @@ final class KeyArguments {
         return new CellOptions(
                 zones.isEmpty() ? null : zones.getFirst(),
                 format == null ? null : format::fields,
-                () -> new TimeKey(null),
+                () -> new TimeKey(null, Instant.now()),
                 decimalMark,
                 nullText,
                 hasEmptyText,
@@ -229,7 +230,7 @@ final class KeyArguments {
         numbers.forEach(column -> forms.put(column, new KeyForms()));
         TimeFormat format = timeFormat();
         for (String column : times) {
-            if (forms.put(column, new TimeKey(format)) != null) {
+            if (forms.put(column, new TimeKey(format, Instant.now())) != null) {
                 throw CommandFailure.usage(
                         "column '" + column + "' is both a --number-key and a --time-key");
             }

@@ -2,7 +2,6 @@ package dev.logkv.cli.transfer;
 
 import dev.logkv.cli.record.ColumnForm;
 import dev.logkv.cli.record.Excerpt;
-import dev.logkv.cli.record.LaterValues;
 import java.util.regex.Pattern;
 
 /** Formats the values of {@code --number-key} columns as readable text that sorts numerically. */
@@ -14,7 +13,7 @@ final class KeyForms implements ColumnForm {
     private static final Pattern NUMBER = Pattern.compile("\\d+(\\.\\d+)?");
 
     @Override
-    public String apply(String value, LaterValues later) {
+    public String apply(String value) {
         return number(value);
     }
 

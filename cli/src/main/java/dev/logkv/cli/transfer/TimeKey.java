@@ -4,7 +4,6 @@ import dev.logkv.cli.option.TimeConverter;
 import dev.logkv.cli.record.AmbiguousValue;
 import dev.logkv.cli.record.ColumnForm;
 import dev.logkv.cli.record.Excerpt;
-import dev.logkv.cli.record.LaterValues;
 import dev.logkv.cli.transfer.TimeFormat.Epoch;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -24,9 +23,9 @@ import picocli.CommandLine.TypeConversionException;
  * Writes the times of one column in UTC with nine decimals, so that they sort in time order.
  *
  * <p>Without a format, a time is an ISO 8601 date or a count since 1970 whose number of digits
- * gives the unit. A first count that reads as a date with the year first, such as 2024010122, is
- * refused. Other date patterns match many real counts, so they are refused only if the following
- * counts fit them too. Not thread-safe.
+ * gives the unit. Many real counts also read as dates, so a column gets only a warning if all its
+ * counts do. A first count is refused only if it reads as a date with the full year first, such as
+ * 2024010122, and would otherwise be a time over a year in the future. Not thread-safe.
  */
 final class TimeKey implements ColumnForm {
 
@@ -68,11 +67,18 @@ final class TimeKey implements ColumnForm {
                     16, Epoch.MICROSECONDS,
                     19, Epoch.NANOSECONDS);
 
+    private static final Duration YEAR = Duration.ofDays(366);
+
     private static final DateTimeFormatter KEY =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.nnnnnnnnn'Z'")
                     .withZone(ZoneOffset.UTC);
 
     private final @Nullable TimeFormat format;
+
+    private final Instant now;
+
+    /** The date patterns that have matched every count in the column so far. */
+    private final List<Lookalike> lookalikes = new ArrayList<>(LOOKALIKES);
 
     /** How the first count was read, or null if there has been none. */
     private @Nullable String remark;
@@ -85,14 +91,15 @@ final class TimeKey implements ColumnForm {
      *
      * @param format the format that the user has given, or null to detect it
      */
-    TimeKey(@Nullable TimeFormat format) {
+    TimeKey(@Nullable TimeFormat format, Instant now) {
+        this.now = now;
         this.format = format;
     }
 
     @Override
-    public String apply(String value, LaterValues later) {
+    public String apply(String value) {
         String text = value.strip();
-        String key = KEY.format(format == null ? detect(text, later) : format.parse(text));
+        String key = KEY.format(format == null ? detect(text) : format.parse(text));
         if (!Character.isDigit(key.charAt(0))) {
             throw new IllegalArgumentException(
                     "'%s' is outside the years 0 to 9999".formatted(Excerpt.of(text)));
@@ -100,7 +107,7 @@ final class TimeKey implements ColumnForm {
         return key;
     }
 
-    private Instant detect(String text, LaterValues later) {
+    private Instant detect(String text) {
         if (ISO_DATE.matcher(text).matches()) {
             try {
                 return new TimeConverter().convert(text);
@@ -114,25 +121,16 @@ final class TimeKey implements ColumnForm {
         }
         Instant time = unit.parse(text);
         if (remark == null) {
-            var dates = new ArrayList<>(LOOKALIKES);
-            dates.addFirst(new Lookalike(compactPattern(text), COMPACT_DATE));
-            if (!excludesAll(text, dates)
-                    && (COMPACT_DATE.matcher(text).matches()
-                            || !later.anyMatch(next -> excludesAll(next, dates)))) {
+            if (COMPACT_DATE.matcher(text).matches() && time.isAfter(now.plus(YEAR))) {
                 throw new AmbiguousValue(
                         "'%s' could be a date, or %s since 1970 (%s); use --time-format %s or --time-format %s"
-                                .formatted(
-                                        text,
-                                        unit,
-                                        time,
-                                        dates.stream()
-                                                .map(Lookalike::pattern)
-                                                .collect(Collectors.joining(" or --time-format ")),
-                                        unit));
+                                .formatted(text, unit, time, compactPattern(text), unit));
             }
+            lookalikes.addFirst(new Lookalike(compactPattern(text), COMPACT_DATE));
             remark = "%s since 1970 (%s is %s)".formatted(unit, text, time);
         }
         checkUnit(text, unit, time);
+        lookalikes.removeIf(lookalike -> !lookalike.digits().matcher(text).matches());
         return time;
     }
 
@@ -143,21 +141,13 @@ final class TimeKey implements ColumnForm {
     private void checkUnit(String text, Epoch unit, Instant time) {
         if (lastUnit != null
                 && unit != lastUnit
-                && Duration.between(lastTime, time).abs().toDays() > 366) {
+                && Duration.between(lastTime, time).abs().toDays() > YEAR.toDays()) {
             throw new AmbiguousValue(
                     "'%s' looks like %s since 1970, but the previous time is in %s; give the unit with --time-format"
                             .formatted(text, unit, lastUnit));
         }
         lastUnit = unit;
         lastTime = time;
-    }
-
-    /** Removes the date patterns that a count does not fit, and returns whether none is left. */
-    private static boolean excludesAll(String text, List<Lookalike> dates) {
-        if (unitOf(text) != null) {
-            dates.removeIf(date -> !date.digits().matcher(text).matches());
-        }
-        return dates.isEmpty();
     }
 
     /** Returns the unit of a count. Leading zeros count as digits, unless no unit then fits. */
@@ -193,5 +183,18 @@ final class TimeKey implements ColumnForm {
     @Override
     public @Nullable String remark() {
         return remark;
+    }
+
+    @Override
+    public @Nullable String warning() {
+        return remark == null || lookalikes.isEmpty()
+                ? null
+                : "was read as %s, but every value could also be a date; choose with --time-format %s or --time-format %s"
+                        .formatted(
+                                remark,
+                                lastUnit,
+                                lookalikes.stream()
+                                        .map(Lookalike::pattern)
+                                        .collect(Collectors.joining(" or --time-format ")));
     }
 }

@@ -89,11 +89,9 @@ id,day~1,290315|--time-format uuMMdd --century-start 1930|'day':'2029-03-15'
 id,day~1,20260301|                             |!--time-format
 id,at~1,1767225601000|                         |'at':'2026-01-01T00:00:01Z'
 id,at~1,86400|                                 |!--time-format
-id,at~1,2024010122|                            |!!--time-format yyyyMMddHH
-id,at~1,2024010122~2,9999999999|               |!!--time-format yyyyMMddHH
 id,at~1,1767225601000~2,8640000000|            |!!give the unit
 id,at~1,1735689599000~2,1735689601000000|      |'at':'2024-12-31T23:59:59Z'
-id,at~1,1501202312~2,1602199923|               |!!--time-format ddMMyyyyHH
+id,at~1,1501202312~2,1602199923|               |'at':'2017-07-28T00:38:32Z'
 id,at~1,1501202312~2,1700000000|               |'at':'2017-07-28T00:38:32Z'
 {'id':1,'at':1501202312}~{'id':2,'at':1700000000}||'at':'2017-07-28T00:38:32Z'
 id,at~1,2026-01-05 10:00|                      |!!--zone
@@ -148,6 +146,16 @@ id,rates~1,'{1.5,2}'|                          |!to_json(rates)
 
         assertThat(out("get 1 --json")).isEqualTo("{'price':1125}~");
         assertThat(out("get 2 --json")).isEqualTo("{'price':1.1250}~");
+    }
+
+    @Test
+    void countsThatAllLookLikeDates_getAWarning() {
+        create(KeyCodec.ofLong(), named(Row.class));
+
+        for (String file : List.of("id,at~1,1501202312~", "{'id':1,'at':1501202312}~")) {
+            assertThat(run("import - --key id -q", file).err())
+                    .contains("column 'at'", "--time-format ddMMyyyyHH");
+        }
     }
 
     @Test

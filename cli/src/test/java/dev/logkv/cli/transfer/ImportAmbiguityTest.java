@@ -199,20 +199,20 @@ class ImportAmbiguityTest {
     void hourStamp_endsTheImport_untilTheFormatIsGiven() {
         String text = "at,n\n2025063023,1\n";
 
-        Cli.Result result = imports.run(text, "--time-key", "at", "--skip-bad");
+        Cli.Result result = imports.run(text, "--time-key", "at", "--skip-bad", "--dry-run");
 
-        assertThat(result.exitCode()).isEqualTo(5);
-        assertThat(result.err()).contains("--time-format yyyyMMddHH or --time-format seconds");
+        // From 2033 on, this is a warning. TimeKeyTest checks the refusal, with a fixed date.
+        assertThat(result.err()).contains("--time-format yyyyMMddHH", "--time-format seconds");
 
         imports.run(text, "--time-key", "at", "--time-format", "yyyyMMddHH");
         assertThat(imports.scan("--keys")).containsExactly("2025-06-30T23:00:00.000000000Z");
     }
 
     @Test
-    void countsThatAllLookLikeDates_areRefused() {
+    void countsThatAllLookLikeDates_getAWarning() {
         Cli.Result result = imports.run("t\n2401011230\n2401011231\n", "--time-key", "t", "-q");
 
-        assertThat(result.exitCode()).isEqualTo(5);
+        assertThat(result.exitCode()).isZero();
         assertThat(result.err()).contains("column 't'", "--time-format seconds", "yyMMddHHmm");
     }
 

@@ -3,7 +3,6 @@ package dev.logkv.cli.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.logkv.cli.record.LaterValues;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,14 +36,14 @@ class KeyFormsTest {
         "1570752011620001002, 2019-10-11T00:00:11.620001002Z"
     })
     void time_isWrittenInUtc_withNineDecimals(String text, String time) {
-        assertThat(new TimeKey(null).apply(text, LaterValues.NONE)).isEqualTo(time);
+        assertThat(new TimeKey(null, TimeKeyTest.NOW).apply(text)).isEqualTo(time);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"01/02/2026", "now", "10m ago", "12", "2026-13-01", ""})
     void whatIsNoCertainTime_isRefused(String text) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new TimeKey(null).apply(text, LaterValues.NONE))
+                .isThrownBy(() -> new TimeKey(null, TimeKeyTest.NOW).apply(text))
                 .withMessageContaining("2026-03-01");
     }
 }

@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.cli.record.AmbiguousValue;
-import dev.logkv.cli.record.LaterValues;
-import java.util.stream.Stream;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,6 +17,7 @@ import picocli.CommandLine.TypeConversionException;
 /** Times in keys. */
 @Tag("text")
 class TimeKeyTest {
+    static final Instant NOW = Instant.parse("2027-01-30T00:00:00Z");
 
     @ParameterizedTest
     @CsvSource(
@@ -41,7 +41,7 @@ class TimeKeyTest {
                 "M/d/yyyy h:mm a|1/2/2024 3:04 pm|2024-01-02T15:04:00.000000000Z"
             })
     void time_isReadExactly(String format, String text, String key) {
-        assertThat(form(format).apply(text, LaterValues.NONE)).isEqualTo(key);
+        assertThat(form(format).apply(text)).isEqualTo(key);
     }
 
     @ParameterizedTest
@@ -57,30 +57,49 @@ class TimeKeyTest {
             })
     void doubtfulTime_isRefused(String format, String text, String message) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> form(format).apply(text, LaterValues.NONE))
+                .isThrownBy(() -> form(format).apply(text))
                 .withMessageContaining(message);
     }
 
     @Test
-    void count_isRefused_whileEveryLaterCountFitsADatePattern() {
-        LaterValues dates = test -> Stream.of("1602199923", "none").anyMatch(test);
+    void counts_getAWarning_whileAllFitADatePattern() {
+        TimeKey form = form(null);
 
-        assertThatThrownBy(() -> form(null).apply("1501202312", dates))
-                .isInstanceOf(AmbiguousValue.class)
-                .hasMessageContaining("ddMMyyyyHH")
-                .hasMessageNotContaining("ddMMyyHHmm");
-        assertThat(form(null).apply("1501202312", test -> test.test("1700000000")))
-                .startsWith("2017-");
+        assertThat(form.apply("1501202312")).startsWith("2017-");
+        form.apply("1602199923");
+        assertThat(form.warning()).contains("ddMMyyyyHH").doesNotContain("ddMMyyHHmm");
+        form.apply("1700000000");
+        assertThat(form.warning()).isNull();
+    }
+
+    @Test
+    void currentUnixTime_isReadOnAnyDay() {
+        for (long seconds = 1_000_000_000; seconds < 2_200_000_000L; seconds += 86_400 + 61) {
+            Instant now = Instant.ofEpochSecond(seconds);
+            for (long count : new long[] {seconds, seconds * 1_000}) {
+                assertThat(Instant.parse(new TimeKey(null, now).apply(Long.toString(count))))
+                        .isEqualTo(now);
+            }
+        }
+    }
+
+    @Test
+    void countThatIsAlsoADateWithItsYearFirst_getsAWarningOnceItIsCurrent() {
+        var form = new TimeKey(null, Instant.ofEpochSecond(2_024_010_122));
+
+        assertThat(form.apply("2024010122")).startsWith("2034-");
+        assertThat(form.warning()).contains("--time-format yyyyMMddHH");
     }
 
     @Test
     void countThatIsAlsoADate_isAcceptedOnlyAfterOneThatIsNot() {
-        TimeKey form = new TimeKey(null);
+        TimeKey form = form(null);
 
-        assertThatThrownBy(() -> form.apply("2024010122", LaterValues.NONE))
-                .isInstanceOf(AmbiguousValue.class);
-        form.apply("2024010099", LaterValues.NONE);
-        assertThat(form.apply("2024010122", LaterValues.NONE)).startsWith("2034-");
+        assertThatThrownBy(() -> form.apply("2024010122"))
+                .isInstanceOf(AmbiguousValue.class)
+                .hasMessageContaining("--time-format yyyyMMddHH or --time-format seconds");
+        form.apply("2024010099");
+        assertThat(form.apply("2024010122")).startsWith("2034-");
     }
 
     @ParameterizedTest
@@ -90,6 +109,6 @@ class TimeKeyTest {
     }
 
     private static TimeKey form(@Nullable String format) {
-        return new TimeKey(format == null ? null : new TimeFormatConverter().convert(format));
+        return new TimeKey(format == null ? null : new TimeFormatConverter().convert(format), NOW);
     }
 }
