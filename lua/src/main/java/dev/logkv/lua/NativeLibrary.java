@@ -3,6 +3,7 @@ package dev.logkv.lua;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SymbolLookup;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Loads Lua's shared library from the class path, once per process. */
 final class NativeLibrary {
+    // Linux's constants of dlfcn.h.
+    private static final long RTLD_DEFAULT = 0;
+    private static final long RTLD_NOW = 2;
+
     private static @Nullable SymbolLookup symbols;
 
     private NativeLibrary() {}
@@ -79,6 +84,9 @@ final class NativeLibrary {
     @SuppressWarnings("restricted") // the purpose of this module
     static SymbolLookup open(Path library) {
         try {
+            if (System.getProperty("os.name").equals("Linux")) {
+                bindToItself(library);
+            }
             return SymbolLookup.libraryLookup(library, Arena.global());
         } catch (IllegalArgumentException e) {
             throw new IllegalStateException(
@@ -90,6 +98,30 @@ final class NativeLibrary {
         } catch (IllegalCallerException e) {
             throw new IllegalStateException(
                     "scripts need the JVM option --enable-native-access=ALL-UNNAMED", e);
+        }
+    }
+
+    /**
+     * Loads the library, and resolves the calls between its functions at once. Linux prefers global
+     * symbols for these calls, so another Lua that is preloaded, or that JNA has loaded, would take
+     * them over and crash the JVM. Libraries that the JVM itself loads have no global symbols.
+     *
+     * @throws IllegalStateException if the process already has such symbols
+     */
+    @SuppressWarnings("restricted") // the purpose of this module
+    private static void bindToItself(Path library) {
+        // Without native access, fail here. The initializer of Native would wrap the exception.
+        var _ = MemorySegment.NULL.reinterpret(0);
+        try (Arena arena = Arena.ofConfined()) {
+            long symbol = arena.allocateFrom("lua_newstate").address();
+            if (Native.enter(Native.libc("dlsym"), RTLD_DEFAULT, symbol, 0, 0) != 0) {
+                throw new IllegalStateException(
+                        "another Lua library in this process has global symbols, which would"
+                                + " replace those of the server's own. Load that library with"
+                                + " RTLD_LOCAL, or after the server has started");
+            }
+            long path = arena.allocateFrom(library.toString()).address();
+            var _ = Native.enter(Native.libc("dlopen"), path, RTLD_NOW, 0, 0);
         }
     }
 }

@@ -1,13 +1,20 @@
 package dev.logkv.lua;
 
 import static dev.logkv.build.Needs.Capability.LUA;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.build.ChildJvm;
 import dev.logkv.build.Needs;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class NativeLibraryTest {
@@ -43,6 +50,36 @@ class NativeLibraryTest {
 
         assertThat(NativeLibrary.load(name, directory).find("lua_pcall")).isPresent();
         assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    @Needs(LUA)
+    @EnabledOnOs(OS.LINUX)
+    void load_besideALuaWithGlobalSymbols_isRefused() throws IOException {
+        String name = NativeLibrary.fileName("Linux", System.getProperty("os.arch"));
+        Path other = directory.resolve(name);
+        try (InputStream content = requireNonNull(getClass().getResourceAsStream("/" + name))) {
+            Files.copy(content, other);
+        }
+        List<String> preloading = List.of("env", "LD_PRELOAD=" + other);
+        String classPath = System.getProperty("java.class.path");
+
+        try (ChildJvm child = ChildJvm.start(preloading, classPath, Loader.class, List.of())) {
+            assertThat(child.lines()).singleElement().asString().contains("RTLD_LOCAL");
+        }
+    }
+
+    /** Prints why the library cannot be loaded. */
+    static final class Loader {
+        private Loader() {}
+
+        public static void main(String[] args) {
+            try {
+                NativeLibrary.load();
+            } catch (IllegalStateException e) {
+                System.out.println(e.getMessage());
+            }
+        }
     }
 
     @Test
