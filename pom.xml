@@ -79,7 +79,8 @@
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <jmh.version>1.37</jmh.version>
         <lz4.version>1.14.1</lz4.version>
-        <zstd.version>1.6.0-1</zstd.version>
+        <!-- Later versions can call another library's Zstandard functions. See NativeLibrary in the module zstd. -->
+        <zstd.version>1.5.7-17</zstd.version>
         <!-- Keep distribution/src/copyright in sync. -->
         <aws.version>2.59.7</aws.version>
         <tink.version>1.24.0</tink.version>

@@ -9,15 +9,15 @@ import org.jspecify.annotations.Nullable;
  * compressor have format version 3.
  *
  * <p>A process has one instance, which all stores share. The engine creates it even if it needs
- * only another compressor, so the constructor must not load native code. A method that cannot
- * allocate memory throws {@link OutOfMemoryError}; any other failure of a decompression counts as
- * corruption.
+ * only another compressor, so the constructor must not load native code. A {@link RuntimeException}
+ * from a decompression counts as corruption. A method therefore throws {@link OutOfMemoryError} if
+ * it cannot allocate memory, and {@link LinkageError} if its library does not work.
  */
 public interface DictionaryCompressor extends BlockCompressor {
 
     /**
-     * Loads the native code. The engine calls no other method except {@link #id} until this one has
-     * succeeded.
+     * Loads and tests the native code. The engine calls no other method except {@link #id} until
+     * this one has succeeded.
      *
      * @throws IllegalStateException with the cause and its remedy, if the compressor cannot run
      */
@@ -31,6 +31,17 @@ public interface DictionaryCompressor extends BlockCompressor {
      * @return null if the samples give no dictionary
      */
     byte @Nullable [] train(List<byte[]> samples, int bytesMax);
+
+    /**
+     * Returns a longer form of a result of {@link #train}, which loads as the same dictionary. The
+     * engine pads a dictionary so that no page of a table holds parts of both its copies. The
+     * default returns the dictionary as it is, so one lost page can destroy both.
+     *
+     * @param paddingBytes the number of bytes to add, less than 4 KiB
+     */
+    default byte[] pad(byte[] content, int paddingBytes) {
+        return content;
+    }
 
     /**
      * Loads a result of {@link #train}, of this release or an earlier one.

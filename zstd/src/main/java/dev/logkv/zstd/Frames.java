@@ -24,6 +24,11 @@ final class Frames {
 
     private static final int FAST_BYTES_MAX = 16 << 10;
 
+    /** The length of a frame's header: its descriptor, and its window size. */
+    private static final int HEADER_BYTES = 2;
+
+    private static final int BLOCK_HEADER_BYTES = 3;
+
     // The sizes of the contexts. That of a compression context is its size after a block of 1 MiB.
     private static final long COMPRESSION_CONTEXT_BYTES = 1_280 << 10;
     private static final long DECOMPRESSION_CONTEXT_BYTES = 96 << 10;
@@ -32,10 +37,17 @@ final class Frames {
     private static final int COMPRESSION_CONTEXTS_MAX = 16;
 
     private final AtomicLong nativeBytes = new AtomicLong();
+    private final Runnable selfTest;
     private final ContextPool<ZstdCompressCtx> compression;
     private final ContextPool<ZstdDecompressCtx> decompression;
 
-    Frames() {
+    /**
+     * Creates the pools.
+     *
+     * @param selfTest throws if the library does not work; see {@link SelfTest}
+     */
+    Frames(Runnable selfTest) {
+        this.selfTest = selfTest;
         int slots = 2 * Runtime.getRuntime().availableProcessors();
         compression =
                 new ContextPool<>(
@@ -47,14 +59,37 @@ final class Frames {
         decompression =
                 new ContextPool<>(
                         slots,
-                        () -> new ZstdDecompressCtx().setMagicless(true),
+                        Frames::newDecompressionContext,
                         ZstdDecompressCtx::close,
                         DECOMPRESSION_CONTEXT_BYTES,
                         nativeBytes);
     }
 
-    private static ZstdCompressCtx newCompressionContext() {
+    static ZstdCompressCtx newCompressionContext() {
         return new ZstdCompressCtx().setMagicless(true).setContentSize(false).setDictID(false);
+    }
+
+    static ZstdDecompressCtx newDecompressionContext() {
+        return new ZstdDecompressCtx().setMagicless(true);
+    }
+
+    /**
+     * Returns a frame with the same content that is a number of bytes longer. The added bytes are
+     * zeros after the header: a dictionary id of up to two bytes, which means none, and empty raw
+     * blocks of three bytes each (RFC 8878, section 3.1.1).
+     *
+     * @param start the offset in {@code bytes} of a result of {@link #compress}, which ends them
+     */
+    static byte[] padded(byte[] bytes, int start, int paddingBytes) {
+        if (bytes[start] != 0) {
+            throw new IllegalArgumentException("the frame's header has optional fields");
+        }
+        int blocks = start + HEADER_BYTES;
+        byte[] longer = new byte[bytes.length + paddingBytes];
+        System.arraycopy(bytes, 0, longer, 0, blocks);
+        System.arraycopy(bytes, blocks, longer, blocks + paddingBytes, bytes.length - blocks);
+        longer[start] = (byte) (paddingBytes % BLOCK_HEADER_BYTES); // the length of the id
+        return longer;
     }
 
     /** Returns the count of native memory, to which dictionaries and trainings add theirs. */
@@ -114,18 +149,37 @@ final class Frames {
             if (dictionary != null) {
                 context.loadDict((byte[]) null);
             }
-        } catch (RuntimeException | Error e) {
+        } catch (ZstdException e) {
             decompression.discard(context);
-            if (e instanceof ZstdException failure) {
-                throw Allocations.unlessOutOfMemory(failure);
-            }
+            throw invalidFrame(Allocations.unlessOutOfMemory(e));
+        } catch (RuntimeException e) {
+            decompression.discard(context);
+            throw libraryFailure(e);
+        } catch (Error e) {
+            decompression.discard(context);
             throw e;
         }
         decompression.give(context);
         if (length != targetBytes) {
-            throw new IllegalArgumentException(
-                    "the frame has " + length + " bytes, not " + targetBytes);
+            throw invalidFrame(
+                    new IllegalArgumentException(
+                            "the frame has " + length + " bytes, not " + targetBytes));
         }
+    }
+
+    /** Returns the exception for a refused frame, unless the library refuses valid ones too. */
+    private RuntimeException invalidFrame(RuntimeException refusal) {
+        try {
+            selfTest.run();
+        } catch (RuntimeException e) {
+            throw libraryFailure(e);
+        }
+        return refusal;
+    }
+
+    /** Returns an error, because the engine would report an exception as corruption. */
+    private static LinkageError libraryFailure(RuntimeException cause) {
+        return new LinkageError("the Zstandard library does not work: " + cause, cause);
     }
 
     void trim() {

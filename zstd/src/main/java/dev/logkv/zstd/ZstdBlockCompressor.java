@@ -51,6 +51,11 @@ public final class ZstdBlockCompressor implements DictionaryCompressor {
     }
 
     @Override
+    public byte[] pad(byte[] content, int paddingBytes) {
+        return ZstdDictionary.padded(content, paddingBytes);
+    }
+
+    @Override
     public Dictionary load(byte[] content, boolean compresses) {
         return ZstdDictionary.load(frames(), content, compresses);
     }
@@ -74,7 +79,7 @@ public final class ZstdBlockCompressor implements DictionaryCompressor {
         Frames known = frames;
         if (known == null) {
             NativeLibrary.load();
-            known = new Frames();
+            known = new Frames(SelfTest::run);
             frames = known;
         }
         return known;

@@ -56,6 +56,11 @@ final class ZstdDictionary implements DictionaryCompressor.Dictionary {
                         .array();
     }
 
+    /** Returns a {@link #stored} form of the same dictionary that is a number of bytes longer. */
+    static byte[] padded(byte[] stored, int paddingBytes) {
+        return Frames.padded(stored, Integer.BYTES, paddingBytes);
+    }
+
     /** Loads a dictionary from its {@link #stored} form. */
     static ZstdDictionary load(Frames frames, byte[] stored, boolean compresses) {
         int length = ByteBuffer.wrap(stored).order(ByteOrder.LITTLE_ENDIAN).getInt();

@@ -61,9 +61,7 @@ final class ZstdBlockCompressorTest {
 
     @Test
     void dictionary_shrinksARecord_andLeavesNoTraceInTheSharedContexts() {
-        List<byte[]> samples =
-                IntStream.range(0, 100).mapToObj(i -> bytes(Compressed.record(i))).toList();
-        byte[] content = Objects.requireNonNull(compressor.train(samples, 2_048));
+        byte[] content = trained();
         byte[] plain = compress(compressor, RECORD);
         byte[] frame;
         try (Dictionary writing = compressor.load(content, true)) {
@@ -80,6 +78,43 @@ final class ZstdBlockCompressorTest {
     }
 
     @Test
+    void pad_byAnyLength_givesTheSameDictionary() {
+        byte[] content = trained();
+        byte[] frame;
+        try (Dictionary writing = compressor.load(content, true)) {
+            frame = compress(writing, RECORD);
+        }
+
+        for (int padding : new int[] {0, 1, 2, 3, 4, 5, 4_095}) {
+            byte[] padded = compressor.pad(content, padding);
+            assertThat(padded).hasSize(content.length + padding);
+            try (Dictionary reading = compressor.load(padded, false)) {
+                assertThat(decompress(reading, frame, RECORD.length)).isEqualTo(RECORD);
+            }
+        }
+    }
+
+    @Test
+    void decompress_failingInALibraryThatDoesNotWork_isAnErrorAndNoException() {
+        var frames =
+                new Frames(
+                        () -> {
+                            throw new IllegalStateException("a valid frame fails too");
+                        });
+        byte[] target = new byte[RECORD.length + 1];
+
+        for (byte[] frame : List.of(RECORD, compress(compressor, RECORD))) {
+            assertThatThrownBy(
+                            () ->
+                                    frames.decompress(
+                                            frame, frame.length, target, target.length, null))
+                    .isInstanceOf(LinkageError.class)
+                    .hasMessageContaining("a valid frame fails too");
+        }
+        frames.trim();
+    }
+
+    @Test
     void train_degenerateSamples_givesAUsableDictionaryOrNone() {
         for (int length : new int[] {5, 8, 9, 6_000}) {
             byte[] content = compressor.train(Collections.nCopies(16, new byte[length]), 1_024);
@@ -89,6 +124,12 @@ final class ZstdBlockCompressorTest {
                         .isEqualTo(RECORD);
             }
         }
+    }
+
+    private byte[] trained() {
+        List<byte[]> samples =
+                IntStream.range(0, 100).mapToObj(i -> bytes(Compressed.record(i))).toList();
+        return Objects.requireNonNull(compressor.train(samples, 2_048));
     }
 
     private static byte[] compress(BlockCompressor with, byte[] input) {

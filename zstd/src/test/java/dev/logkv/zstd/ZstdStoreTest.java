@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.Compression;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
+import dev.logkv.Range;
 import dev.logkv.Stats;
 import dev.logkv.build.ChildJvm;
 import dev.logkv.testkit.Compressed;
@@ -35,6 +36,7 @@ final class ZstdStoreTest {
     private static final int COPY_HEADER_BYTES = 8;
 
     @TempDir Path root;
+    @TempDir Path repairs;
 
     @Test
     void compact_afterAFrequentValueIsErased_leavesItInNoDictionary() throws IOException {
@@ -85,6 +87,28 @@ final class ZstdStoreTest {
             }
         }
         assertThat(LogKV.verify(root).problems()).isEmpty();
+    }
+
+    @Test
+    void repair_anyPageOfADictionaryLost_losesOnlyTheBlocksInThatPage() throws IOException {
+        try (LogKV db = LogKV.open(root, OPTIONS)) {
+            fill(db, "");
+        }
+        Path file = table();
+        byte[] intact = Files.readAllBytes(file);
+        int length =
+                ByteBuffer.wrap(intact).order(ByteOrder.LITTLE_ENDIAN).getInt(DICTIONARY_OFFSET);
+
+        for (int at = 0; at < DICTIONARY_OFFSET + 2 * (COPY_HEADER_BYTES + length); at += 4_096) {
+            byte[] zeroed = intact.clone();
+            Arrays.fill(zeroed, at, at + 4_096, (byte) 0);
+            Files.write(file, zeroed);
+            Path repaired = repairs.resolve("page at " + at);
+            LogKV.repair(root, repaired);
+            try (LogKV db = LogKV.open(repaired)) {
+                assertThat(db.stream(Range.all()).count()).isGreaterThan(RECORDS * 9 / 10);
+            }
+        }
     }
 
     @Test

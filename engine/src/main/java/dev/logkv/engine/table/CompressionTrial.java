@@ -8,7 +8,7 @@ import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Predicts whether large values are worth compressing, from a sample of each. Compressed media and
+ * Predicts whether large values are worth compressing, from samples of each. Compressed media and
  * encrypted data are not, and stay in the value log. Not thread-safe.
  */
 public final class CompressionTrial {
@@ -19,6 +19,12 @@ public final class CompressionTrial {
      * because short inputs compress worse.
      */
     private static final int GAIN_MIN = 32;
+
+    /** The pieces of a second sample are centered 1/6 of a value's length from its ends. */
+    private static final int SIDE_PART = 6;
+
+    /** A second sample must save 1/8 of a full one, which a short header before a blob does not. */
+    private static final int SIDES_GAIN_MIN = 8;
 
     /** The number of samples that {@link #isIncompressible} takes. */
     private static final int SAMPLES = 64;
@@ -90,10 +96,24 @@ public final class CompressionTrial {
         return saved < (long) SAMPLES * count / TOTAL_GAIN_MAX;
     }
 
-    /** Returns whether a sample from the middle of a range of bytes shrinks. */
+    /**
+     * Returns whether a range of bytes shrinks. The first sample is from its middle. That may be a
+     * binary stretch in text, so a second sample combines a piece from each side.
+     */
     public boolean shrinks(MemorySegment bytes, long offset, long length) {
         int count = (int) Math.min(length, SAMPLE_BYTES);
-        return savedBytes(bytes, offset + (length - count) / 2, count) > count / GAIN_MIN;
+        if (savedBytes(bytes, offset + (length - count) / 2, count) > count / GAIN_MIN) {
+            return true;
+        }
+        int piece = (int) Math.min((length - count) / 2, SAMPLE_BYTES / 2);
+        if (compressor == null || piece < SAMPLE_BYTES / 4) {
+            return false;
+        }
+        long margin = Math.max(0, length / SIDE_PART - piece / 2);
+        MemorySegment.copy(bytes, Layouts.U8, offset + margin, sample, 0, piece);
+        MemorySegment.copy(
+                bytes, Layouts.U8, offset + length - margin - piece, sample, piece, piece);
+        return savedBytes(compressor, 2 * piece) > SAMPLE_BYTES / SIDES_GAIN_MIN;
     }
 
     private int savedBytes(MemorySegment bytes, long offset, int count) {
@@ -101,6 +121,10 @@ public final class CompressionTrial {
             return 0;
         }
         MemorySegment.copy(bytes, Layouts.U8, offset, sample, 0, count);
+        return savedBytes(compressor, count);
+    }
+
+    private int savedBytes(BlockCompressor compressor, int count) {
         int stored = compressor.compress(sample, count, compressed);
         return stored < 0 ? 0 : Math.max(0, count - stored);
     }

@@ -90,7 +90,10 @@ public final class Compressors {
                 known == null
                         ? "a module with its BlockCompressor"
                         : "dev.logkv:logkv-" + known.name().toLowerCase(Locale.ROOT);
-        throw new Missing(reason + ": add " + module + " to the class path or module path", null);
+        throw new Missing(
+                "%s: add %s to the class path or module path. If a fat jar contains it, merge the modules' files META-INF/services/%s"
+                        .formatted(reason, module, BlockCompressor.class.getName()),
+                null);
     }
 
     private static DictionaryCompressor share(DictionaryCompressor found, String reason) {

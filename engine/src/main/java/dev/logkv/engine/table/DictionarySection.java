@@ -26,6 +26,9 @@ final class DictionarySection {
     /** The longest content. This limit is part of the file format, and must never be lowered. */
     static final int CONTENT_BYTES_MAX = 64 << 10;
 
+    /** The unit in which disks and file systems lose data. */
+    private static final int PAGE_BYTES = 4 << 10;
+
     private static final int CHECKSUM = Integer.BYTES;
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
 
@@ -34,6 +37,16 @@ final class DictionarySection {
     /** Returns the length of the section of a dictionary. */
     static int bytes(int contentBytes) {
         return 2 * (HEADER_BYTES + contentBytes);
+    }
+
+    /**
+     * Returns by how many bytes to pad a dictionary, so that its second copy begins a page. The
+     * loss of one page then leaves a copy intact.
+     *
+     * @param offset the offset of the section in the file
+     */
+    static int paddingBytes(long offset, int contentBytes) {
+        return Math.floorMod(-(offset + HEADER_BYTES + contentBytes), PAGE_BYTES);
     }
 
     static void write(FileOutput output, byte[] content) throws IOException {

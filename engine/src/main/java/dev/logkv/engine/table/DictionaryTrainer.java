@@ -110,17 +110,24 @@ final class DictionaryTrainer implements AutoCloseable {
     /** Trains a dictionary. Writes it and replaces the current one if it is worth its space. */
     private boolean train(TrainingWindow ended) throws IOException {
         List<byte[]> samples = ended.samples();
-        byte[] content =
+        byte[] unpadded =
                 samples.isEmpty()
                         ? null
                         : compressor.train(samples, ended.dictionaryBytes(samples));
-        if (content == null) {
+        if (unpadded == null) {
             return false;
         }
+        byte[] content =
+                compressor.pad(
+                        unpadded,
+                        DictionarySection.paddingBytes(output.position(), unpadded.length));
         try (SharedDictionary loaded = new SharedDictionary(compressor.load(content, true))) {
             BlockDictionary trained = new BlockDictionary(output.position(), loaded);
             double saved = ended.gain(trained);
-            if (!ended.pays(saved, DictionarySection.bytes(content.length))) {
+            if (!ended.pays(
+                    saved,
+                    DictionarySection.bytes(unpadded.length),
+                    DictionarySection.bytes(content.length))) {
                 return false;
             }
             DictionarySection.write(output, content);

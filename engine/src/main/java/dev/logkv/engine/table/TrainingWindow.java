@@ -124,9 +124,9 @@ final class TrainingWindow {
         return 1 - (double) bytes / probedStoredBytes;
     }
 
-    /** Returns whether a {@link #gain} saves at least twice the space of its dictionary. */
-    boolean pays(double gain, int sectionBytes) {
+    /** Returns whether a {@link #gain} saves twice its dictionary's space, and the padding. */
+    boolean pays(double gain, int unpaddedBytes, int paddedBytes) {
         double saved = gain * expectedBytes() * (isFull() ? EXPECTED_WINDOWS : 1);
-        return gain >= GAIN_MIN && saved >= 2.0 * sectionBytes;
+        return gain >= GAIN_MIN && saved >= unpaddedBytes + paddedBytes;
     }
 }

@@ -21,7 +21,8 @@ class CompressorsTest {
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessage(
                         "the options ask for LZ4 compression: add dev.logkv:logkv-lz4 to the"
-                                + " class path or module path");
+                                + " class path or module path. If a fat jar contains it, merge the"
+                                + " modules' files META-INF/services/dev.logkv.BlockCompressor");
     }
 
     @Test

@@ -53,7 +53,7 @@ public final class TreeWorkloads {
                 new TreeWorkloads(seed, 60).drainedQueue(),
                 new TreeWorkloads(seed, 40).expiredTimers(),
                 new TreeWorkloads(seed, 12).conversions(),
-                new TreeWorkloads(seed, 120).dictionaries());
+                new TreeWorkloads(seed, 140).dictionaries());
     }
 
     private CrashWorkload flushes() {

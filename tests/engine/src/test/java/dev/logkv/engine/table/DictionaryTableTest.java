@@ -75,7 +75,13 @@ final class DictionaryTableTest {
         String other = noise(80).repeat(2);
         List<Entry> entries = entries(1_500, i -> i < 900 ? Compressed.record(i) : other + i);
 
-        assertThat(dictionaries(write(1, RecordTable.SETTINGS, entries))).hasSize(2);
+        Table table = write(1, RecordTable.SETTINGS, entries);
+
+        assertThat(dictionaries(table))
+                .hasSize(2)
+                .allMatch(
+                        start -> (start + DictionarySection.end(table.bytes(), start)) % 8_192 == 0,
+                        "has its second copy at the start of a page");
     }
 
     @Test

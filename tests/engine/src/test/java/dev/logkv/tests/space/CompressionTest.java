@@ -111,6 +111,39 @@ class CompressionTest {
         assertThat(convert(Compression.LZ4).valueBytes()).isBetween(200_000L, 210_000L);
     }
 
+    @ParameterizedTest
+    @CsvSource({"LZ4, 160, 1500", "ZSTD, 160, 1500", "LZ4, 32, 1500", "ZSTD, 160, 11000"})
+    void flush_documentsWithABinaryStretchAnywhere_compressesThem(
+            Compression compression, int records, int binaryBytes) {
+        reopen(compression);
+        putAll(
+                21,
+                i -> {
+                    byte[] document = json(records);
+                    int at = (document.length - binaryBytes) * i / 20;
+                    System.arraycopy(noise(binaryBytes), 0, document, at, binaryBytes);
+                    return document;
+                });
+        db.flush();
+
+        assertThat(db.stats().tree().valueBytes()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LZ4, 2000", "ZSTD, 2000", "LZ4, 4000", "ZSTD, 4000"})
+    void flush_blobsAfterAShortHeader_separatesThem(Compression compression, int bytes) {
+        reopen(compression);
+        putAll(
+                50,
+                ignored -> {
+                    byte[] blob = noise(bytes);
+                    System.arraycopy(json(3), 0, blob, 0, 250);
+                    return blob;
+                });
+
+        assertThat(convert(compression).valueBytes()).isGreaterThan(50L * bytes);
+    }
+
     @Test
     void load_documents_compressesThem() {
         reopen(Compression.LZ4);
