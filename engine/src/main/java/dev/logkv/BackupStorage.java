@@ -35,6 +35,19 @@ public interface BackupStorage {
     }
 
     /**
+     * Thrown if the storage refuses a write for lack of space, or because of a quota. A continuous
+     * backup then deletes its expired backups, and tries again.
+     */
+    final class Full extends IOException {
+        private static final long serialVersionUID = 1;
+
+        /** Creates the exception. */
+        public Full(String message, @Nullable Throwable cause) {
+            super(message, cause);
+        }
+    }
+
+    /**
      * Returns the URL of this storage, without secrets. It identifies the repository in messages
      * and in the hold files that make a store retain its log for backups.
      */

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.security.cert.CertificateException;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
@@ -22,6 +23,14 @@ final class Failures {
     static final int NOT_IMPLEMENTED = 501;
 
     private static final int REQUEST_TIMEOUT = 408;
+    private static final int INSUFFICIENT_STORAGE = 507;
+
+    /**
+     * Matches the refusals of a full bucket. S3 has no such error, so each provider has its own.
+     */
+    private static final Pattern QUOTA =
+            Pattern.compile("(?i)QuotaExceeded|(size|storage) quota|storage cap exceeded");
+
     private static final int SERVER_ERROR = 500;
     private static final int EXCERPT_CHARS_MAX = 200;
 
@@ -49,6 +58,11 @@ final class Failures {
                         + status
                         + reason
                         + advice(reason);
+        if (reply instanceof S3Exception
+                && !reply.isThrottlingException()
+                && (status == INSUFFICIENT_STORAGE || QUOTA.matcher(reason).find())) {
+            return new BackupStorage.Full(message, reply);
+        }
         return (status >= SERVER_ERROR && status != NOT_IMPLEMENTED)
                         || status == REQUEST_TIMEOUT
                         || reply.isThrottlingException()

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
@@ -240,6 +241,26 @@ class S3StorageTest {
         assertThatThrownBy(() -> storage.get("a", 0, 1))
                 .isExactlyInstanceOf(IOException.class)
                 .hasMessage("GetObject failed with status 403: Blocked by policy");
+    }
+
+    @Test
+    void failures_ofAFullBucket_areRecognized() {
+        assertThat(refusal(507, "XMinioStorageFull", "")).isInstanceOf(BackupStorage.Full.class);
+        assertThat(refusal(403, "QuotaExceeded", "")).isInstanceOf(BackupStorage.Full.class);
+        assertThat(refusal(400, "XMinioAdminBucketQuotaExceeded", ""))
+                .isInstanceOf(BackupStorage.Full.class);
+        assertThat(refusal(403, "AccessDenied", "Bucket size quota is reached"))
+                .isInstanceOf(BackupStorage.Full.class);
+        assertThat(refusal(429, "QuotaExceeded", "too many requests"))
+                .isInstanceOf(BackupStorage.Unavailable.class);
+        assertThat(refusal(403, "AccessDenied", "")).isExactlyInstanceOf(IOException.class);
+    }
+
+    private static IOException refusal(int status, String code, String message) {
+        var details = AwsErrorDetails.builder().errorCode(code).errorMessage(message).build();
+        return Failures.of(
+                "PutObject",
+                S3Exception.builder().statusCode(status).awsErrorDetails(details).build());
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.logkv.cli.backup;
 
 import dev.logkv.Backup;
+import dev.logkv.LogKVException;
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.DiskStores;
@@ -16,6 +17,7 @@ import dev.logkv.cli.option.QuietArgument;
 import dev.logkv.cli.option.SingleWriterArgument;
 import dev.logkv.cli.option.SizeConverter;
 import dev.logkv.cli.option.StoreDirectory;
+import dev.logkv.engine.tool.EngineTools;
 import dev.logkv.server.spi.ReplicaReader;
 import dev.logkv.server.spi.SlotRange;
 import java.nio.file.Path;
@@ -79,7 +81,8 @@ public final class BackupCommand implements Callable<Integer> {
             paramLabel = "N",
             description =
                     "Keep the newest N backups and delete older ones. Extra backups triggered"
-                            + " by a bulk load do not count. Default: keep all.")
+                            + " by a bulk load do not count. If REPOSITORY is full, the older ones are"
+                            + " deleted first. Default: keep all.")
     private @Nullable Integer keep;
 
     @Option(
@@ -124,7 +127,7 @@ public final class BackupCommand implements Callable<Integer> {
         Backup repository = writer.applyTo(key.open(location));
         return NodeLayout.isNode(directory)
                 ? backUpNode(directory, repository)
-                : backUp(directory, repository);
+                : backUp(directory, repository, List.of(repository));
     }
 
     /**
@@ -147,7 +150,7 @@ public final class BackupCommand implements Callable<Integer> {
                         .shard(NodeLayout.store(node, 0))
                         .slots()
                         .equals(SlotRange.ALL)) {
-            return backUp(NodeLayout.store(node, 0), repository);
+            return backUp(NodeLayout.store(node, 0), repository, List.of(repository));
         }
         if (follow) {
             throw CommandFailure.usage(
@@ -156,8 +159,10 @@ public final class BackupCommand implements Callable<Integer> {
                                     NodeLayout.store(node, shards.getFirst()),
                                     repository.shard(shards.getFirst()).location()));
         }
+        List<Backup> all =
+                shards.stream().filter(earlier::contains).map(repository::shard).toList();
         for (int shard : shards) {
-            backUp(NodeLayout.store(node, shard), repository.shard(shard));
+            backUp(NodeLayout.store(node, shard), repository.shard(shard), all);
         }
         for (int shard : earlier) {
             if (!shards.contains(shard)) {
@@ -170,7 +175,12 @@ public final class BackupCommand implements Callable<Integer> {
         return ExitCodes.OK;
     }
 
-    private int backUp(Path directory, Backup repository) {
+    /**
+     * Backs up one store.
+     *
+     * @param neighbors the repositories that this command writes to, which share their space
+     */
+    private int backUp(Path directory, Backup repository, List<Backup> neighbors) {
         Backup backup = adopt ? repository.adopting() : repository;
         if (repository.cluster().isPresent()) {
             throw CommandFailure.usage(
@@ -196,30 +206,64 @@ public final class BackupCommand implements Callable<Integer> {
                     directory, keepLog); // first, so that the log is retained until it is copied
         }
         Output out = context.streams().out();
-        Backup.Created made =
-                ProgressTask.of(
-                        context.streams(),
-                        "backup",
-                        quiet.isSet(),
-                        progress -> backup.withProgress(progress).create(directory));
+        Backup.Created made;
+        try {
+            made = create(directory, backup);
+        } catch (LogKVException.Io failure) {
+            if (keep == null
+                    || !EngineTools.isFullRepository(failure)
+                    || !makeRoom(neighbors, keep, failure)) {
+                throw failure;
+            }
+            made = create(directory, backup);
+        }
         if (!quiet.isSet()) {
             out.line(BackupText.summary(made, repository.location()));
         }
         if (keep != null) {
-            Backup.Pruned pruned = backup.prune(keep);
-            if (pruned.isDeferred()) {
-                context.streams().say("no backup was deleted, because a restore is running");
-            }
-            if (pruned.backups() > 0 && !quiet.isSet()) {
-                out.line(
-                        "deleted %s older backups, reclaimed %s"
-                                .formatted(
-                                        Humanize.count(pruned.backups()),
-                                        Humanize.bytes(pruned.bytes())));
-            }
+            prune(backup, keep);
         }
         out.flush();
         BackupText.warning(backup.list()).ifPresent(context.streams()::say);
         return ExitCodes.OK;
+    }
+
+    private Backup.Created create(Path directory, Backup backup) {
+        return ProgressTask.of(
+                context.streams(),
+                "backup",
+                quiet.isSet(),
+                progress -> backup.withProgress(progress).create(directory));
+    }
+
+    /** Prunes repositories after a lack of space, and returns whether a backup was deleted. */
+    private boolean makeRoom(List<Backup> repositories, int count, LogKVException.Io full) {
+        boolean hasDeleted = false;
+        for (Backup repository : repositories) {
+            try {
+                hasDeleted |= !repository.isEmpty() && prune(repository, count);
+            } catch (LogKVException e) {
+                full.addSuppressed(e);
+            }
+        }
+        return hasDeleted;
+    }
+
+    /** Deletes the older backups, and returns whether there were any. */
+    private boolean prune(Backup repository, int count) {
+        Backup.Pruned pruned = repository.prune(count);
+        if (pruned.isDeferred()) {
+            context.streams().say("no backup was deleted, because a restore is running");
+        }
+        if (pruned.backups() > 0 && !quiet.isSet()) {
+            Output out = context.streams().out();
+            out.line(
+                    "deleted %s older backups, reclaimed %s"
+                            .formatted(
+                                    Humanize.count(pruned.backups()),
+                                    Humanize.bytes(pruned.bytes())));
+            out.flush();
+        }
+        return pruned.backups() > 0;
     }
 }

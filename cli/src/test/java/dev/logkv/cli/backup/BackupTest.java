@@ -3,6 +3,7 @@ package dev.logkv.cli.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.Backup;
 import dev.logkv.Options;
 import dev.logkv.cli.BitFlips;
 import dev.logkv.cli.Cli;
@@ -16,6 +17,8 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
@@ -39,6 +42,43 @@ class BackupTest {
         Cli.Result result = Cli.run(arguments);
         assertThat(result.exitCode()).as(result.err()).isZero();
         return result;
+    }
+
+    @Test
+    void backup_toAFullRepository_prunesToItsCount_andTriesOnceMore() {
+        Path store = store();
+        String backups = "quota://" + UUID.randomUUID();
+        for (int night = 1; night <= 4; night++) {
+            replaceTables(store, night);
+            ok("backup", store, backups, "--keep", 30);
+        }
+        String newest = replaceTables(store, 5);
+
+        for (Object[] arguments :
+                List.of(
+                        new Object[] {"backup", store, backups},
+                        new Object[] {"backup", store, backups, "--keep", 4})) {
+            assertThat(Cli.run(arguments).err()).contains("the quota is reached");
+            assertThat(numbers(backups)).containsExactly(1L, 2L, 3L, 4L);
+        }
+        assertThat(ok("backup", store, backups, "--keep", 2).out())
+                .containsSubsequence("deleted 2 older", "backup 5 in", "deleted 1 older");
+
+        assertThat(numbers(backups)).containsExactly(4L, 5L);
+        ok("restore", backups, temp.resolve("newest"));
+        assertThat(ok("get", temp.resolve("newest"), "a").out()).isEqualTo(newest + "\n");
+    }
+
+    /** Replaces the store's files by others of about 40 KB, and returns their value. */
+    private static String replaceTables(Path store, int digit) {
+        String value = Integer.toString(digit).repeat(40_000);
+        ok("put", store, "a", value);
+        ok("compact", store);
+        return value;
+    }
+
+    private static List<Long> numbers(String backups) {
+        return Backup.at(backups).list().backups().stream().map(Backup.Entry::number).toList();
     }
 
     @Test

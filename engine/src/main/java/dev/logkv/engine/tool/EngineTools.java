@@ -1,6 +1,8 @@
 package dev.logkv.engine.tool;
 
+import dev.logkv.LogKVException;
 import dev.logkv.engine.admin.OtherDatabase;
+import dev.logkv.engine.backup.repository.ObjectStore;
 import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.fs.FileFailure;
 import dev.logkv.engine.fs.StoreFile;
@@ -78,5 +80,10 @@ public final class EngineTools {
     /** Returns whether a failure means that a needed compressor is not installed, or cannot run. */
     public static boolean isMissingCompressor(Throwable failure) {
         return failure instanceof Compressors.Missing;
+    }
+
+    /** Returns whether a backup has failed because its repository has no room. */
+    public static boolean isFullRepository(LogKVException failure) {
+        return ObjectStore.isFull(failure);
     }
 }

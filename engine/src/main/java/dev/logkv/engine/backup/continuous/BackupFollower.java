@@ -4,6 +4,7 @@ import dev.logkv.Backup;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.backup.continuous.Step.Facts;
+import dev.logkv.engine.backup.continuous.Step.Failure;
 import dev.logkv.engine.backup.continuous.Step.Log;
 import dev.logkv.engine.backup.continuous.Step.Stop;
 import dev.logkv.engine.backup.continuous.Step.Work;
@@ -13,6 +14,7 @@ import dev.logkv.engine.backup.format.RepositoryListing;
 import dev.logkv.engine.backup.format.Series;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredFile;
+import dev.logkv.engine.backup.repository.HeadChain;
 import dev.logkv.engine.backup.repository.Job;
 import dev.logkv.engine.backup.repository.LogHold;
 import dev.logkv.engine.backup.repository.ObjectStore;
@@ -28,6 +30,7 @@ import dev.logkv.engine.backup.writer.RetentionRule;
 import dev.logkv.engine.backup.writer.Sweep;
 import dev.logkv.engine.backup.writer.UnchangedFiles;
 import dev.logkv.engine.fs.Cleanup;
+import dev.logkv.engine.fs.Directory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,6 +39,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -108,6 +112,15 @@ public final class BackupFollower implements AutoCloseable {
 
     private Work work = Work.NONE;
 
+    /** What the last step has thrown, or null. */
+    private @Nullable Throwable thrown;
+
+    /** Whether this cycle has had its {@link Step#RECLAIM}. */
+    private boolean hasReclaimed;
+
+    /** The number of the head after the last {@link Step#RECLAIM}, or 0. */
+    private long reclaimedHead;
+
     /** The base while the work is uploading or uploaded; otherwise null. */
     private @Nullable Base base;
 
@@ -178,9 +191,23 @@ public final class BackupFollower implements AutoCloseable {
         this.orders = orders;
         this.bases = new BaseSchedule(schedule.every);
         this.audit = new Audit(repository, places.site().text());
+        try {
+            claim(claim);
+        } catch (IOException e) {
+            if (!isLocal() || !ObjectStore.isFull(e)) {
+                throw e;
+            }
+            // The directory's lock allows a prune without a claim, unless the head is lost.
+            repository.intactHead();
+            Sweep.prune(repository, rule());
+            claim(claim);
+        }
+        beatMillis = clock.millis();
+    }
+
+    private void claim(Head.Claim claim) throws IOException {
         hold.begin(schedule.heldBytes, clock.millis());
         repository.claim(claim);
-        beatMillis = clock.millis();
     }
 
     /**
@@ -193,24 +220,34 @@ public final class BackupFollower implements AutoCloseable {
         bases.limitWait(clock.millis());
         copyMillis = Long.MIN_VALUE;
         work = work == Work.FINISHED ? Work.NONE : work;
-        try {
-            for (Step step; (step = Step.next(facts())) != Step.DONE; ) {
+        thrown = null;
+        hasReclaimed = false;
+        for (Step step = null; step != Step.DONE; ) {
+            try {
+                step = Step.next(facts());
                 run(step, listener);
+            } catch (Throwable failure) {
+                if (thrown != null) {
+                    throw failure;
+                }
+                thrown = failure;
+                dropUnfinished(failure);
             }
-        } catch (Throwable failure) {
-            boolean wasUploading = work == Work.UPLOADING || work == Work.UPLOADED;
-            if (work != Work.NONE && work != Work.FINISHED) {
-                bases.failed(clock.millis());
-            }
-            Cleanup.after(failure, this::closeWork);
-            if (round() != null) {
-                // The tail's reader has advanced past records that were not copied.
-                Cleanup.after(failure, this::closeTail);
-            }
-            if (wasUploading) {
-                BackupWriter.cleanUp(repository, failure);
-            }
-            throw failure;
+        }
+    }
+
+    private void dropUnfinished(Throwable failure) {
+        boolean wasUploading = work == Work.UPLOADING || work == Work.UPLOADED;
+        if (work != Work.NONE && work != Work.FINISHED) {
+            bases.failed(clock.millis());
+        }
+        Cleanup.after(failure, this::closeWork);
+        if (round() != null) {
+            // The tail's reader has advanced past records that were not copied.
+            Cleanup.after(failure, this::closeTail);
+        }
+        if (wasUploading) {
+            BackupWriter.cleanUp(repository, failure);
         }
     }
 
@@ -234,10 +271,18 @@ public final class BackupFollower implements AutoCloseable {
                 log,
                 work == Work.UPLOADING && base().writer.job().isDone() ? Work.UPLOADED : work,
                 stop,
+                failure(),
                 places.scheduler().millis() >= copyMillis,
                 bases.isDue(clock.millis()) || (isIdle && bases.hasLongLog(latest())),
                 bases.isOwed(),
                 audit.isDue() && !bases.hasFailed());
+    }
+
+    private Failure failure() {
+        if (thrown == null) {
+            return Failure.NONE;
+        }
+        return !hasReclaimed && ObjectStore.isFull(thrown) ? Failure.FULL : Failure.FINAL;
     }
 
     private void run(Step step, ProgressListener listener) throws IOException {
@@ -250,6 +295,8 @@ public final class BackupFollower implements AutoCloseable {
             case COMMIT_BASE -> commitBase();
             case PRUNE -> prune(listener);
             case DELETE -> delete();
+            case RECLAIM -> reclaim();
+            case FAIL -> rethrow();
             case DONE -> {}
         }
     }
@@ -284,7 +331,6 @@ public final class BackupFollower implements AutoCloseable {
         try {
             hasCommitted = present.advance(completeMillis());
         } catch (ObjectStore.Failure outage) {
-            Cleanup.after(outage, this::closeTail);
             throw outage;
         } catch (IOException | LogKVException.Corruption | LogKVException.Io missed) {
             // Treat the failure as a gap in the log. The base that follows fails if the problem is
@@ -373,9 +419,16 @@ public final class BackupFollower implements AutoCloseable {
     private void prune(ProgressListener listener) throws IOException {
         boolean precedesBase = work == Work.NONE;
         work = Work.DELETING;
-        deletion = Sweep.begin(repository, rule(), precedesBase, new ProgressCounter(listener, 0));
+        Set<String> spared = precedesBase ? storeFiles() : Set.of();
+        deletion = Sweep.begin(repository, rule(), spared, new ProgressCounter(listener, 0));
         if (tail != null) {
             tail.rebase(repository.contents().backups().getLast());
+        }
+    }
+
+    private Set<String> storeFiles() throws IOException {
+        try (Directory directory = places.fileSystem().openDirectoryForReading(store)) {
+            return Set.copyOf(directory.list());
         }
     }
 
@@ -392,6 +445,34 @@ public final class BackupFollower implements AutoCloseable {
         if (audit.lacksObjects()) {
             closeTail(); // so that the next cycle makes a base
         }
+    }
+
+    /**
+     * Prunes a full repository, and withdraws the failure. A prune lists all objects, so it is not
+     * repeated until a backup has expired or a commit may have left garbage.
+     */
+    private void reclaim() throws IOException {
+        hasReclaimed = true;
+        repository.reload();
+        HeadChain heads = repository.catalog().chain();
+        if (heads.number() != reclaimedHead || Sweep.hasExpired(repository, rule())) {
+            reclaimedHead = heads.number();
+            Sweep.prune(repository, rule());
+            reclaimedHead = repository.objects().deletionProblem() == null ? heads.number() : 0;
+            bases.retry(clock.millis());
+            resume();
+            copyMillis = Long.MIN_VALUE;
+            thrown = null;
+        }
+    }
+
+    private void rethrow() throws IOException {
+        if (thrown instanceof IOException failure) {
+            throw failure;
+        } else if (thrown instanceof Error error) {
+            throw error;
+        }
+        throw (RuntimeException) Objects.requireNonNull(thrown);
     }
 
     private Base base() {

@@ -128,6 +128,11 @@ final class BaseSchedule {
         hasFailed = true;
     }
 
+    /** Makes a failed base due at once. */
+    void retry(long nowMillis) {
+        dueMillis = hasFailed ? nowMillis : dueMillis;
+    }
+
     private static long logBytes(StoredBackup backup) {
         return backup.log().stream().mapToLong(part -> part.file().bytes()).sum();
     }

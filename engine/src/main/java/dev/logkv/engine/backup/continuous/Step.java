@@ -18,6 +18,10 @@ enum Step {
     PRUNE,
     /** Continues the deletion of unreferenced objects, and finally audits the rest. */
     DELETE,
+    /** Makes room in a full repository with a whole prune, and then resumes the log. */
+    RECLAIM,
+    /** Ends the cycle with its failure. */
+    FAIL,
     /** Ends the cycle. */
     DONE;
 
@@ -51,6 +55,14 @@ enum Step {
         EXPIRED
     }
 
+    /** The failure of the last step. It has dropped the base, the prune and the round. */
+    enum Failure {
+        NONE,
+        /** The repository had no room, and this cycle has not yet tried to make some. */
+        FULL,
+        FINAL
+    }
+
     /**
      * What the choice depends on.
      *
@@ -64,6 +76,7 @@ enum Step {
             Log log,
             Work work,
             Stop stop,
+            Failure failure,
             boolean isCopyDue,
             boolean isBaseDue,
             boolean isBaseOwed,
@@ -75,7 +88,10 @@ enum Step {
      */
     static Step next(Facts facts) {
         boolean isPending = facts.stop == Stop.PENDING;
-        if (facts.stop == Stop.EXPIRED || (facts.stop == Stop.COVERED && !facts.isBaseOwed)) {
+        if (facts.failure != Failure.NONE) {
+            return facts.failure == Failure.FULL && facts.stop != Stop.EXPIRED ? RECLAIM : FAIL;
+        } else if (facts.stop == Stop.EXPIRED
+                || (facts.stop == Stop.COVERED && !facts.isBaseOwed)) {
             return DONE;
         } else if (facts.log == Log.COPYING) {
             return COPY;

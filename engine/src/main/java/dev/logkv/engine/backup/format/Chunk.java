@@ -93,6 +93,11 @@ public record Chunk(long offset, int bytes, UUID digest, long generation) {
         return file.substring(0, 12) + "-";
     }
 
+    /** Returns the name in the store of the file to which a chunk's object belongs. */
+    public static String storeName(String name) {
+        return name.substring(0, 12) + name.substring(name.indexOf('.'));
+    }
+
     private static String hex(UUID digest) {
         return digest.toString().replace("-", "");
     }

@@ -7,7 +7,6 @@ import dev.logkv.engine.backup.format.Head;
 import dev.logkv.engine.backup.format.RepositoryFiles;
 import dev.logkv.engine.backup.format.RepositoryListing;
 import dev.logkv.engine.backup.format.StoredBackup;
-import dev.logkv.engine.fs.FullDevice;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -287,22 +286,15 @@ public final class BackupCatalog {
         SortedMap<Long, Chunk> backups = new TreeMap<>(head.backups());
         assert !numbers.contains(backups.lastKey()) : "the growth belongs to the newest backup";
         backups.keySet().removeAll(numbers);
-        try {
-            chain.commit(head.with(backups, head.growth()));
-        } catch (IOException e) {
-            if (!store.isLocal() || !FullDevice.isReasonOf(e)) {
-                throw e;
-            }
-            // The disk is full, so delete the removed backups' metadata first to make room for the
-            // new head. A crash before the commit leaves these backups listed as corrupt.
-            store.storage()
-                    .delete(
-                            head.backups().entrySet().stream()
-                                    .filter(backup -> numbers.contains(backup.getKey()))
-                                    .map(BackupCatalog::name)
-                                    .toList());
-            chain.confirm();
-        }
+        chain.commit(head.with(backups, head.growth()));
+    }
+
+    /** Returns the objects with the metadata of some backups. */
+    List<String> objectsOf(List<Long> numbers) {
+        return head().backups().entrySet().stream()
+                .filter(backup -> numbers.contains(backup.getKey()))
+                .map(BackupCatalog::name)
+                .toList();
     }
 
     /** Commits the same head again, which shows that the writer is alive. */

@@ -25,7 +25,7 @@ public final class Deletion implements Job.Task {
 
     private final Repository repository;
     private final ObjectStore objects;
-    private final boolean sparesUploads;
+    private final Set<String> storeFiles;
     private long bytes;
 
     /** The number of the head at the start of the current pass. Earlier heads are obsolete. */
@@ -34,16 +34,19 @@ public final class Deletion implements Job.Task {
     /** The obsolete objects that the pass has found, including those beyond the limit. */
     private final AtomicInteger count = new AtomicInteger();
 
+    /** Whether the pass has found a chunk that the next backup can resume with. */
+    private volatile boolean hasSpared;
+
     private boolean hasFailed;
 
     /**
      * Creates the task.
      *
-     * @param sparesUploads whether to delete nothing if an interrupted backup seems to have left
-     *     chunks, with which the next backup can resume
+     * @param storeFiles the names of the store's files, if the chunks that an interrupted backup
+     *     has left of them must stay for the next backup; otherwise empty
      */
-    public Deletion(Repository repository, boolean sparesUploads) {
-        this.sparesUploads = sparesUploads;
+    public Deletion(Repository repository, Set<String> storeFiles) {
+        this.storeFiles = storeFiles;
         this.repository = repository;
         this.objects = repository.objects();
     }
@@ -59,12 +62,14 @@ public final class Deletion implements Job.Task {
         long obsoleteBefore = repository.catalog().chain().number();
         head = obsoleteBefore;
         count.set(0);
+        long generation = repository.generation();
         ObjectSizes referenced = repository.referenced();
         Predicate<String> isUnused =
                 name ->
                         (Head.isName(name)
                                         ? Head.number(name) < obsoleteBefore
                                         : referenced.get(name) == 0 && RepositoryFiles.isData(name))
+                                && !spares(name, generation)
                                 && count.incrementAndGet() <= DELETIONS_MAX;
         Set<String> unused = new TreeSet<>();
         if (objects.isLocal()) {
@@ -78,8 +83,8 @@ public final class Deletion implements Job.Task {
     private Job.@Nullable Task delete(Transfers transfers, Set<String> found) throws IOException {
         // Keep the chunks that were appended to the newest backup during the listing.
         repository.referencedNames().forEach(found::remove);
-        if (sparesUploads && found.stream().anyMatch(this::isOfInterruptedBackup)) {
-            return null;
+        if (hasSpared && !objects.isLocal()) {
+            return null; // a deletion would end the generation of the spared chunks
         }
         repository.forgetLeftovers();
         List<String> unused = List.copyOf(found);
@@ -103,11 +108,19 @@ public final class Deletion implements Job.Task {
         return Job.afterRequests(ignored -> endPass());
     }
 
-    /** The chunks of a log do not count, because merges leave those behind all the time. */
-    private boolean isOfInterruptedBackup(String name) {
-        return Chunk.isName(name)
-                && (name.endsWith(".table") || name.endsWith(".values"))
-                && Chunk.named(name, 0).generation() == repository.generation();
+    /**
+     * Returns whether an unreferenced object is part of an interrupted backup of a file that the
+     * store still has. The chunks of a log do not count, because merges leave those behind all the
+     * time. It runs on the listing's thread.
+     */
+    private boolean spares(String name, long generation) {
+        boolean isSpared =
+                Chunk.isName(name)
+                        && (name.endsWith(".table") || name.endsWith(".values"))
+                        && Chunk.named(name, 0).generation() == generation
+                        && storeFiles.contains(Chunk.storeName(name));
+        hasSpared |= isSpared;
+        return isSpared;
     }
 
     private Job.@Nullable Task endPass() {

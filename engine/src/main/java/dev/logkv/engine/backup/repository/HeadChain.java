@@ -27,7 +27,9 @@ import org.jspecify.annotations.Nullable;
  * was no takeover: the writer's own head was lost, and it writes a new one.
  *
  * <p>A commit that fails may still take effect in the storage. It therefore stays pending, and is
- * repeated with the same bytes before any other commit. Engine threads only; not thread-safe.
+ * repeated with the same bytes before any other commit. One that a full storage has refused is
+ * dropped instead, so that a prune can commit. Should it still arrive, it only fences this writer
+ * off. Engine threads only; not thread-safe.
  */
 public final class HeadChain {
 
@@ -242,8 +244,15 @@ public final class HeadChain {
     }
 
     private void complete(Link next) throws IOException {
-        if (!create(next)) {
-            throw fenced();
+        try {
+            if (!create(next)) {
+                throw fenced();
+            }
+        } catch (IOException e) {
+            if (ObjectStore.isFull(e) && storage.get(next.name(), 0, 1) == null) {
+                pending = null;
+            }
+            throw e;
         }
         if (!exists(current, IDENTITY_BYTES)) {
             if (!objects.names(Head.PREFIX).stream()
@@ -303,7 +312,8 @@ public final class HeadChain {
      * attempt whose reply was lost.
      */
     private boolean create(Link link) throws IOException {
-        return storage.putIfAbsent(link.name(), link.stored) || exists(link, link.stored.length);
+        return objects.uplink().putIfAbsent(link.name(), link.stored)
+                || exists(link, link.stored.length);
     }
 
     private boolean exists(Link link, int bytes) throws IOException {

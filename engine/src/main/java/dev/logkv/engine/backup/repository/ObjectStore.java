@@ -8,6 +8,7 @@ import dev.logkv.engine.backup.format.Chunk;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredFile;
 import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.FullDevice;
 import dev.logkv.engine.task.Scheduler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -90,6 +91,17 @@ public final class ObjectStore {
                         isLocal() ? Pace.Medium.DIRECTORY : Pace.Medium.OBJECT_STORE);
     }
 
+    /** Returns whether a write has failed for lack of space, in a directory or an object store. */
+    public static boolean isFull(Throwable failure) {
+        for (Throwable each = failure; each != null; each = each.getCause()) {
+            if (each instanceof BackupStorage.Full
+                    || (each instanceof IOException && FullDevice.isReasonOf(each))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     public BackupStorage storage() {
         return storage;
     }
@@ -105,6 +117,10 @@ public final class ObjectStore {
 
     public Transfers transfers(ProgressCounter progress) {
         return new Transfers(scheduler, progress);
+    }
+
+    Uplink uplink() {
+        return uplink;
     }
 
     public Pace pace() {

@@ -5,11 +5,13 @@ import dev.logkv.engine.backup.format.Chunk;
 /**
  * How much a writer uploads at once. Each request should finish within a few seconds, because an
  * unfinished request is lost at a stop, and delays the newest writes until then. A slow link thus
- * gets fewer requests at once, and then smaller chunks.
+ * gets fewer requests at once, and then smaller chunks. The <i>latency</i>, which is the time of an
+ * empty request, does not count: smaller requests would not lower it.
  *
  * @param chunkBytes the size of a new chunk, a power of two
  * @param windowBytes the size of the chunks that may be in flight; at least one chunk
- * @param stretchBytes how much log to upload between two commits: about two requests' time
+ * @param stretchBytes how much log to upload between two commits: two requests' time, or more if
+ *     the latency is high
  */
 public record Pace(int chunkBytes, long windowBytes, long stretchBytes) {
     /** The smallest size to which a file is cut. It takes two seconds at 1 Mbit/s. */
@@ -26,6 +28,12 @@ public record Pace(int chunkBytes, long windowBytes, long stretchBytes) {
      * only delays a commit.
      */
     private static final int STRETCH_GROWTH_MAX = 32;
+
+    /** A request may send for this many latencies, so that a distant link is not mostly idle. */
+    private static final int REQUEST_LATENCIES = 2;
+
+    /** A stretch may send for this many latencies. The link is idle for four while it commits. */
+    private static final int STRETCH_LATENCIES = 16;
 
     private static final long WINDOW_BYTES_MAX = (long) Transfers.PARALLEL_MAX * Chunk.BYTES_MAX;
     private static final long STRETCH_BYTES_MAX = 256 << 20;
@@ -54,18 +62,42 @@ public record Pace(int chunkBytes, long windowBytes, long stretchBytes) {
      *
      * @param requests how many uploads were in flight, including this one
      * @param loadBytes their total size
+     * @param latencyMillis the part of {@code millis} that an empty upload would have taken too
      */
-    record Sample(long bytes, long millis, int requests, long loadBytes) {}
+    record Sample(long bytes, long millis, int requests, long loadBytes, long latencyMillis) {
 
-    /** Returns the pace after an upload. It falls if the upload took half again its target. */
+        /** Returns how many times the upload's bytes would have fitted into the target time. */
+        double spare(Medium medium) {
+            return (double) targetMillis(medium) / Math.max(1, millis - latencyMillis);
+        }
+
+        /** Returns whether the bytes took half again the target time. */
+        boolean isSlow(Medium medium) {
+            return spare(medium) < 2.0 / 3;
+        }
+
+        /** Returns the number of target times that a stretch should take. */
+        double stretchFactor(Medium medium) {
+            return Math.max(2, (double) STRETCH_LATENCIES * latencyMillis / targetMillis(medium));
+        }
+
+        private long targetMillis(Medium medium) {
+            return Math.max(medium.targetMillis, REQUEST_LATENCIES * latencyMillis);
+        }
+    }
+
+    /** Returns the pace after an upload. */
     Pace after(Sample sample, Medium medium) {
-        double spare = (double) medium.targetMillis / Math.max(1, sample.millis);
-        if (spare < 2.0 / 3) {
+        double spare = sample.spare(medium);
+        double stretchFactor = sample.stretchFactor(medium);
+        if (sample.isSlow(medium)) {
             long window =
                     Math.clamp(
                             (long) (sample.loadBytes * spare), medium.chunkBytesMin, windowBytes);
             return new Pace(
-                    (int) Math.min(chunkBytes, Long.highestOneBit(window)), window, 2 * window);
+                    (int) Math.min(chunkBytes, Long.highestOneBit(window)),
+                    window,
+                    (long) (stretchFactor * window));
         } else if (spare < 1) {
             return this;
         }
@@ -75,7 +107,7 @@ public record Pace(int chunkBytes, long windowBytes, long stretchBytes) {
         long chunk = Long.highestOneBit((long) (sample.bytes * growth));
         // Try one more request in any case, because the limit may be that of each connection.
         long window = Math.max((long) (proven * growth), proven + sample.bytes);
-        long stretch = (long) (proven * Math.min(2 * spare, STRETCH_GROWTH_MAX));
+        long stretch = (long) (proven * Math.min(stretchFactor * spare, STRETCH_GROWTH_MAX));
         return new Pace(
                 Math.clamp(chunk, chunkBytes, Chunk.BYTES_MAX),
                 Math.clamp(window, windowBytes, WINDOW_BYTES_MAX),

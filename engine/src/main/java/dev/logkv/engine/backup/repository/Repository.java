@@ -1,6 +1,7 @@
 package dev.logkv.engine.backup.repository;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.backup.format.Chunk;
 import dev.logkv.engine.backup.format.Head;
 import dev.logkv.engine.backup.format.RepositoryListing;
 import dev.logkv.engine.backup.format.StoredBackup;
@@ -13,6 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -84,7 +88,7 @@ public final class Repository implements AutoCloseable {
     }
 
     /** Like {@link #head}, but throws if the head is lost. */
-    Head intactHead() throws IOException {
+    public Head intactHead() throws IOException {
         Head head = head();
         LogKVException.Corruption loss = catalog.loss();
         if (loss != null) {
@@ -190,10 +194,90 @@ public final class Repository implements AutoCloseable {
                         ? directory.exclude()
                         : () -> {}) {
             if (exclusion != null && !numbers.isEmpty()) {
+                RepositoryListing before = contents();
                 contents = null;
-                catalog.remove(numbers);
+                removeFromCatalog(numbers, before);
             }
             return exclusion != null;
+        }
+    }
+
+    /**
+     * Commits the removal of backups. If the repository has no room for that commit, their metadata
+     * is deleted first, and if necessary also their data. A crash before the commit leaves these
+     * backups listed as corrupt, and no other writer shares the chunks of such a backup.
+     */
+    private void removeFromCatalog(List<Long> numbers, RepositoryListing before)
+            throws IOException {
+        if (!tryRemove(numbers)) {
+            deleteUncommitted(catalog.objectsOf(numbers));
+            if (!tryRemove(numbers)) {
+                deleteUncommitted(dataOnlyOf(numbers, before));
+                catalog.remove(numbers);
+            }
+        }
+    }
+
+    /** Returns false if the repository is too full for the commit. */
+    private boolean tryRemove(List<Long> numbers) throws IOException {
+        try {
+            catalog.remove(numbers);
+            return true;
+        } catch (IOException e) {
+            if (ObjectStore.isFull(e) && catalog.chain().isSettled() && !catalog.hasFiles()) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private void deleteUncommitted(List<String> names) throws IOException {
+        catalog.chain().confirm();
+        forgetFiles();
+        names.forEach(objects::forget);
+        objects.storage().delete(names);
+    }
+
+    /**
+     * Returns the data objects that no backup needs once some are removed. In an object store, it
+     * omits the chunks of the current generation, which a writer that takes over could share.
+     */
+    private List<String> dataOnlyOf(List<Long> numbers, RepositoryListing listing) {
+        if (!numbers.containsAll(listing.damaged().keySet())) {
+            return List.of(); // a corrupt backup may need any object
+        }
+        Set<String> names = new TreeSet<>();
+        objectsOf(listing, backup -> numbers.contains(backup.number())).forEach(names::add);
+        objectsOf(listing, backup -> !numbers.contains(backup.number())).forEach(names::remove);
+        return names.stream()
+                .filter(name -> objects.isLocal() || !isOfThisGeneration(name))
+                .toList();
+    }
+
+    private static Stream<String> objectsOf(
+            RepositoryListing listing, Predicate<StoredBackup> isWanted) {
+        return listing.backups().stream()
+                .filter(isWanted)
+                .flatMap(StoredBackup::references)
+                .distinct()
+                .flatMap(file -> file.objects().stream());
+    }
+
+    private boolean isOfThisGeneration(String name) {
+        return Chunk.isName(name) && Chunk.named(name, 0).generation() == generation();
+    }
+
+    /**
+     * Commits the head again if the {@link Uplink} needs to measure the latency. A backup of the
+     * tables makes no other commit until its end.
+     */
+    public void measureLatencyIfDue() throws ObjectStore.Failure {
+        try {
+            if (objects.uplink().needsMeasurement()) {
+                catalog.beat();
+            }
+        } catch (IOException e) {
+            throw new ObjectStore.Failure(e);
         }
     }
 

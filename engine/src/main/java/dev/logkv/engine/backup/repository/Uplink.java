@@ -4,8 +4,17 @@ import dev.logkv.BackupStorage;
 import dev.logkv.engine.task.Scheduler;
 import java.io.IOException;
 
-/** Uploads chunks, and adapts the {@link Pace} to the time that they take. Thread-safe. */
+/**
+ * Uploads chunks, and adapts the {@link Pace} to the time that they take. It measures the latency
+ * on the uploads of heads, which are small. Thread-safe.
+ */
 final class Uplink {
+    /** 1 Mbit/s. The time that a head's bytes would take at this rate is not latency. */
+    private static final long SLOW_BYTES_PER_MILLI = 125;
+
+    /** The age at which a measurement of the latency is outdated. */
+    private static final long MEASUREMENT_MILLIS_MAX = 30_000;
+
     private final BackupStorage storage;
     private final Scheduler scheduler;
     private final Pace.Medium medium;
@@ -15,15 +24,60 @@ final class Uplink {
     private int requests;
     private long loadBytes;
 
+    // The last measurement, its time, and the latency that follows from it. Guarded by this object.
+    private long measuredMillis = Long.MAX_VALUE;
+    private long measuredAtMillis;
+    private long latencyMillis;
+
+    /** Whether the last chunk was slow, and the latency outdated. */
+    private volatile boolean needsMeasurement;
+
     Uplink(BackupStorage storage, Scheduler scheduler, Pace.Medium medium) {
         this.storage = storage;
         this.scheduler = scheduler;
         this.medium = medium;
         pace = medium.slowest();
+        measuredAtMillis = scheduler.millis();
     }
 
     Pace pace() {
         return pace;
+    }
+
+    /** Returns whether a rise of the latency may be the reason why uploads are slow. */
+    boolean needsMeasurement() {
+        return needsMeasurement;
+    }
+
+    /**
+     * Creates a head, and measures the latency. A head that a chunk may have delayed does not
+     * count.
+     */
+    boolean putIfAbsent(String name, byte[] stored) throws IOException {
+        boolean isIdle = isIdle();
+        long began = scheduler.millis();
+        boolean isCreated = storage.putIfAbsent(name, stored);
+        if (isCreated && isIdle && isIdle()) {
+            long millis = scheduler.millis() - began;
+            measured(Math.max(0, millis - stored.length / SLOW_BYTES_PER_MILLI));
+        }
+        return isCreated;
+    }
+
+    private synchronized boolean isIdle() {
+        return requests == 0;
+    }
+
+    /** Takes the lower of two recent measurements, since one request may have been retried. */
+    private synchronized void measured(long millis) {
+        latencyMillis = isOutdated() ? millis : Math.min(millis, measuredMillis);
+        measuredMillis = millis;
+        measuredAtMillis = scheduler.millis();
+        needsMeasurement = false;
+    }
+
+    private boolean isOutdated() {
+        return scheduler.millis() - measuredAtMillis > MEASUREMENT_MILLIS_MAX;
     }
 
     void put(String name, byte[] stored) throws IOException {
@@ -44,8 +98,9 @@ final class Uplink {
                 int count = Math.max(requestsBefore, requests--);
                 long bytes = Math.max(bytesBefore, loadBytes);
                 loadBytes -= stored.length;
-                Pace next =
-                        pace.after(new Pace.Sample(stored.length, millis, count, bytes), medium);
+                var sample = new Pace.Sample(stored.length, millis, count, bytes, latencyMillis);
+                Pace next = pace.after(sample, medium);
+                needsMeasurement = isStored && sample.isSlow(medium) && isOutdated();
                 // A timeout lowers the pace, but a quick failure does not raise it.
                 pace = isStored || next.windowBytes() < pace.windowBytes() ? next : pace;
             }

@@ -8,6 +8,7 @@ import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredFile;
 import dev.logkv.engine.backup.format.StoredPart;
 import dev.logkv.engine.backup.repository.Job;
+import dev.logkv.engine.backup.repository.ObjectStore;
 import dev.logkv.engine.backup.repository.Ownership;
 import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
@@ -19,7 +20,6 @@ import dev.logkv.engine.copy.StoredState;
 import dev.logkv.engine.copy.StoredState.LogPart;
 import dev.logkv.engine.entry.SegmentId;
 import dev.logkv.engine.fs.Cleanup;
-import dev.logkv.engine.fs.FullDevice;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.SegmentFiles;
@@ -184,8 +184,8 @@ public final class BackupWriter implements AutoCloseable {
      * space.
      */
     public static void cleanUp(Repository repository, Throwable failure) {
-        if (failure instanceof IOException e && FullDevice.isReasonOf(e)) {
-            Cleanup.after(e, () -> Sweep.unneeded(repository));
+        if (repository.objects().isLocal() && ObjectStore.isFull(failure)) {
+            Cleanup.after(failure, () -> Sweep.unneeded(repository));
         }
     }
 

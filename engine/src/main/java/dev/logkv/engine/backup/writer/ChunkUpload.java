@@ -86,6 +86,9 @@ final class ChunkUpload implements Job.Task {
 
     @Override
     public Job.@Nullable Task run(Transfers transfers) throws IOException {
+        if (transfers.bytes() == 0) {
+            repository.measureLatencyIfDue();
+        }
         long at = offset;
         Cut cut = cut();
         byte[] content = source.content.read(at, cut.bytes);

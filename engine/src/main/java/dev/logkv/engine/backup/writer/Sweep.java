@@ -7,6 +7,7 @@ import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.repository.Deletion;
 import dev.logkv.engine.backup.repository.FileRequirement;
 import dev.logkv.engine.backup.repository.Job;
+import dev.logkv.engine.backup.repository.ObjectStore;
 import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
 import java.io.IOException;
@@ -27,9 +28,9 @@ public final class Sweep {
     private int removedCount;
     private boolean isDeferred;
 
-    private Sweep(Repository repository, boolean sparesUploads, ProgressCounter progress) {
+    private Sweep(Repository repository, Set<String> storeFiles, ProgressCounter progress) {
         this.repository = repository;
-        this.deletion = new Deletion(repository, sparesUploads);
+        this.deletion = new Deletion(repository, storeFiles);
         this.job = new Job(repository.objects(), progress);
     }
 
@@ -41,10 +42,15 @@ public final class Sweep {
         prune(repository, new RetentionRule.ByCount(Integer.MAX_VALUE));
     }
 
+    /** Returns whether a prune would remove a backup. */
+    public static boolean hasExpired(Repository repository, RetentionRule rule) throws IOException {
+        return !expired(repository.contents(), rule).isEmpty();
+    }
+
     /** Runs a whole prune; see {@link #begin}. */
     public static Backup.Pruned prune(Repository repository, RetentionRule rule)
             throws IOException {
-        var sweep = new Sweep(repository, false, ProgressCounter.none());
+        var sweep = new Sweep(repository, Set.of(), ProgressCounter.none());
         try (Job job = sweep.begin(rule)) {
             job.finish();
         }
@@ -56,15 +62,15 @@ public final class Sweep {
      * files that only the removed backups needed, and changes no backup. Does nothing while a
      * restore from a directory is running.
      *
-     * @param sparesUploads see {@link Deletion#Deletion}
+     * @param storeFiles see {@link Deletion#Deletion}
      */
     public static Job begin(
             Repository repository,
             RetentionRule rule,
-            boolean sparesUploads,
+            Set<String> storeFiles,
             ProgressCounter progress)
             throws IOException {
-        return new Sweep(repository, sparesUploads, progress).begin(rule);
+        return new Sweep(repository, storeFiles, progress).begin(rule);
     }
 
     private Job begin(RetentionRule rule) throws IOException {
@@ -84,7 +90,13 @@ public final class Sweep {
             job.add(deletion);
             job.finish();
         }
-        separate(repository);
+        try {
+            separate(repository);
+        } catch (ObjectStore.Failure e) {
+            if (!ObjectStore.isFull(e)) {
+                throw e;
+            } // otherwise the deletion makes room for the next prune to do it
+        }
         job.add(deletion);
         return job;
     }

@@ -35,12 +35,25 @@ public final class MemoryBucket {
     /** The number of requests of each kind, as S3 would bill them. */
     public final Map<String, Integer> requests = new TreeMap<>();
 
+    /** The quota. A write that would exceed it is refused. */
+    public long bytesMax = Long.MAX_VALUE;
+
     private final List<Supplier<?>> late = new ArrayList<>();
 
     public MemoryBucket copy() {
         var copy = new MemoryBucket();
         copy.objects.putAll(objects);
         return copy;
+    }
+
+    public long bytes() {
+        return objects.values().stream().mapToLong(object -> object.length).sum();
+    }
+
+    private void checkRoom(byte[] content) throws IOException {
+        if (bytesMax != Long.MAX_VALUE && bytes() + content.length > bytesMax) {
+            throw new BackupStorage.Full("the bucket is full", null);
+        }
     }
 
     public void deliverLate() {
@@ -70,11 +83,13 @@ public final class MemoryBucket {
 
             @Override
             public void put(String name, byte[] content) throws IOException {
+                checkRoom(content);
                 send("PUT", () -> objects.put(name, content));
             }
 
             @Override
             public boolean putIfAbsent(String name, byte[] content) throws IOException {
+                checkRoom(content);
                 return send("PUT", () -> objects.putIfAbsent(name, content) == null);
             }
 

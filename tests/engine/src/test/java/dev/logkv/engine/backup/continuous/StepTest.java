@@ -11,7 +11,7 @@ class StepTest {
     @CsvSource(
             textBlock =
                     """
-                    # log,   work,      stop,    what is due or owed,  next
+                    # log,   work,      stop,    further facts,        next
                     TAILED,  NONE,      NONE,    nothing,              DONE
                     TAILED,  NONE,      NONE,    copy base audit,      BEGIN_COPY
                     COPYING, UPLOADED,  NONE,    copy base audit,      COPY
@@ -35,6 +35,11 @@ class StepTest {
                     TAILED,  NONE,      COVERED, owed,                 BEGIN_BASE
                     TAILED,  COMMITTED, COVERED, owed,                 PRUNE
                     COPYING, UPLOADING, EXPIRED, copy base audit owed, DONE
+                    GAP,     NONE,      NONE,    full copy base,       RECLAIM
+                    TAILED,  NONE,      PENDING, full,                 RECLAIM
+                    GAP,     NONE,      EXPIRED, full,                 FAIL
+                    GAP,     NONE,      NONE,    failed copy base,     FAIL
+                    TAILED,  NONE,      COVERED, failed,               FAIL
                     """)
     void next(Step.Log log, Step.Work work, Step.Stop stop, String due, Step next) {
         var facts =
@@ -42,6 +47,9 @@ class StepTest {
                         log,
                         work,
                         stop,
+                        due.contains("full")
+                                ? Step.Failure.FULL
+                                : due.contains("failed") ? Step.Failure.FINAL : Step.Failure.NONE,
                         due.contains("copy"),
                         due.contains("base"),
                         due.contains("owed"),

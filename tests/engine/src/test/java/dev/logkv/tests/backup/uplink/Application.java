@@ -84,7 +84,11 @@ final class Application implements AutoCloseable {
     private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
     private final Lockstep time = new Lockstep(clock);
     private final SplittableRandom random;
-    private final long latencyMillis;
+
+    /** The time of an empty request, except while an episode sets another. */
+    final long usualLatencyMillis;
+
+    private long latencyMillis;
 
     /** The states that led to the current one, by sequence number. */
     private final NavigableMap<Long, State> ancestry = new TreeMap<>();
@@ -98,7 +102,8 @@ final class Application implements AutoCloseable {
         this.random = random;
         this.bytesPerSecond = bytesPerSecond;
         this.isEncrypted = isEncrypted;
-        latencyMillis = random.nextInt(5, 100);
+        usualLatencyMillis = random.nextInt(5, 100);
+        latencyMillis = usualLatencyMillis;
         link = new Link(time, bytesPerSecond, latencyMillis);
         store = open(path);
         write(0);
@@ -110,6 +115,16 @@ final class Application implements AutoCloseable {
 
     Link link() {
         return link;
+    }
+
+    /** Sets the time of an empty request, for this process and later ones. */
+    void setLatency(long millis) {
+        latencyMillis = millis;
+        link.setLatency(millis);
+    }
+
+    boolean isFailing() {
+        return requireNonNull(backup).status().problem().isPresent();
     }
 
     State current() {

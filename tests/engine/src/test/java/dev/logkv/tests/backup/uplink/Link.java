@@ -12,7 +12,7 @@ import java.util.Arrays;
 final class Link {
     private final Lockstep time;
     private final double bytesPerMilli;
-    private final long latencyMillis;
+    private long latencyMillis;
     private boolean isDown;
     private int uploads;
 
@@ -28,6 +28,10 @@ final class Link {
         this.time = time;
         this.bytesPerMilli = bytesPerSecond / 1_000.0;
         this.latencyMillis = latencyMillis;
+    }
+
+    void setLatency(long millis) {
+        latencyMillis = millis;
     }
 
     void setDown(boolean down) {

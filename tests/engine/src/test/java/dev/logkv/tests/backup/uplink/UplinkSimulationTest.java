@@ -22,9 +22,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests a continuous backup over links from 1 Mbit/s to 1 Gbit/s. Each seed runs all episodes in a
- * random order. An episode begins and ends with a running backup that has all writes, and checks
- * what a user was promised. {@code -Dlogkv.only} selects episodes by name.
+ * Tests a continuous backup over links from 1 Mbit/s to 1 Gbit/s, with request times from 10 ms to
+ * 5 s. Each seed runs all episodes in a random order. An episode begins and ends with a running
+ * backup that has all writes, and checks what a user was promised. {@code -Dlogkv.only} selects
+ * episodes by name.
  */
 @Tag("slow")
 class UplinkSimulationTest {
@@ -32,6 +33,7 @@ class UplinkSimulationTest {
     private static final long MEGABIT = 125_000;
 
     private static final List<Integer> MEGABITS = List.of(1, 1_000, 10, 2, 100, 4);
+    private static final List<Integer> LATENCIES = List.of(5_000, 2_200, 10, 1_200, 3_500, 400, 80);
     private static final long RETENTION = Application.POLICY.retention().toMillis();
     private static final long EVERY = Application.POLICY.every().toMillis();
 
@@ -48,6 +50,9 @@ class UplinkSimulationTest {
         OUTAGE(Life::outage),
         STEADY_WRITER(Life::steadyWriter),
         FAST_WRITER(Life::fastWriter),
+        DISTANT_WRITER(Life::distantWriter),
+        DISTANT_BASE(Life::distantBase),
+        FULL_REPOSITORY(Life::fullRepository),
         SHORT_RUNS_AFTER_WRITES(
                 life -> life.shortRuns(() -> life.app.fill(life.bulkBytes, 100_000))),
         SHORT_RUNS_AFTER_A_HUGE_VALUE(
@@ -83,13 +88,14 @@ class UplinkSimulationTest {
         episodes.removeIf(episode -> !Effort.selects(episode.name()));
         boolean isEncrypted = seed % 5 == 1;
         try (var app = new Application(random, megabits * MEGABIT, isEncrypted)) {
-            var life = new Life(app, random);
+            var life = new Life(app, random, LATENCIES.get(Math.floorMod(seed, LATENCIES.size())));
             app.start();
             life.catchUp();
             for (Episode episode : episodes) {
                 try {
                     episode.steps.accept(life);
                     life.catchUp();
+                    app.setLatency(app.usualLatencyMillis);
                     life.checkPeriod();
                     app.clear();
                     life.catchUp();
@@ -110,7 +116,11 @@ class UplinkSimulationTest {
         /** A size that takes 30 seconds of a slow link. */
         final long bulkBytes;
 
-        Life(Application app, SplittableRandom random) {
+        /** The time of an empty request in the episodes with a distant object store. */
+        final long latencyMillis;
+
+        Life(Application app, SplittableRandom random, long latencyMillis) {
+            this.latencyMillis = latencyMillis;
             this.app = app;
             this.random = random;
             bulkBytes =
@@ -150,6 +160,58 @@ class UplinkSimulationTest {
             app.run(40_000, bulkBytes / 20);
             app.run(3_000, 0);
             checkProgress(before, 43_000);
+        }
+
+        /** A new process writes at half of what the link carries, or at 100 KB/s. */
+        void distantWriter() {
+            assertThat(app.stop()).isTrue();
+            app.setLatency(latencyMillis);
+            app.start();
+            catchUp();
+            long rate = Math.min(app.bytesPerSecond / 2, 100_000);
+            for (long left = 30_000 + Effort.of(30, 150) * latencyMillis; left > 0; left -= 1_000) {
+                app.run(1_000, rate);
+                assertThat(app.clock.millis() - app.reported().untilMillis)
+                        .as("the lag at a latency of %,d ms", latencyMillis)
+                        .isLessThan(LAG_MILLIS_MAX + 24 * latencyMillis);
+            }
+        }
+
+        /** The latency rises while a new process uploads a load, with no commit of the log. */
+        void distantBase() {
+            assertThat(app.stop()).isTrue();
+            app.load(4 * bulkBytes);
+            app.start();
+            assertThat(app.run(EVERY, 0, () -> app.uploadedBytes() > 100_000)).isTrue();
+            app.setLatency(latencyMillis);
+            long millis = 2_000 * storeBytes() / app.bytesPerSecond + 40_000 + 24 * latencyMillis;
+
+            assertThat(app.run(millis, 0, () -> app.reported() == app.current()))
+                    .as("the base finishes at a latency of %,d ms", latencyMillis)
+                    .isTrue();
+        }
+
+        /** The repository fills, and later its backups of replaced tables expire. */
+        void fullRepository() {
+            app.load(bulkBytes);
+            awaitBase();
+            app.clear();
+            awaitBase();
+            long rate = random.nextBoolean() ? 100 : 20_000;
+            int freeBytes = random.nextInt(3_000);
+            for (long left = EVERY; !app.isFailing(); left -= 1_000) {
+                assertThat(left).as("the time left for the backup to fail").isPositive();
+                // Take away the room that a prune makes, until the retention keeps all the rest.
+                app.bucket.bytesMax = Math.min(app.bucket.bytesMax, app.bucket.bytes() + freeBytes);
+                app.run(1_000, rate);
+            }
+            checkPeriod();
+
+            assertThat(app.run(RETENTION, 0, () -> app.reported() == app.current()))
+                    .as("the backup continues")
+                    .isTrue();
+            checkPeriod();
+            app.bucket.bytesMax = Long.MAX_VALUE;
         }
 
         /** Checks that a lost machine would have lost only what the link could not carry. */
