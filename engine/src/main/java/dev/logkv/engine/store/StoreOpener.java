@@ -26,6 +26,7 @@ import dev.logkv.engine.log.retention.FinishedSegments;
 import dev.logkv.engine.read.Health;
 import dev.logkv.engine.table.StoredCompression;
 import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.table.Compressors;
 import dev.logkv.engine.task.Events;
 import dev.logkv.engine.tree.TableSet;
 import dev.logkv.engine.version.FileNames;
@@ -207,6 +208,7 @@ public final class StoreOpener {
     }
 
     private StoreParts openParts(Path path, FailedOpen undo) throws IOException {
+        Compressors.of(options.compression()); // throws before any write if it cannot run
         StoreAdmin.checkNotInterrupted(environment.fileSystem(), path);
         Directory directory = environment.fileSystem().openDirectory(path);
         undo.directory = directory;
