@@ -48,6 +48,13 @@
                     </compilerArgs>
                     <compilerArgument combine.self="override"/>
                 </configuration>
+                <executions>
+                    <execution>
+                        <!-- There are no tests, and the lint of tests needs the arguments that are dropped above. -->
+                        <id>default-testCompile</id>
+                        <phase>none</phase>
+                    </execution>
+                </executions>
             </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
