@@ -121,6 +121,7 @@ final class NativeLibrary {
                                 + " RTLD_LOCAL, or after the server has started");
             }
             long path = arena.allocateFrom(library.toString()).address();
+            // The caller's own lookup gets the same handle, or reports the failure.
             var _ = Native.enter(Native.libc("dlopen"), path, RTLD_NOW, 0, 0);
         }
     }

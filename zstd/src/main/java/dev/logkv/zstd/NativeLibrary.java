@@ -65,10 +65,12 @@ final class NativeLibrary {
         if (usesJni) {
             return;
         }
+        // This lookup sees only the libraries of its caller's class loader.
         SymbolLookup loaded = SymbolLookup.loaderLookup();
-        if (FOREIGN_SYMBOLS.stream().anyMatch(name -> loaded.find(name).isPresent())) {
+        if (ZstdCompressCtx.class.getClassLoader() != NativeLibrary.class.getClassLoader()
+                || FOREIGN_SYMBOLS.stream().anyMatch(name -> loaded.find(name).isPresent())) {
             throw new IllegalStateException(
-                    "this version of zstd-jni would call the Zstandard functions of another"
+                    "this version of zstd-jni could call the Zstandard functions of another"
                             + " library in this process, such as RocksDB"
                             + REMEDY);
         }

@@ -212,7 +212,7 @@ public final class BackupCommand implements Callable<Integer> {
         } catch (LogKVException.Io failure) {
             if (keep == null
                     || !EngineTools.isFullRepository(failure)
-                    || !makeRoom(neighbors, keep, failure)) {
+                    || !makeRoom(neighbors, keep)) {
                 throw failure;
             }
             made = create(directory, backup);
@@ -237,13 +237,13 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     /** Prunes repositories after a lack of space, and returns whether a backup was deleted. */
-    private boolean makeRoom(List<Backup> repositories, int count, LogKVException.Io full) {
+    private boolean makeRoom(List<Backup> repositories, int count) {
         boolean hasDeleted = false;
         for (Backup repository : repositories) {
             try {
                 hasDeleted |= !repository.isEmpty() && prune(repository, count);
             } catch (LogKVException e) {
-                full.addSuppressed(e);
+                context.streams().say(String.valueOf(e.getMessage()));
             }
         }
         return hasDeleted;

@@ -331,7 +331,7 @@ public final class BackupFollower implements AutoCloseable {
         try {
             hasCommitted = present.advance(completeMillis());
         } catch (ObjectStore.Failure outage) {
-            throw outage;
+            throw outage; // a failure of the repository leaves no gap in the log
         } catch (IOException | LogKVException.Corruption | LogKVException.Io missed) {
             // Treat the failure as a gap in the log. The base that follows fails if the problem is
             // more serious.
@@ -448,15 +448,16 @@ public final class BackupFollower implements AutoCloseable {
     }
 
     /**
-     * Prunes a full repository, and withdraws the failure. A prune lists all objects, so it is not
-     * repeated until a backup has expired or a commit may have left garbage.
+     * Prunes a full repository, and withdraws the failure. If no backup has expired, only garbage
+     * can go. That takes a listing of all objects, so it needs a commit since the last attempt. Nor
+     * is it tried after a failed base, which would lose its chunks only to upload them again.
      */
     private void reclaim() throws IOException {
         hasReclaimed = true;
         repository.reload();
         HeadChain heads = repository.catalog().chain();
-        if (heads.number() != reclaimedHead || Sweep.hasExpired(repository, rule())) {
-            reclaimedHead = heads.number();
+        if (Sweep.hasExpired(repository, rule())
+                || (heads.number() != reclaimedHead && !bases.hasFailed())) {
             Sweep.prune(repository, rule());
             reclaimedHead = repository.objects().deletionProblem() == null ? heads.number() : 0;
             bases.retry(clock.millis());

@@ -39,6 +39,9 @@ public final class Deletion implements Job.Task {
 
     private boolean hasFailed;
 
+    /** Whether the pass has left the current generation and the old heads, for lack of room. */
+    private boolean isPartial;
+
     /**
      * Creates the task.
      *
@@ -87,6 +90,11 @@ public final class Deletion implements Job.Task {
             return null; // a deletion would end the generation of the spared chunks
         }
         repository.forgetLeftovers();
+        // A directory needs no new generation, because its lock excludes other writers.
+        if (!found.isEmpty() && !objects.isLocal() && !tryEndGeneration()) {
+            found.removeIf(name -> Head.isName(name) || repository.isOfThisGeneration(name));
+            isPartial = true;
+        }
         List<String> unused = List.copyOf(found);
         if (!unused.isEmpty()) {
             repository.forgetFiles();
@@ -97,15 +105,26 @@ public final class Deletion implements Job.Task {
                         hasFailed = !isDeleted;
                     };
             if (objects.isLocal()) {
-                // Delete without committing a new generation first. The directory's lock excludes
-                // other writers, and a full disk may have no room for a commit.
                 outcome.accept(objects.tryDelete(unused));
             } else {
-                repository.catalog().endGeneration();
                 transfers.submit(() -> objects.tryDelete(unused), outcome);
             }
         }
         return Job.afterRequests(ignored -> endPass());
+    }
+
+    /** Returns false if the object store is too full for the commit. */
+    private boolean tryEndGeneration() throws IOException {
+        try {
+            repository.catalog().endGeneration();
+            return true;
+        } catch (IOException e) {
+            if (!ObjectStore.isFull(e)) {
+                throw e;
+            }
+            repository.catalog().chain().confirm();
+            return false;
+        }
     }
 
     /**
@@ -124,7 +143,7 @@ public final class Deletion implements Job.Task {
     }
 
     private Job.@Nullable Task endPass() {
-        if (hasFailed) {
+        if (hasFailed || isPartial) {
             return null;
         } else if (count.get() > DELETIONS_MAX) {
             return this;

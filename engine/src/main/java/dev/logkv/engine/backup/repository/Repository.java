@@ -205,7 +205,8 @@ public final class Repository implements AutoCloseable {
     /**
      * Commits the removal of backups. If the repository has no room for that commit, their metadata
      * is deleted first, and if necessary also their data. A crash before the commit leaves these
-     * backups listed as corrupt, and no other writer shares the chunks of such a backup.
+     * backups listed as corrupt. A writer that reads the catalog after the first deletion therefore
+     * shares none of the chunks of the second.
      */
     private void removeFromCatalog(List<Long> numbers, RepositoryListing before)
             throws IOException {
@@ -263,7 +264,7 @@ public final class Repository implements AutoCloseable {
                 .flatMap(file -> file.objects().stream());
     }
 
-    private boolean isOfThisGeneration(String name) {
+    boolean isOfThisGeneration(String name) {
         return Chunk.isName(name) && Chunk.named(name, 0).generation() == generation();
     }
 

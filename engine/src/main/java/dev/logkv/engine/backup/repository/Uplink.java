@@ -12,6 +12,9 @@ final class Uplink {
     /** 1 Mbit/s. The time that a head's bytes would take at this rate is not latency. */
     private static final long SLOW_BYTES_PER_MILLI = 125;
 
+    /** The highest latency. A longer request has probably been retried. */
+    private static final long LATENCY_MILLIS_MAX = 10_000;
+
     /** The age at which a measurement of the latency is outdated. */
     private static final long MEASUREMENT_MILLIS_MAX = 30_000;
 
@@ -24,9 +27,12 @@ final class Uplink {
     private int requests;
     private long loadBytes;
 
-    // The last measurement, its time, and the latency that follows from it. Guarded by this object.
-    private long measuredMillis = Long.MAX_VALUE;
+    // The last measurement, and the times of the last two. Guarded by this object.
+    private long measuredMillis = LATENCY_MILLIS_MAX;
     private long measuredAtMillis;
+    private long previousAtMillis;
+
+    /** The lower of the last two measurements, since one request may have stalled. */
     private long latencyMillis;
 
     /** Whether the last chunk was slow, and the latency outdated. */
@@ -38,6 +44,7 @@ final class Uplink {
         this.medium = medium;
         pace = medium.slowest();
         measuredAtMillis = scheduler.millis();
+        previousAtMillis = measuredAtMillis;
     }
 
     Pace pace() {
@@ -59,7 +66,9 @@ final class Uplink {
         boolean isCreated = storage.putIfAbsent(name, stored);
         if (isCreated && isIdle && isIdle()) {
             long millis = scheduler.millis() - began;
-            measured(Math.max(0, millis - stored.length / SLOW_BYTES_PER_MILLI));
+            measured(
+                    Math.clamp(
+                            millis - stored.length / SLOW_BYTES_PER_MILLI, 0, LATENCY_MILLIS_MAX));
         }
         return isCreated;
     }
@@ -68,16 +77,16 @@ final class Uplink {
         return requests == 0;
     }
 
-    /** Takes the lower of two recent measurements, since one request may have been retried. */
     private synchronized void measured(long millis) {
-        latencyMillis = isOutdated() ? millis : Math.min(millis, measuredMillis);
+        latencyMillis = Math.min(millis, measuredMillis);
         measuredMillis = millis;
+        previousAtMillis = measuredAtMillis;
         measuredAtMillis = scheduler.millis();
         needsMeasurement = false;
     }
 
     private boolean isOutdated() {
-        return scheduler.millis() - measuredAtMillis > MEASUREMENT_MILLIS_MAX;
+        return scheduler.millis() - previousAtMillis > MEASUREMENT_MILLIS_MAX;
     }
 
     void put(String name, byte[] stored) throws IOException {

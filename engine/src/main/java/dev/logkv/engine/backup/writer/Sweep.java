@@ -19,7 +19,8 @@ import java.util.TreeSet;
 /**
  * Prunes old backups and deletes unreferenced files from a repository. A backup is removed from the
  * catalog before the files that it references. A crash therefore leaves only complete backups, plus
- * garbage that the next sweep deletes. Engine threads only, with the repository locked.
+ * garbage that the next sweep deletes. A repository without room for that commit is the exception;
+ * see {@link Repository#remove}. Engine threads only, with the repository locked.
  */
 public final class Sweep {
     private final Repository repository;

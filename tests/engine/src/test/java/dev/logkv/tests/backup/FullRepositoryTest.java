@@ -131,6 +131,58 @@ class FullRepositoryTest {
         backup.finish();
     }
 
+    /** The metadata of the expired backups is too small to make room for a commit. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void cycle_farBeyondTheLimit_deletesExpiredDataBeforeItsCommit(boolean isBucket)
+            throws IOException {
+        var bucket = new MemoryBucket();
+        BackupRepository backups = isBucket ? site.backups(bucket.client()) : site.backups;
+        for (int i = 0; i < 2; i++) {
+            site.put(store, Integer.toString(i).repeat(50_000));
+            store.compact();
+            backups.create(STORE, NONE);
+        }
+        backUpFourTexts(backups);
+        bucket.objects.put("000000000001-0-" + "0".repeat(32) + "-0.log", new byte[1]);
+        BackgroundBackup backup = backups.unstarted(STORE, POLICY);
+        site.run(backup, 2); // deletes that garbage, which ends the generation of the backups
+        site.put(store, "last");
+        if (isBucket) {
+            bucket.bytesMax = bucket.bytes() - 50_000;
+        } else {
+            fillDisk(-50_000);
+        }
+        site.run(backup, 2);
+        assertThat(backup.status().problem()).isPresent();
+
+        site.clock.advance(HOUR);
+        site.run(backup, 1);
+
+        assertThat(backup.status().problem()).isEmpty();
+        checkNewest(backups, "last");
+        backup.finish();
+    }
+
+    @Test
+    void cycle_baseThatDoesNotFitABucket_keepsItsChunksForTheNextAttempt() {
+        var bucket = new MemoryBucket();
+        BackupRepository backups = site.backups(bucket.client());
+        site.put(store, "x".repeat(600_000));
+        store.compact();
+        bucket.bytesMax = 400_000;
+        BackgroundBackup backup = backups.unstarted(STORE, POLICY);
+        site.run(backup, 2);
+        List<String> uploaded =
+                bucket.objects.keySet().stream().filter(name -> !name.startsWith("head")).toList();
+
+        site.run(backup, 20);
+
+        assertThat(backup.status().problem().orElseThrow()).contains("full");
+        assertThat(uploaded).isNotEmpty().isSubsetOf(bucket.objects.keySet());
+        backup.finish();
+    }
+
     /** Makes four backups that share no table. */
     private void backUpFourTexts(BackupRepository backups) {
         for (int i = 0; i < 4; i++) {

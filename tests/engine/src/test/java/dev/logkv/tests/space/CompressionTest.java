@@ -112,7 +112,13 @@ class CompressionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"LZ4, 160, 1500", "ZSTD, 160, 1500", "LZ4, 32, 1500", "ZSTD, 160, 11000"})
+    @CsvSource({
+        "LZ4, 160, 1500",
+        "ZSTD, 160, 1500",
+        "LZ4, 32, 1500",
+        "LZ4, 160, 11000",
+        "ZSTD, 160, 11000"
+    })
     void flush_documentsWithABinaryStretchAnywhere_compressesThem(
             Compression compression, int records, int binaryBytes) {
         reopen(compression);

@@ -173,22 +173,30 @@ class UplinkSimulationTest {
                 app.run(1_000, rate);
                 assertThat(app.clock.millis() - app.reported().untilMillis)
                         .as("the lag at a latency of %,d ms", latencyMillis)
-                        .isLessThan(LAG_MILLIS_MAX + 24 * latencyMillis);
+                        .isLessThan(LAG_MILLIS_MAX + 18 * latencyMillis);
             }
         }
 
-        /** The latency rises while a new process uploads a load, with no commit of the log. */
+        /** A new process uploads a load, and the latency rises before or during that. */
         void distantBase() {
             assertThat(app.stop()).isTrue();
             app.load(4 * bulkBytes);
             app.start();
-            assertThat(app.run(EVERY, 0, () -> app.uploadedBytes() > 100_000)).isTrue();
+            boolean isDistantFromTheStart = random.nextBoolean();
+            if (!isDistantFromTheStart) {
+                assertThat(app.run(EVERY, 0, () -> app.uploadedBytes() > 100_000)).isTrue();
+            }
             app.setLatency(latencyMillis);
             long millis = 2_000 * storeBytes() / app.bytesPerSecond + 40_000 + 24 * latencyMillis;
 
             assertThat(app.run(millis, 0, () -> app.reported() == app.current()))
                     .as("the base finishes at a latency of %,d ms", latencyMillis)
                     .isTrue();
+            if (isDistantFromTheStart && app.bytesPerSecond >= 10 * MEGABIT) {
+                assertThat(tables())
+                        .as("the chunks of the load")
+                        .anyMatch(name -> app.bucket.objects.get(name).length >= 1 << 20);
+            }
         }
 
         /** The repository fills, and later its backups of replaced tables expire. */
