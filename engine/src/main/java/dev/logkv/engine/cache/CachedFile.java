@@ -4,6 +4,7 @@ import dev.logkv.CacheMiss;
 import dev.logkv.CacheOnly;
 import dev.logkv.DictionaryCompressor.Dictionary;
 import dev.logkv.engine.codec.StoredChecksum;
+import dev.logkv.engine.fs.PageSize;
 import java.io.Serial;
 import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
@@ -129,7 +130,9 @@ public final class CachedFile {
             isDirect = triesDirect && direct.read(store.directory(), name, offset, bytes);
             return isDirect || buffered.read(store.directory(), name, offset, bytes);
         } finally {
-            store.shared().endRead(startNanos, isDirect ? 0 : bytes.length + WarmPages.PAGE_BYTES);
+            // On average, the pages of a range exceed it by one page.
+            boolean isCached = !isDirect || direct.fillsPageCache();
+            store.shared().endRead(startNanos, isCached ? bytes.length + PageSize.bytes() : 0);
         }
     }
 

@@ -19,6 +19,8 @@ final class Descriptor {
 
     private volatile @Nullable PositionalReader kept;
 
+    private volatile boolean fillsPageCache;
+
     /** Guarded by this. */
     private boolean isClosed;
 
@@ -40,6 +42,7 @@ final class Descriptor {
                 return false;
             }
             reader = directory.openReader(name, isDirect);
+            fillsPageCache = reader.fillsPageCache();
             boolean isKept = false;
             try {
                 isKept = keep(reader);
@@ -52,6 +55,11 @@ final class Descriptor {
         } catch (IOException ignored) {
             return false;
         }
+    }
+
+    /** Returns whether the reads so far are known to have gone through the page cache. */
+    boolean fillsPageCache() {
+        return fillsPageCache;
     }
 
     private synchronized boolean isClosed() {

@@ -17,11 +17,8 @@ final class Doorkeeper {
      */
     private final int[] sets;
 
-    Doorkeeper(long pageCacheBytes) {
-        long blocks =
-                Math.min(
-                        pageCacheBytes / WarmPages.PAGE_BYTES,
-                        ReadResources.HEAP_BYTES / PART_OF_HEAP);
+    Doorkeeper(long pageCacheBytes, int pageBytes) {
+        long blocks = Math.min(pageCacheBytes / pageBytes, ReadResources.HEAP_BYTES / PART_OF_HEAP);
         sets = new int[Math.clamp(blocks / Integer.BYTES, 1, SETS_MAX)];
     }
 

@@ -1,6 +1,7 @@
 package dev.logkv.engine.cache;
 
 import dev.logkv.Stats;
+import dev.logkv.engine.fs.PageSize;
 import dev.logkv.engine.measure.Histogram;
 import java.util.HashSet;
 import java.util.Set;
@@ -143,7 +144,7 @@ public final class ReadResources {
         }
         boolean isScarce = fileBytes > pageCacheBytes;
         if (isScarce != (doorkeeper != null)) {
-            doorkeeper = isScarce ? new Doorkeeper(pageCacheBytes) : null;
+            doorkeeper = isScarce ? new Doorkeeper(pageCacheBytes, PageSize.bytes()) : null;
         }
         long spare = isScarce ? 0 : largestBudget / 4 * 3 - memtableBytes - dictionaries.bytes();
         long share = Math.clamp(spare, largestBudget / 8, largestBudget / 2);

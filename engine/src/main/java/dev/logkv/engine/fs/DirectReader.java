@@ -38,11 +38,12 @@ final class DirectReader implements PositionalReader {
 
     /**
      * Opens a file for direct reads. Falls back to reads through the page cache if the runtime or
-     * the file system does not support direct I/O.
+     * the file system does not support direct I/O, and on other systems than Linux. On macOS, the
+     * channel would accept the option and ignore it.
      */
     static PositionalReader open(Path path) throws IOException {
         try {
-            if (DIRECT != null && !PageCache.IS_WINDOWS) {
+            if (DIRECT != null && DiskFile.IS_LINUX) {
                 return new DirectReader(new DiskReader(path, DIRECT));
             }
         } catch (IOException | UnsupportedOperationException ignored) {

@@ -48,6 +48,11 @@ final class DiskReader implements PositionalReader {
         return true;
     }
 
+    @Override
+    public boolean fillsPageCache() {
+        return true;
+    }
+
     /** Makes one read call. Returns the number of bytes, or -1 at the end of the file. */
     int read(long offset, ByteBuffer target) throws IOException {
         // The monitor pins a virtual thread to its carrier during the wait, because the thread may
