@@ -720,8 +720,8 @@ public interface LogKV extends Bucket, AutoCloseable {
 
     /**
      * Fsyncs the log, stops background work, and releases all files and memory. Calls that are
-     * still running on other threads throw {@link IllegalStateException}, as do open cursors and
-     * zero-copy reads. Closing a closed store has no effect.
+     * still running on other threads throw {@link IllegalStateException}, as do open cursors, feeds
+     * and zero-copy reads. Closing a closed store has no effect.
      *
      * <p>If the log has a large segment that is partly unused, the log is flushed so that its space
      * is freed. If the store was open only briefly, overdue compaction steps follow, which write a

@@ -14,6 +14,7 @@ import dev.logkv.engine.feed.FeedReader;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.log.LogPosition;
 import dev.logkv.engine.log.retention.LogGap;
+import dev.logkv.engine.read.Health;
 import dev.logkv.engine.task.Queues;
 import java.io.IOException;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -102,6 +104,17 @@ final class StoreFeed implements ChangeFeed {
 
     private boolean isClosed;
 
+    /**
+     * Held by an engine thread while it uses the feed's files. The store cannot use the feed's own
+     * monitor to close them, because the consumer holds that while it waits for an engine thread.
+     */
+    private final Object files = new Object();
+
+    /** Whether the feed's files are closed. Guarded by {@link #files}. */
+    private boolean isReleased;
+
+    private final Consumer<StoreFeed> onRelease;
+
     /** File I/O to run on an engine thread. */
     @FunctionalInterface
     interface FileAction {
@@ -116,6 +129,7 @@ final class StoreFeed implements ChangeFeed {
      * @param afterSequence the sequence number of the last operation before the feed starts
      * @param snapshot closed with the feed, or null
      * @param unlock releases the lock on the feed's name; may be called twice
+     * @param onRelease receives the feed when its files are closed
      */
     StoreFeed(
             StoreParts parts,
@@ -124,7 +138,9 @@ final class StoreFeed implements ChangeFeed {
             long afterSequence,
             @Nullable Snapshot snapshot,
             @Nullable FeedHold hold,
-            FileAction unlock) {
+            FileAction unlock,
+            Consumer<StoreFeed> onRelease) {
+        this.onRelease = onRelease;
         this.parts = parts;
         this.storeReader = storeReader;
         this.reader = reader;
@@ -353,11 +369,20 @@ final class StoreFeed implements ChangeFeed {
      */
     private void run(String name, FileAction action) {
         try {
-            StoreFeeds.run(parts, name, action);
+            StoreFeeds.run(parts, name, () -> useFiles(action));
         } catch (FeedLost e) {
             lost = e;
             Cleanup.after(e, () -> StoreFeeds.run(parts, name, unlock));
             throw e;
+        }
+    }
+
+    private void useFiles(FileAction action) throws IOException {
+        synchronized (files) {
+            if (isReleased) {
+                throw Health.closedException(null);
+            }
+            action.run();
         }
     }
 
@@ -403,9 +428,22 @@ final class StoreFeed implements ChangeFeed {
                     if (lost == null) {
                         cleanup.run(this::skipUnseen);
                     }
-                    cleanup.run(reader::close);
-                    cleanup.run(unlock::run);
+                    cleanup.run(this::release);
                     cleanup.finish();
                 });
+    }
+
+    /** Closes the feed's files and unlocks its name. Idempotent; engine threads only. */
+    void release() throws IOException {
+        synchronized (files) {
+            Cleanup cleanup = new Cleanup();
+            if (!isReleased) {
+                isReleased = true;
+                cleanup.run(reader::close);
+            }
+            cleanup.run(unlock::run);
+            cleanup.finish();
+            onRelease.accept(this);
+        }
     }
 }

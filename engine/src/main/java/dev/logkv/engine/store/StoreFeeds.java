@@ -29,6 +29,7 @@ import dev.logkv.engine.write.Faults;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,6 +49,9 @@ final class StoreFeeds {
 
     /** The locks of open feeds, with their names. */
     private final Map<NamedLock, String> locks = new ConcurrentHashMap<>();
+
+    /** The feeds whose files are open. */
+    private final Set<StoreFeed> open = ConcurrentHashMap.newKeySet();
 
     StoreFeeds(StoreParts parts, Catalog catalog, @Nullable StoreReader storeReader) {
         this.parts = parts;
@@ -191,11 +195,16 @@ final class StoreFeeds {
         }
     }
 
-    /** Releases the names of feeds that were still open when the store closed. */
-    void close() {
-        for (NamedLock lock : locks.keySet()) {
-            run(parts, "close-feed", () -> unlock(lock));
+    /** Releases the files and names of the feeds that are still open. Engine threads only. */
+    void close() throws IOException {
+        Cleanup cleanup = new Cleanup();
+        for (StoreFeed feed : open) {
+            cleanup.run(feed::release);
         }
+        for (NamedLock lock : locks.keySet()) {
+            cleanup.run(() -> unlock(lock));
+        }
+        cleanup.finish();
     }
 
     private StoreFeed unnamed(Origin origin, Step<@Nullable FeedHold, StoreFeed> opening)
@@ -346,14 +355,28 @@ final class StoreFeeds {
                         // The current buckets, from which the reader derives the earlier ones.
                         catalog.buckets(),
                         origin.writer());
+        StoreFeed feed;
         try {
             FeedHold hold = holding.apply(reader.point().log());
-            return new StoreFeed(
-                    parts, storeReader, reader, after, snapshot, hold, () -> unlock(origin.lock()));
+            feed =
+                    new StoreFeed(
+                            parts,
+                            storeReader,
+                            reader,
+                            after,
+                            snapshot,
+                            hold,
+                            () -> unlock(origin.lock()),
+                            open::remove);
+            open.add(feed);
         } catch (Throwable failure) {
             Cleanup.after(failure, reader::close);
             throw failure;
         }
+        if (parts.health().isClosed()) {
+            feed.release(); // a concurrent close may have missed this feed
+        }
+        return feed;
     }
 
     /** Returns the sequence number of the last operation before the feed starts. */
