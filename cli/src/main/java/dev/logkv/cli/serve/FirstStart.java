@@ -1,7 +1,6 @@
 package dev.logkv.cli.serve;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static java.util.Objects.requireNonNull;
@@ -95,7 +94,7 @@ final class FirstStart implements Closeable {
 
     /** Renames the scratch directory to the store's path, once all of Redis's data is loaded. */
     void installScratch() throws IOException {
-        Files.move(scratch(), store, ATOMIC_MOVE);
+        EngineTools.move(scratch(), store);
         Directories.sync(store.resolveSibling(""));
         hasLoaded = true;
         discardsStore = createsDirectory; // remove the store again if it fails to open
@@ -130,7 +129,7 @@ final class FirstStart implements Closeable {
         try (FileChannel channel = lock) {
             if (discardsStore && EngineTools.writerOf(store) == null) {
                 // Rename before deleting, so that a kill cannot leave a partly deleted store.
-                Files.move(store, scratch(), ATOMIC_MOVE);
+                EngineTools.move(store, scratch());
                 Directories.sync(store.resolveSibling(""));
             }
             Directories.deleteTree(scratch());

@@ -8,7 +8,6 @@ import java.io.OutputStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
@@ -36,7 +35,7 @@ final class AtomicFile {
             content.write(new Target(Files.newOutputStream(file, StandardOpenOption.WRITE), file));
             return;
         }
-        Path target = Files.exists(file) ? file.toRealPath() : file;
+        Path target = Files.isSymbolicLink(file) && Files.exists(file) ? file.toRealPath() : file;
         try (TemporaryPath unfinished = beside(target)) {
             Path written = unfinished.path();
             Set<PosixFilePermission> permissions = permissions(target);
@@ -50,7 +49,7 @@ final class AtomicFile {
             if (permissions != null) {
                 Files.setPosixFilePermissions(written, permissions);
             }
-            Files.move(written, target, StandardCopyOption.REPLACE_EXISTING);
+            EngineTools.move(written, target);
         }
     }
 

@@ -9,8 +9,8 @@ import dev.logkv.cluster.placement.ClusterView;
 import dev.logkv.cluster.raft.PeerNetwork;
 import dev.logkv.cluster.raft.Peers;
 import dev.logkv.cluster.raft.Voter;
+import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -150,10 +150,11 @@ public final class SnapshotSource {
             throw new RetryException("the snapshot has expired");
         }
         session.usedNanos().set(clock.nanos());
-        try (var file = new RandomAccessFile(session.files().get(request.getInt()).toFile(), "r")) {
-            file.seek(request.getLong());
-            byte[] chunk =
-                    new byte[(int) Math.min(CHUNK_BYTES, file.length() - file.getFilePointer())];
+        Path path = session.files().get(request.getInt());
+        try (var file = new DataInputStream(Files.newInputStream(path))) {
+            long offset = request.getLong();
+            file.skipNBytes(offset);
+            byte[] chunk = new byte[(int) Math.min(CHUNK_BYTES, Files.size(path) - offset)];
             file.readFully(chunk);
             reply.putArray(chunk);
         }

@@ -1,8 +1,9 @@
 package dev.logkv.cluster.replica;
 
 import dev.logkv.cluster.base.RetryException;
+import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -42,8 +43,8 @@ final class TableFormats {
     }
 
     private static int formatOf(Path table) throws IOException {
-        try (var file = new RandomAccessFile(table.toFile(), "r")) {
-            file.seek(VERSION_OFFSET);
+        try (var file = new DataInputStream(Files.newInputStream(table))) {
+            file.skipNBytes(VERSION_OFFSET);
             return Short.reverseBytes(file.readShort());
         }
     }

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,11 @@ public final class StoredState implements AutoCloseable {
             long nextSequence,
             long lastMillis,
             StoreFile file) {}
+
+    /** The maximum number of polls for the writer's fsync: ten seconds in total. */
+    private static final int WITNESS_POLLS = 200;
+
+    private static final long POLL_NANOS = 50_000_000;
 
     private final Directory directory;
     private final StoredManifest manifest;
@@ -167,12 +173,21 @@ public final class StoredState implements AutoCloseable {
 
     /**
      * Returns the parts that the log itself proves durable, which is the whole log of a closed
-     * store. This is the fallback for read-only media such as SquashFS, which reject fsync.
+     * store. This is the fallback for read-only media such as SquashFS, which reject fsync. A user
+     * who lacks only the permission to sync waits for a running writer to do so.
      */
     private List<LogFollower.Part> durable(LogFollower follower) throws IOException {
+        long wanted = follower.nextSequence();
         List<LogFollower.Part> durable = follower.durableParts();
-        if (refusal != null && durable.getLast().nextSequence() < follower.nextSequence()) {
-            throw refusal;
+        boolean mayWait = FileFailure.isUnsyncable(refusal);
+        for (int polls = 1; refusal != null && durable.getLast().nextSequence() < wanted; polls++) {
+            if (!mayWait) {
+                throw refusal;
+            }
+            mayWait = polls < WITNESS_POLLS && directory.hasWriter();
+            LockSupport.parkNanos(POLL_NANOS);
+            follower.catchUp();
+            durable = follower.durableParts();
         }
         return durable;
     }

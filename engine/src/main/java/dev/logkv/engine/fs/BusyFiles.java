@@ -3,31 +3,22 @@ package dev.logkv.engine.fs;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 
 /**
- * Deletes and replaces files that readers are using, under Windows' rules: a mapped file can be
- * renamed but not deleted, and an open one cannot be replaced. Thread-safe.
+ * Deletes files that readers are using, under Windows' rules: a mapped file can be renamed but not
+ * deleted, and the name of a deleted file may stay until its last handle is closed. Thread-safe.
  */
 final class BusyFiles {
 
     /** Suffix of a file whose deletion is pending. On disk: never change. */
     static final String SUFFIX = ".logkv-deleted";
-
-    /**
-     * The maximum number of attempts to replace an open file. A few seconds suffice, because
-     * readers open such files only for one short read.
-     */
-    private static final int REPLACE_ATTEMPTS = 400;
-
-    private static final long RETRY_NANOS = 5_000_000;
 
     private static final long SWEEP_INTERVAL_NANOS = 1_000_000_000;
 
@@ -41,50 +32,66 @@ final class BusyFiles {
 
     private BusyFiles() {}
 
-    /**
-     * Deletes a file. If the file is in use, renames it instead, so that its name can be reused,
-     * and leaves the deletion to a later {@link #sweep}.
-     */
+    /** Deletes a file, and waits for any program whose handle forbids that. */
     static void delete(Path file) throws IOException {
-        sweepIfDue();
-        delete(file, file);
+        boolean unused =
+                SharingViolations.change(
+                        file,
+                        () -> {
+                            deleteNow(file);
+                            return true;
+                        });
     }
 
-    private static void delete(Path file, Path sibling) throws IOException {
-        try {
+    /**
+     * Deletes a file without waiting. On Windows, renames the file first, so that its name is free
+     * at once, and leaves a file that is in use to a later {@link #sweep}.
+     */
+    static void deleteNow(Path file) throws IOException {
+        if (DiskFileSystem.isPosix(file)) {
             Files.delete(file);
-        } catch (AccessDeniedException e) {
-            PENDING.add(
-                    Files.move(file, sibling.resolveSibling(Entropy.uuid() + SUFFIX), ATOMIC_MOVE));
+            return;
+        }
+        sweepIfDue();
+        Path renamed;
+        try {
+            renamed = renameBeside(file, file);
+        } catch (FileSystemException e) {
+            Files.delete(file); // unlike a rename, this needs no disk space
+            return;
+        }
+        if (!tryDelete(renamed)) {
+            PENDING.add(renamed);
+        }
+    }
+
+    private static Path renameBeside(Path file, Path sibling) throws IOException {
+        return Files.move(file, sibling.resolveSibling(Entropy.uuid() + SUFFIX), ATOMIC_MOVE);
+    }
+
+    private static boolean tryDelete(Path file) {
+        try {
+            Files.deleteIfExists(file);
+            return true;
+        } catch (IOException inUse) {
+            return false;
         }
     }
 
     /**
      * Prepares a directory for its deletion: retries its pending file deletions, and moves the
-     * files that are still in use to the parent directory.
+     * files that are still in use to the parent directory, if Windows allows that.
      */
     static synchronized void moveToParent(Path directory) throws IOException {
         try (DirectoryStream<Path> left = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
             for (Path file : left) {
-                delete(file, directory);
-            }
-        }
-    }
-
-    /** Renames a file atomically, waiting for readers to close the one that it replaces. */
-    static Path replace(Path from, Path to) throws IOException {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                return Files.move(from, to, ATOMIC_MOVE);
-            } catch (AccessDeniedException e) {
-                if (attempt == REPLACE_ATTEMPTS) {
-                    throw new IOException(
-                            "cannot replace "
-                                    + to
-                                    + ": another program has it open, or permission is denied",
-                            e);
+                try {
+                    if (!tryDelete(file)) {
+                        PENDING.add(renameBeside(file, directory));
+                    }
+                } catch (FileSystemException inUse) {
+                    // The file stays, and so does the directory.
                 }
-                LockSupport.parkNanos(RETRY_NANOS);
             }
         }
     }
@@ -109,11 +116,8 @@ final class BusyFiles {
     static synchronized void sweep() {
         sweptNanos = System.nanoTime();
         for (Path file : Set.copyOf(PENDING)) {
-            try {
-                Files.deleteIfExists(file);
+            if (tryDelete(file)) {
                 PENDING.remove(file);
-            } catch (IOException e) {
-                // Still mapped.
             }
         }
     }

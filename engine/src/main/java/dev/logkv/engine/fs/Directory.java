@@ -30,7 +30,10 @@ public interface Directory extends AutoCloseable {
         return Arena.ofShared();
     }
 
-    /** Returns the names of the regular files, sorted, without {@link SystemFiles}. */
+    /**
+     * Returns the names of the files, sorted, without {@link SystemFiles}. It includes any other
+     * kind of entry that has the name of a store's file; {@link #open} refuses such an entry.
+     */
     List<String> list() throws IOException;
 
     /** Returns whether the directory has nothing but lock files and {@link SystemFiles}. */
@@ -74,12 +77,25 @@ public interface Directory extends AutoCloseable {
 
     /**
      * Renames a file atomically, replacing any file with the new name. Open files stay open. On
-     * Windows it fails if the replaced file stays open for seconds.
+     * Windows, this and the other methods wait up to ten seconds for a program whose handle forbids
+     * the call.
      */
     void rename(String from, String to) throws IOException;
 
     /** Deletes a file. Open files and mappings of it stay usable. */
     void delete(String name) throws IOException;
+
+    /**
+     * Deletes an obsolete file without waiting for other programs. If one forbids the deletion, the
+     * file stays, as after a crash, and later calls retry until {@link #close}. The caller must not
+     * use the name again.
+     *
+     * @return false if the deletion was deferred
+     */
+    default boolean discard(String name) throws IOException {
+        delete(name);
+        return true;
+    }
 
     /** Deletes a file if it exists. */
     default void deleteIfPresent(String name) throws IOException {

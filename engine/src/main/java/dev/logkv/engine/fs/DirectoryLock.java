@@ -60,7 +60,8 @@ final class DirectoryLock {
     /**
      * The directories that this process has locked, by inode, or by real path where there are no
      * inodes. Paths are unreliable: a bind mount gives a directory a second real path, and a moved
-     * directory's path can be reused.
+     * directory's path can be reused. If one directory has two keys, the JVM's own table of file
+     * locks refuses the second writer.
      */
     private static final Map<Object, DirectoryLock> HELD = new HashMap<>();
 
@@ -138,7 +139,7 @@ final class DirectoryLock {
      * @throws LogKVException.Locked if the directory is already locked; names the holder
      */
     static DirectoryLock acquire(Path directory, Mounts mounts) throws IOException {
-        Path real = directory.toRealPath();
+        Path real = RealPaths.of(directory);
         Inode inode = Inode.of(real);
         Lease lease = Lease.await(directory, real, inode, mounts);
         try {
@@ -293,7 +294,7 @@ final class DirectoryLock {
      * without taking the lock.
      */
     static @Nullable String holderOf(Path directory) throws IOException {
-        Path real = directory.toRealPath();
+        Path real = RealPaths.of(directory);
         Inode inode = Inode.of(real);
         String here = holderOnThisMachine(real, inode);
         return here != null || inode == null ? here : lessee(real, inode);
@@ -332,7 +333,7 @@ final class DirectoryLock {
 
     /** Tells this process's lock on a renamed directory, if there is one, the new path. */
     static void movedTo(Path directory) throws IOException {
-        Path real = directory.toRealPath();
+        Path real = RealPaths.of(directory);
         Object key = keyOf(real, Inode.of(real));
         synchronized (HELD) {
             DirectoryLock held = HELD.get(key);

@@ -18,12 +18,13 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +68,12 @@ final class DiskDirectory implements Directory {
     private final Set<OpenOption> options;
     private final Mounts mounts;
 
+    /**
+     * The files that {@link #discard} could not delete yet. They are forgotten at {@link #close},
+     * because another store may then use their names.
+     */
+    private final Set<String> deferred = ConcurrentHashMap.newKeySet();
+
     private volatile @Nullable DirectoryLock lock;
 
     /** The shared lock taken by {@link #share}, or null. Guarded by this. */
@@ -109,8 +116,7 @@ final class DiskDirectory implements Directory {
         checkInPlace();
         List<String> names = new ArrayList<>();
         try (DirectoryStream<Path> entries =
-                Files.newDirectoryStream(
-                        path, entry -> !isHidden(entry) && Files.isRegularFile(entry))) {
+                Files.newDirectoryStream(path, entry -> !isHidden(entry) && isListed(entry))) {
             for (Path entry : entries) {
                 names.add(entry.getFileName().toString());
             }
@@ -121,6 +127,16 @@ final class DiskDirectory implements Directory {
         }
         Collections.sort(names);
         return names;
+    }
+
+    private static boolean isListed(Path entry) {
+        try {
+            return OwnNames.matches(entry.getFileName().toString())
+                    || FileIdentity.isFile(
+                            entry, Files.readAttributes(entry, BasicFileAttributes.class));
+        } catch (IOException e) {
+            return false; // another program's entry that was deleted, or is a dangling link
+        }
     }
 
     @Override
@@ -156,7 +172,7 @@ final class DiskDirectory implements Directory {
             if (inode != null) {
                 inode.own(file);
             }
-            return new GuardedFile(new DiskFile(FileIdentity.of(file), channel), this);
+            return new GuardedFile(new DiskFile(FileIdentity.of(file), channel, true), this);
         } catch (Throwable failure) {
             channel.close();
             throw failure;
@@ -166,11 +182,15 @@ final class DiskDirectory implements Directory {
     @Override
     public StoreFile open(String name) throws IOException {
         Path file = resolveInPlace(name);
+        boolean writes = options.contains(StandardOpenOption.WRITE);
         DiskFile opened =
                 FileFailure.explained(
-                        file,
-                        () -> new DiskFile(FileIdentity.of(file), FileChannel.open(file, options)));
+                        file, () -> SharingViolations.open(file, writes, () -> open(file, writes)));
         return new GuardedFile(opened, this);
+    }
+
+    private DiskFile open(Path file, boolean writes) throws IOException {
+        return new DiskFile(FileIdentity.ofFile(file), FileChannel.open(file, options), writes);
     }
 
     /**
@@ -198,20 +218,42 @@ final class DiskDirectory implements Directory {
     public void rename(String from, String to) throws IOException {
         Path file = resolveToChange(from);
         Path renamed = resolve(to);
-        FileFailure.explained(
-                file,
-                () ->
-                        inode == null
-                                ? BusyFiles.replace(file, renamed)
-                                : Files.move(file, renamed, StandardCopyOption.ATOMIC_MOVE));
+        FileFailure.explained(file, () -> SharingViolations.move(file, renamed));
     }
 
     @Override
     public void delete(String name) throws IOException {
-        if (inode == null) {
-            BusyFiles.delete(resolveToChange(name));
-        } else {
-            Files.delete(resolveToChange(name));
+        BusyFiles.delete(resolveToChange(name));
+    }
+
+    @Override
+    public boolean discard(String name) throws IOException {
+        deleteDeferred();
+        Path file = resolveToChange(name);
+        try {
+            BusyFiles.deleteNow(file);
+            return true;
+        } catch (FileSystemException e) {
+            if (inode != null || e instanceof NoSuchFileException) {
+                throw e;
+            }
+            deferred.add(name);
+            return false;
+        }
+    }
+
+    private void deleteDeferred() {
+        if (!deferred.isEmpty()) { // avoids an allocation, because the heap may be exhausted
+            deferred.removeIf(this::tryDelete);
+        }
+    }
+
+    private boolean tryDelete(String name) {
+        try {
+            BusyFiles.deleteNow(resolveToChange(name));
+            return true;
+        } catch (IOException e) {
+            return FileFailure.isMissing(e);
         }
     }
 
@@ -253,6 +295,7 @@ final class DiskDirectory implements Directory {
         checkInPlace();
         DiskFileSystem.sync(path);
         checkHeld();
+        deleteDeferred();
     }
 
     /**
@@ -314,7 +357,10 @@ final class DiskDirectory implements Directory {
 
     @Override
     public synchronized void lock() throws IOException {
-        lock = FileFailure.explained(path, () -> DirectoryLock.acquire(path, mounts));
+        FileFailure.Call<DirectoryLock> acquire = () -> DirectoryLock.acquire(path, mounts);
+        lock =
+                FileFailure.explained(
+                        path, () -> SharingViolations.open(path.resolve(LOCK_FILE), true, acquire));
         if (inode == null) {
             BusyFiles.sweepLeftovers(path);
         }
@@ -372,10 +418,10 @@ final class DiskDirectory implements Directory {
 
     private @Nullable NamedLock await(long range, Mode mode, int attempts) throws IOException {
         try {
-            NamedLock taken = RangeLocks.tryLock(path, range, mode);
+            NamedLock taken = tryLock(range, mode);
             for (int i = 1; taken == null && i < attempts; i++) {
                 LockSupport.parkNanos(RETRY_NANOS);
-                taken = RangeLocks.tryLock(path, range, mode);
+                taken = tryLock(range, mode);
             }
             return taken;
         } catch (IOException e) {
@@ -383,8 +429,17 @@ final class DiskDirectory implements Directory {
         }
     }
 
+    private @Nullable NamedLock tryLock(long range, Mode mode) throws IOException {
+        return SharingViolations.<@Nullable NamedLock>open(
+                path.resolve(RangeLocks.NAME),
+                mode == Mode.EXCLUSIVE,
+                () -> RangeLocks.tryLock(path, range, mode));
+    }
+
     @Override
     public synchronized void close() throws IOException {
+        deleteDeferred();
+        deferred.clear();
         BusyFiles.sweep();
         try (NamedLock ignored = readers;
                 NamedLock unused = writer) {

@@ -7,6 +7,12 @@ import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileChannel.MapMode;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link StoreFile} backed by a {@link FileChannel}. */
@@ -53,6 +59,12 @@ final class DiskFile implements StoreFile {
     /** Detects whether the file's path still refers to it. Null for an unnamed file. */
     private final @Nullable FileIdentity identity;
 
+    /**
+     * The path through which to sync the file, or null if the channel can do that. Windows flushes
+     * only through a handle with write access, and the JDK ignores its refusal.
+     */
+    private final @Nullable Path syncPath;
+
     DiskFile(String name, FileChannel channel) {
         this(name, channel, IS_LINUX);
     }
@@ -61,18 +73,28 @@ final class DiskFile implements StoreFile {
      * @param isMappingSynced whether an fsync of the channel covers mmap writes
      */
     DiskFile(String name, FileChannel channel, boolean isMappingSynced) {
-        this(name, channel, isMappingSynced, null);
+        this(name, channel, isMappingSynced, null, null);
     }
 
-    DiskFile(FileIdentity identity, FileChannel channel) {
-        this(String.valueOf(identity.path().getFileName()), channel, IS_LINUX, identity);
+    /**
+     * @param isWritable whether the channel was opened for writing
+     */
+    DiskFile(FileIdentity identity, FileChannel channel, boolean isWritable) {
+        this(
+                String.valueOf(identity.path().getFileName()),
+                channel,
+                IS_LINUX,
+                identity,
+                isWritable || DiskFileSystem.isPosix(identity.path()) ? null : identity.path());
     }
 
     private DiskFile(
             String name,
             FileChannel channel,
             boolean isMappingSynced,
-            @Nullable FileIdentity identity) {
+            @Nullable FileIdentity identity,
+            @Nullable Path syncPath) {
+        this.syncPath = syncPath;
         this.identity = identity;
         this.name = name;
         this.channel = channel;
@@ -156,9 +178,33 @@ final class DiskFile implements StoreFile {
     @Override
     public void fsync() throws IOException {
         try {
-            channel.force(false);
+            if (syncPath == null) {
+                channel.force(false);
+            } else {
+                fsyncReopened(syncPath);
+            }
         } catch (OutOfMemoryError e) {
             throw UNREPORTED;
+        }
+    }
+
+    /**
+     * Syncs a file through a new, writable channel. A file that has lost its name needs no sync,
+     * because a store deletes, recycles or replaces a file only after its data is durable
+     * elsewhere.
+     */
+    private static void fsyncReopened(Path path) throws IOException {
+        try (FileChannel writable =
+                SharingViolations.open(
+                        path, true, () -> FileChannel.open(path, StandardOpenOption.WRITE))) {
+            writable.force(false);
+        } catch (NoSuchFileException e) {
+            // The store no longer needs the file.
+        } catch (FileSystemException e) {
+            // A read-only volume, such as a shadow copy, has nothing to sync.
+            if (!Files.getFileStore(path).isReadOnly()) {
+                throw e instanceof AccessDeniedException ? FileFailure.ofSync(path, e) : e;
+            }
         }
     }
 

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
@@ -62,7 +61,7 @@ public final class DiskFileSystem implements FileSystem {
         return FileFailure.explained(
                 path,
                 () -> {
-                    Path real = path.toRealPath();
+                    Path real = RealPaths.of(path);
                     if (!Files.isDirectory(real)) {
                         throw new FileSystemException(
                                 path.toString(), null, "this is a file, not a directory");
@@ -86,7 +85,7 @@ public final class DiskFileSystem implements FileSystem {
     /** Returns whether a link's target exists. Throws if access is denied or the link is a loop. */
     private static boolean leadsSomewhere(Path link) throws IOException {
         try {
-            return link.toRealPath().isAbsolute();
+            return RealPaths.of(link).isAbsolute();
         } catch (NoSuchFileException e) {
             return false;
         }
@@ -94,7 +93,7 @@ public final class DiskFileSystem implements FileSystem {
 
     @Override
     public void renameDirectory(Path from, Path to) throws IOException {
-        FileFailure.explained(from, () -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE));
+        FileFailure.explained(from, () -> SharingViolations.move(from, to));
         DirectoryLock.movedTo(to);
         syncLink(to);
     }
@@ -107,20 +106,28 @@ public final class DiskFileSystem implements FileSystem {
     @Override
     public void deleteDirectory(Path path) throws IOException {
         if (isDirectory(path)) {
-            Files.deleteIfExists(path.resolve(Directory.LOCK_FILE));
-            Files.deleteIfExists(path.resolve(DirectoryLock.UNFINISHED));
-            Files.deleteIfExists(path.resolve(RangeLocks.NAME));
+            deleteIfExists(path.resolve(Directory.LOCK_FILE));
+            deleteIfExists(path.resolve(DirectoryLock.UNFINISHED));
+            deleteIfExists(path.resolve(RangeLocks.NAME));
             for (Path lease : LeaseFile.list(path)) {
                 Files.deleteIfExists(lease);
             }
             BusyFiles.moveToParent(path);
             try {
-                Files.delete(path);
+                boolean unused = SharingViolations.change(path, () -> Files.deleteIfExists(path));
             } catch (DirectoryNotEmptyException e) {
                 if (!new DiskDirectory(path, mounts).isEmpty()) {
                     throw e;
                 }
             }
+        }
+    }
+
+    private static void deleteIfExists(Path file) throws IOException {
+        try {
+            BusyFiles.delete(file);
+        } catch (NoSuchFileException e) {
+            // There is nothing to delete.
         }
     }
 
@@ -132,7 +139,7 @@ public final class DiskFileSystem implements FileSystem {
     /** Resolves one path element at a time like the OS, since ".." depends on symbolic links. */
     private static Path resolve(Path absolute) throws IOException {
         try {
-            return absolute.toRealPath();
+            return RealPaths.of(absolute);
         } catch (NoSuchFileException e) {
             Path parent = absolute.getParent();
             if (parent == null) {
@@ -143,7 +150,7 @@ public final class DiskFileSystem implements FileSystem {
             }
             // The OS rejects ".." after a missing directory, but Java users expect it to work.
             Path resolved = resolve(parent).resolve(absolute.getFileName()).normalize();
-            return Files.exists(resolved) ? resolved.toRealPath() : resolved;
+            return Files.exists(resolved) ? RealPaths.of(resolved) : resolved;
         }
     }
 
@@ -202,12 +209,13 @@ public final class DiskFileSystem implements FileSystem {
         if (DirectoryLock.isHeld(Inode.ifLeadsTo(path))) {
             throw new IOException(path + " is the lock of a store that this process has open");
         }
-        return FileFailure.explained(
-                path,
+        FileFailure.Call<DiskFile> open =
                 () ->
                         new DiskFile(
                                 FileIdentity.of(path),
-                                FileChannel.open(path, StandardOpenOption.READ)));
+                                FileChannel.open(path, StandardOpenOption.READ),
+                                false);
+        return FileFailure.explained(path, () -> SharingViolations.open(path, false, open));
     }
 
     /**
@@ -244,7 +252,7 @@ public final class DiskFileSystem implements FileSystem {
 
     /** Makes the entry of a directory in its parent durable. */
     private static void syncLink(Path directory) throws IOException {
-        Path synced = keeperOfLink(directory.toRealPath(), Files::isReadable);
+        Path synced = keeperOfLink(RealPaths.of(directory), Files::isReadable);
         if (synced != null) {
             sync(synced);
         }
@@ -299,7 +307,7 @@ public final class DiskFileSystem implements FileSystem {
                 : new FileAttribute<?>[0];
     }
 
-    private static boolean isPosix(Path path) {
+    static boolean isPosix(Path path) {
         return path.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 }

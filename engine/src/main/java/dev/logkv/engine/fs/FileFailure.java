@@ -30,7 +30,22 @@ public final class FileFailure {
         }
     }
 
+    /** The user may read a file but not sync it, which on Windows needs write access. */
+    private static final class Unsyncable extends FileSystemException {
+
+        private static final long serialVersionUID = 1L;
+
+        private Unsyncable(String file, String reason) {
+            super(file, null, reason);
+        }
+    }
+
     private FileFailure() {}
+
+    /** Returns whether a failure means only that this user must leave an fsync to the writer. */
+    public static boolean isUnsyncable(@Nullable Throwable failure) {
+        return failure instanceof Unsyncable;
+    }
 
     /** Returns whether a failure means only that a file does not exist. */
     public static boolean isMissing(Throwable failure) {
@@ -101,6 +116,14 @@ public final class FileFailure {
         return isRefusal(failure)
                 ? caused(failure, new FileSystemException(file.toString(), null, help))
                 : failure;
+    }
+
+    /** Explains that a reader was denied the write access that an fsync needs. */
+    static IOException ofSync(Path file, IOException failure) {
+        String help =
+                "the newest writes may not be durable, and this user cannot sync them; grant it"
+                        + " write access, or have the store's writer sync or reopen the store";
+        return caused(failure, new Unsyncable(file.toString(), help));
     }
 
     /** Explains the failure of a call that maps an open file. */

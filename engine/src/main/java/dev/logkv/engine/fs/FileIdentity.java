@@ -5,6 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -33,10 +34,43 @@ record FileIdentity(Path path, @Nullable Object key) {
                 path, Files.readAttributes(path, BasicFileAttributes.class).fileKey());
     }
 
+    /**
+     * Like {@link #of}, but refuses an entry that is not a file or a link to one. Opening a named
+     * pipe would block, and a dangling link would pass for a deleted file.
+     */
+    static FileIdentity ofFile(Path path) throws IOException {
+        BasicFileAttributes entry =
+                Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        if (entry.isSymbolicLink()) {
+            try {
+                entry = Files.readAttributes(path, BasicFileAttributes.class);
+            } catch (NoSuchFileException e) {
+                throw new IOException(
+                        path + " is a link whose target does not exist; restore the target", e);
+            }
+        }
+        if (!isFile(path, entry)) {
+            throw new IOException(
+                    path + " has the name of a LogKV file, but is not a file; restore or move it");
+        }
+        return new FileIdentity(path, entry.fileKey());
+    }
+
+    /**
+     * Returns whether an entry can be read as a file. On Windows that includes reparse points, such
+     * as deduplicated files and cloud placeholders, which the JDK reports as "other".
+     */
+    static boolean isFile(Path path, BasicFileAttributes entry) {
+        return entry.isRegularFile()
+                || (entry.isOther() && !entry.isDirectory() && !DiskFileSystem.isPosix(path));
+    }
+
     /** Returns whether the path refers to the file of a channel that was opened through it. */
     boolean isCurrent(FileChannel channel) throws IOException {
         try {
-            return key == null ? locksOverlap(channel) : key.equals(of(path).key);
+            return key == null
+                    ? SharingViolations.open(path, false, () -> locksOverlap(channel))
+                    : key.equals(of(path).key);
         } catch (NoSuchFileException e) {
             return false;
         }

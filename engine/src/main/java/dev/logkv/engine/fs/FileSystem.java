@@ -50,7 +50,8 @@ public interface FileSystem {
 
     /**
      * Deletes a directory that contains nothing but lock files. Does nothing if it does not exist.
-     * A directory with {@link SystemFiles} stays.
+     * A directory with {@link SystemFiles} stays, as does one with deleted files that Windows still
+     * shows.
      */
     void deleteDirectory(Path path) throws IOException;
 

@@ -46,8 +46,8 @@ final class LockFile implements AutoCloseable {
                     LinkOption.NOFOLLOW_LINKS);
 
     /**
-     * Open files that another class loader in this JVM has locked, by inode or path. Closing one
-     * would drop that lock, so it stays open and is reused for the next attempt.
+     * Open files that another class loader in this JVM has locked, by inode. Closing one would drop
+     * that lock, so it stays open and is reused for the next attempt.
      */
     private static final Map<Object, LockFile> KEPT = new HashMap<>();
 
@@ -129,7 +129,9 @@ final class LockFile implements AutoCloseable {
         try {
             return channel.tryLock(LOCKED_BYTE, 1, false) == null ? Taken.BY_ANOTHER : Taken.NOW;
         } catch (OverlappingFileLockException e) {
-            KEPT.put(key, this);
+            if (inode != null) { // on Windows, closing one handle leaves the locks of the others
+                KEPT.put(key, this);
+            }
             return Taken.BY_THIS_PROCESS;
         } catch (IOException e) {
             throw FileFailure.ofLock(path, e);

@@ -11,7 +11,10 @@ final class PageCache {
     /** Maximum bytes per read call. Chunks that are already resident are skipped. */
     private static final int PIECE_BYTES = 64 << 10;
 
-    /** Whether this is Windows, which always reports pages as not resident. */
+    /**
+     * Whether this is Windows, which always reports pages as not resident. All count as resident
+     * there, so they are read through the mapping.
+     */
     static final boolean IS_WINDOWS = System.getProperty("os.name").startsWith("Windows");
 
     private PageCache() {}
@@ -26,12 +29,13 @@ final class PageCache {
      *
      * <p>Uses a {@link RandomAccessFile}, which an interrupt does not close. It is opened for each
      * call: that is cheap compared with a disk read, and leaves no descriptor to manage or leak.
+     * Windows never gets that far; there such a handle would forbid deleting or renaming the file.
      *
      * @param mapping the mapping of the whole file
      * @return whether any page was not resident; false if that is unknown
      */
     static boolean load(Path path, MemorySegment mapping, long offset, long bytes) {
-        if (mapping.asSlice(offset, bytes).isLoaded()) {
+        if (mapping.asSlice(offset, bytes).isLoaded() || IS_WINDOWS) {
             return false;
         }
         byte[] piece = new byte[(int) Math.min(bytes, PIECE_BYTES)];
@@ -46,6 +50,6 @@ final class PageCache {
         } catch (IOException e) {
             // the access through the mapping reports the error
         }
-        return !IS_WINDOWS;
+        return true;
     }
 }

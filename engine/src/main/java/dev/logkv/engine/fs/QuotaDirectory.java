@@ -50,6 +50,13 @@ public record QuotaDirectory(Directory directory, Quota quota) implements Direct
     }
 
     @Override
+    public boolean discard(String name) throws IOException {
+        boolean isDeleted = directory.discard(name);
+        quota.deleted(name);
+        return isDeleted;
+    }
+
+    @Override
     public long freeBytes() throws IOException {
         return Math.min(directory.freeBytes(), quota.freeBytes());
     }

@@ -318,7 +318,9 @@ public final class StoreOpener {
                 IOException refusal = isSettled ? null : keep(manifest);
                 if (isSettled || (refusal == null && manifest.isAlone())) {
                     FinishedSegments finished = assembly.finished();
-                    deleteObsolete(directory, tables);
+                    if (!deleteObsolete(directory, tables)) {
+                        skipNumbersInUse(directory, manifest);
+                    }
                     finished.takeOver(
                             obsolete(recovered, tables),
                             environment.scheduler().millis(),
@@ -408,17 +410,21 @@ public final class StoreOpener {
      * Deletes the tables and value segments that the version does not list, such as the output of
      * flushes and compactions that were never installed. Called only after all required files have
      * been found.
+     *
+     * @return false if a deletion was deferred
      */
-    private static void deleteObsolete(Directory directory, TableSet tables) throws IOException {
+    private static boolean deleteObsolete(Directory directory, TableSet tables) throws IOException {
+        boolean areGone = true;
         for (String name : directory.list()) {
             OptionalLong table = TableFiles.number(name);
             OptionalLong values = SegmentFiles.valuesNumber(name);
             if ((table.isPresent() && !tables.lists(table.getAsLong()))
                     || (values.isPresent()
                             && !tables.listsSegment(SegmentId.ofValues(values.getAsLong())))) {
-                directory.delete(name);
+                areGone &= directory.discard(name);
             }
         }
+        return areGone;
     }
 
     private UUID newStoreId() {

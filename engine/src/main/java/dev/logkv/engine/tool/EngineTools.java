@@ -5,6 +5,7 @@ import dev.logkv.engine.admin.OtherDatabase;
 import dev.logkv.engine.backup.repository.ObjectStore;
 import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.fs.FileFailure;
+import dev.logkv.engine.fs.SharingViolations;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.table.Compressors;
 import dev.logkv.engine.version.ManifestFiles;
@@ -70,6 +71,11 @@ public final class EngineTools {
     public static Optional<String> describeOtherDatabase(Path directory, List<String> fileNames)
             throws IOException {
         return OtherDatabase.describe(new DiskFileSystem(), directory, fileNames);
+    }
+
+    /** Renames a file or a directory atomically. On Windows, waits for programs that use it. */
+    public static void move(Path from, Path to) throws IOException {
+        SharingViolations.move(from, to);
     }
 
     /** Returns a message with the path, the cause and, where known, the remedy of a file error. */

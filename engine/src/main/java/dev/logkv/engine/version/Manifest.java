@@ -366,7 +366,7 @@ public final class Manifest implements AutoCloseable {
         }
         try {
             for (String name : older) {
-                directory.delete(name);
+                directory.discard(name);
             }
         } catch (Throwable failure) {
             Cleanup.after(failure, begun::close);

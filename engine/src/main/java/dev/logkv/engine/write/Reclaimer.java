@@ -258,8 +258,8 @@ public final class Reclaimer implements Task {
     }
 
     private void delete(String name) throws IOException {
-        if (ownsFiles) {
-            directory.deleteIfPresent(name);
+        if (ownsFiles && directory.list().contains(name)) {
+            directory.discard(name);
         }
     }
 

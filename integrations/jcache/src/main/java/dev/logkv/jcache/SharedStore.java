@@ -4,6 +4,7 @@ import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -52,16 +53,25 @@ final class SharedStore {
 
     private static synchronized SharedStore acquireDirectory(Path directory, Options options)
             throws IOException {
-        SharedStore open = Files.exists(directory) ? OPEN.get(directory.toRealPath()) : null;
+        SharedStore open = Files.exists(directory) ? OPEN.get(keyOf(directory)) : null;
         if (open != null) {
             open.users++;
             return open;
         }
         LogKV store = LogKV.open(directory, options);
-        Path path = directory.toRealPath();
+        Path path = keyOf(directory);
         SharedStore opened = new SharedStore(store, path);
         OPEN.put(path, opened);
         return opened;
+    }
+
+    /** Returns the real path, unless Windows denies that because an ancestor cannot be listed. */
+    private static Path keyOf(Path directory) throws IOException {
+        try {
+            return directory.toRealPath();
+        } catch (AccessDeniedException e) {
+            return directory.toAbsolutePath().normalize();
+        }
     }
 
     /** Releases a reference, and closes the store if it was the last. */

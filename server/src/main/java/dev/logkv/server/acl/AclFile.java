@@ -89,7 +89,11 @@ public final class AclFile {
             throw new IllegalArgumentException("the ACL file would be larger than 4 MiB");
         }
         try {
-            replace(Files.exists(file) ? file.toRealPath() : file.toAbsolutePath(), bytes);
+            replace(
+                    Files.isSymbolicLink(file) && Files.exists(file)
+                            ? file.toRealPath()
+                            : file.toAbsolutePath(),
+                    bytes);
         } catch (IOException e) {
             throw failure("write", file, e);
         }

@@ -135,7 +135,7 @@ public final class FinishedSegments {
             throws IOException {
         if (!isHeldNow()) {
             for (long number : numbers) {
-                directory.delete(SegmentFiles.name(number));
+                directory.discard(SegmentFiles.name(number));
             }
             loads.takeOver(ignored -> false);
             return;
@@ -270,7 +270,7 @@ public final class FinishedSegments {
     private void delete(Finished needless, long nowMillis) throws IOException {
         try {
             synchronized (deleting) {
-                directory.delete(needless.name());
+                directory.discard(needless.name());
             }
         } catch (Throwable failure) {
             synchronized (this) {
@@ -440,7 +440,7 @@ public final class FinishedSegments {
         if (taken != null) {
             try {
                 synchronized (deleting) {
-                    directory.delete(taken.name());
+                    directory.discard(taken.name());
                 }
             } catch (IOException e) {
                 restoreSpare(taken, e);

@@ -59,7 +59,10 @@ public final class LoadedFiles {
      * @return false if the file system cannot link them
      */
     public boolean begin(long segment, List<String> names) throws IOException {
-        delete(segment); // leftovers of a failed attempt
+        if (!delete(segment)) { // leftovers of a failed attempt
+            return false;
+        }
+        store.deleteIfPresent(NumberedName.of(segment, INCOMPLETE));
         store.create(NumberedName.of(segment, INCOMPLETE)).close();
         store.sync();
         try (Directory loaded =
@@ -116,23 +119,40 @@ public final class LoadedFiles {
         return bytes;
     }
 
-    /** Deletes a load's directory and marker file, if they exist. */
-    public void delete(long segment) throws IOException {
+    /**
+     * Deletes a load's directory and marker file, if they exist. If the directory is still in use,
+     * the marker stays too, so that the next open tries again.
+     *
+     * @return whether the load's tables and value segments are gone
+     */
+    public boolean delete(long segment) throws IOException {
         String complete = NumberedName.of(segment, COMPLETE);
         String incomplete = NumberedName.of(segment, INCOMPLETE);
         if (store.list().contains(complete)) {
             store.rename(complete, incomplete);
         }
-        if (fileSystem.isDirectory(store.path().resolve(directory(segment)))) {
-            try (Directory loaded =
-                    fileSystem.openDirectory(store.path().resolve(directory(segment)))) {
-                for (String name : loaded.list()) {
-                    loaded.delete(name);
-                }
+        var path = store.path().resolve(directory(segment));
+        if (fileSystem.isDirectory(path)) {
+            if (!discardFiles(segment)) {
+                return false;
             }
-            fileSystem.deleteDirectory(store.path().resolve(directory(segment)));
+            fileSystem.deleteDirectory(path);
         }
-        store.deleteIfPresent(incomplete);
+        if (!fileSystem.isDirectory(path)) {
+            store.deleteIfPresent(incomplete);
+        }
+        return true;
+    }
+
+    private boolean discardFiles(long segment) throws IOException {
+        boolean areGone = true;
+        try (Directory loaded =
+                fileSystem.openDirectory(store.path().resolve(directory(segment)))) {
+            for (String name : loaded.list()) {
+                areGone &= loaded.discard(name);
+            }
+        }
+        return areGone;
     }
 
     private static String directory(long segment) {

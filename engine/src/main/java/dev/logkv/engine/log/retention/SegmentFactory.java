@@ -97,7 +97,7 @@ public final class SegmentFactory {
         try (Directory.Exclusion alone = directory.exclude()) {
             // Another process may be reading it, or it may have been hard-linked in the meantime.
             if (alone == null || directory.links(spare.name()) > 1) {
-                directory.delete(spare.name());
+                directory.discard(spare.name());
                 return null;
             }
             return recycle(spare, number);

@@ -3,6 +3,7 @@ package dev.logkv.engine.log.tailing;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.fs.FileFailure;
 import dev.logkv.engine.log.LogFiles;
 import dev.logkv.engine.log.LogPosition;
 import dev.logkv.engine.log.RecordFormat;
@@ -114,7 +115,8 @@ public final class BatchReader implements AutoCloseable {
      * keeps every complete record that is on disk, whichever process synced it.
      *
      * <p>A running writer is given time to sync them itself, because it may still roll them back,
-     * as it does when a group commit finds the disk full.
+     * as it does when a group commit finds the disk full. A user who may not sync the log keeps
+     * waiting for that writer.
      *
      * @return whether the known durable position has advanced
      */
@@ -125,10 +127,18 @@ public final class BatchReader implements AutoCloseable {
             tailSeenMillis = nowMillis;
         }
         if (tailPosition > durablePosition) {
-            if (!store.hasWriter()) {
-                syncTo(Long.MAX_VALUE);
-            } else if (Math.abs(nowMillis - tailSeenMillis) >= WITNESS_MILLIS_MAX) {
-                syncTo(tailPosition);
+            boolean hasWriter = store.hasWriter();
+            try {
+                if (!hasWriter) {
+                    syncTo(Long.MAX_VALUE);
+                } else if (Math.abs(nowMillis - tailSeenMillis) >= WITNESS_MILLIS_MAX) {
+                    syncTo(tailPosition);
+                }
+            } catch (IOException e) {
+                if (!FileFailure.isUnsyncable(e) || (!hasWriter && durablePosition == before)) {
+                    throw e;
+                }
+                tailSeenMillis = nowMillis;
             }
         }
         return durablePosition > before;

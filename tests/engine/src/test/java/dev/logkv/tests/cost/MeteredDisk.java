@@ -114,7 +114,8 @@ final class MeteredDisk implements AutoCloseable {
                     return null;
                 }
             }
-            case "delete", "deleteIfPresent" -> discard(directory.stamp((String) arguments[0]));
+            case "delete", "deleteIfPresent", "discard" ->
+                    discard(directory.stamp((String) arguments[0]));
             case "rename" -> discard(directory.stamp((String) arguments[1]));
             default -> {}
         }

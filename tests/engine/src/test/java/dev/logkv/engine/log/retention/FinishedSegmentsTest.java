@@ -402,7 +402,7 @@ class FinishedSegmentsTest {
                         Directory.class.getClassLoader(),
                         new Class<?>[] {Directory.class},
                         (ignored, method, arguments) -> {
-                            if (method.getName().equals("delete")) {
+                            if (method.getName().equals("discard")) {
                                 begun.countDown();
                                 ended.await();
                             }
