@@ -40,6 +40,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine;
+import picocli.CommandLine.Help;
 
 /** Lists the subcommands, and assembles them into a picocli command tree. */
 public final class Commands implements CommandTree {
@@ -99,6 +100,18 @@ public final class Commands implements CommandTree {
                 .setErr(new PrintWriter(streams.err(), true, StandardCharsets.UTF_8))
                 .setParameterExceptionHandler(failures)
                 .setExecutionExceptionHandler(failures);
+        if (guessesTerminal() && !streams.isColored()) {
+            model.setColorScheme(Help.defaultColorScheme(Help.Ansi.OFF));
+        }
+    }
+
+    /**
+     * Returns whether picocli would take any output for a terminal, as it does on Windows with the
+     * variables of Git Bash and Cygwin.
+     */
+    private static boolean guessesTerminal() {
+        return System.getProperty("os.name").startsWith("Windows")
+                && (System.getenv("TERM") != null || System.getenv("OSTYPE") != null);
     }
 
     /** Returns a tree with every command. */

@@ -1,5 +1,6 @@
 package dev.logkv.cli.console;
 
+import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.InputStream;
@@ -44,11 +45,16 @@ public final class Streams {
     public static Streams ofProcess() {
         return new Streams(
                 System.in,
-                new Output(new FileOutputStream(FileDescriptor.out)),
-                text(new FileOutputStream(FileDescriptor.err)),
+                new Output(standard(FileDescriptor.out, WindowsConsole.OUTPUT)),
+                text(standard(FileDescriptor.err, WindowsConsole.ERROR)),
                 Terminals::isInputTerminal,
                 Terminals::isOutputTerminal,
                 Terminals::isErrorTerminal);
+    }
+
+    private static OutputStream standard(FileDescriptor descriptor, int windowsStream) {
+        OutputStream bytes = new FileOutputStream(descriptor);
+        return File.separatorChar == '\\' ? WindowsOutput.of(bytes, windowsStream) : bytes;
     }
 
     /** Returns streams that are not terminals. */
