@@ -37,9 +37,14 @@ public @interface Needs {
         POSIX_ATTRIBUTES,
         /** Names that contain {@code *} or {@code :}, and a {@code ..} that follows links. */
         POSIX_NAMES,
+        /** File locks that a process loses when it closes any descriptor of the file. */
+        POSIX_LOCKS,
         /** Signals, named pipes, and programs such as sh and bash. */
         POSIX_PROCESSES,
-        /** Deleting, replacing or moving a file that is open or mapped, or its directory. */
+        /**
+         * Deleting, truncating, replacing or moving a file that is open or mapped, or its
+         * directory.
+         */
         REPLACING_OPEN_FILES,
         /** Windows has them only with a privilege. */
         SYMBOLIC_LINKS,
@@ -50,7 +55,11 @@ public @interface Needs {
 
         public boolean isPresent() {
             return switch (this) {
-                case POSIX_ATTRIBUTES, POSIX_NAMES, POSIX_PROCESSES, REPLACING_OPEN_FILES ->
+                case POSIX_ATTRIBUTES,
+                        POSIX_NAMES,
+                        POSIX_LOCKS,
+                        POSIX_PROCESSES,
+                        REPLACING_OPEN_FILES ->
                         FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
                 case SYMBOLIC_LINKS -> POSIX_ATTRIBUTES.isPresent() || canLink();
                 case PROC -> Files.exists(Path.of("/proc/self"));

@@ -1,10 +1,12 @@
 package dev.logkv.engine.table;
 
+import static dev.logkv.build.Needs.Capability.REPLACING_OPEN_FILES;
 import static dev.logkv.build.Utf8.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.LogKVException.Corruption;
+import dev.logkv.build.Needs;
 import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.entry.BucketKey;
@@ -56,6 +58,7 @@ class TableMappingTest {
     }
 
     @Test
+    @Needs(REPLACING_OPEN_FILES)
     void fileCutUnderATable_isAFaultAndNotTheEndOfTheProcess() throws IOException {
         try (Arena arena = Arena.ofShared()) {
             Table touched = open(arena);

@@ -1,11 +1,13 @@
 package dev.logkv.tests.backup;
 
+import static dev.logkv.build.Needs.Capability.POSIX_ATTRIBUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.build.Effort;
+import dev.logkv.build.Needs;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.fs.FileSystem;
@@ -33,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * writes to it, even in the middle of a read. The copy must show a state that the original had.
  */
 @Tag("slow")
+@Needs(POSIX_ATTRIBUTES)
 class LinkedBusyStoreTest {
 
     private static final int PUTS_MAX = 60;

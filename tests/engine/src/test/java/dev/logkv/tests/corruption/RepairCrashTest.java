@@ -26,6 +26,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -175,7 +176,7 @@ class RepairCrashTest {
             fs.faults()
                     .failFrom(
                             EnumSet.of(FileOperation.RENAME),
-                            PATH.toString(),
+                            Pattern.quote(PATH.toString()),
                             1,
                             Faults.Kind.IO_ERROR);
             assertThatThrownBy(

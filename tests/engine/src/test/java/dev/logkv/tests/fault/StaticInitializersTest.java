@@ -65,7 +65,9 @@ class StaticInitializersTest {
             try (LogKV db = LogKV.open(Path.of(arguments[0]))) {
                 for (String name : classNames()) {
                     Class<?> type = Class.forName(name, false, db.getClass().getClassLoader());
-                    if (type.getDeclaredFields().length > 0) { // this call links it
+                    // The table of an enum switch allocates only what loading its enums from a jar
+                    // takes.
+                    if (!type.isSynthetic() && type.getDeclaredFields().length > 0) { // links it
                         long before = threads.getCurrentThreadAllocatedBytes();
                         Class.forName(name);
                         if (threads.getCurrentThreadAllocatedBytes() - before > BYTES_MAX) {

@@ -297,7 +297,9 @@ abstract class FileSystemContract {
             assertThatThrownBy(() -> file.map(5, true, arena))
                     .isInstanceOf(IllegalArgumentException.class);
             assertThat(file.size()).isEqualTo(4);
-            assertThat(directory.create("empty").map(0, false, arena).byteSize()).isZero();
+            try (StoreFile empty = directory.create("empty")) {
+                assertThat(empty.map(0, false, arena).byteSize()).isZero();
+            }
         }
     }
 

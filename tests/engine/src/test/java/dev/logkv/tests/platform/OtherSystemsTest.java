@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -24,9 +25,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.ReflectionSupport;
 import org.junit.platform.engine.FilterResult;
+import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.PostDiscoveryFilter;
+import org.junit.platform.launcher.TagFilter;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
@@ -60,7 +66,7 @@ class OtherSystemsTest {
     }
 
     /** Runs the selected tests at their ordinary length, and returns the child's summary. */
-    private static String run(StandIn system, String selection) throws IOException {
+    static String run(StandIn system, String selection) throws IOException {
         List<String> options = new ArrayList<>(system.jvmOptions());
         options.addAll(List.of("-Xmx1g", "-Dlogkv.root=" + System.getProperty("logkv.root")));
         options.addAll(List.of("-Dlogkv.seconds=0", "-Dlogkv.effort=", "-Dlogkv.only=.*"));
@@ -75,12 +81,13 @@ class OtherSystemsTest {
     }
 
     /**
-     * Runs the selected tests of the classes in {@code dev.logkv.tests} that have a {@link
-     * TempDir}.
+     * Runs the selected tests of the classes that have a {@link TempDir}. The suite {@code wine}
+     * uses it too. The arguments are the selection and, optionally, a tag to omit.
      */
     static final class Runner {
         public static void main(String[] arguments) {
             Pattern selection = Pattern.compile(arguments[0]);
+            String omitted = arguments.length > 1 ? arguments[1] : "no-such-tag";
             PostDiscoveryFilter filter =
                     test ->
                             FilterResult.includedIf(
@@ -92,20 +99,33 @@ class OtherSystemsTest {
                     .execute(
                             LauncherDiscoveryRequestBuilder.request()
                                     .selectors(classes)
-                                    .filters(filter)
+                                    .filters(filter, TagFilter.excludeTags(omitted))
                                     .build(),
-                            listener);
+                            listener,
+                            new Progress());
             var summary = listener.getSummary();
             summary.printFailuresTo(new PrintWriter(System.out, true, UTF_8), 12);
             System.out.println(summary.getTestsSucceededCount() + " tests passed");
             System.exit(summary.getTotalFailureCount() == 0 ? 0 : 1);
         }
 
+        /** Prints each class with its duration. */
+        private static final class Progress implements TestExecutionListener {
+            private long startNanos = System.nanoTime();
+
+            @Override
+            public void executionFinished(TestIdentifier test, TestExecutionResult result) {
+                if (test.getSource().orElse(null) instanceof ClassSource) {
+                    long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
+                    System.out.println(test.getDisplayName() + " took " + seconds + " s");
+                    startNanos = System.nanoTime();
+                }
+            }
+        }
+
         static List<Class<?>> classes(Pattern selection) {
             return ReflectionSupport.streamAllClassesInPackage(
-                            "dev.logkv.tests",
-                            Runner::usesDisk,
-                            name -> mayBeSelected(name, selection))
+                            "dev.logkv", Runner::usesDisk, name -> mayBeSelected(name, selection))
                     .sorted(Comparator.comparing(Class::getName))
                     .toList();
         }

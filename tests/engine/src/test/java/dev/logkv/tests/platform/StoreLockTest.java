@@ -87,7 +87,7 @@ class StoreLockTest {
         try (QuietLog ignored = new QuietLog();
                 LogKV store = LogKV.open(directory, synced)) {
             store.put(KEY, VALUE);
-            Files.delete(directory.resolve("LOCK"));
+            deleteLockFile();
             try (ChildJvm other = startHolder()) {
                 assertThat(other.line()).isEqualTo(LockHolder.OPEN);
                 String name = "it was opened by process " + other.pid() + " ";
@@ -112,12 +112,17 @@ class StoreLockTest {
         }
     }
 
+    /** Renames the file first, because Windows may keep the name of a deleted file that is open. */
+    private void deleteLockFile() throws IOException {
+        Files.delete(Files.move(directory.resolve("LOCK"), directory.resolve("gone")));
+    }
+
     @Test
     void sync_lockFileWasDeleted_fails() throws IOException {
         Options onlyByHand = Options.builder().syncInterval(Duration.ZERO).build();
         try (QuietLog ignored = new QuietLog();
                 LogKV store = LogKV.open(directory, onlyByHand)) {
-            Files.delete(directory.resolve("LOCK"));
+            deleteLockFile();
             store.put(KEY, VALUE);
             assertThatThrownBy(store::sync)
                     .hasStackTraceContaining("its LOCK file was deleted or replaced");

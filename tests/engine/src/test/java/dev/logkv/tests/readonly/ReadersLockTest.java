@@ -1,9 +1,11 @@
 package dev.logkv.tests.readonly;
 
+import static dev.logkv.build.Needs.Capability.POSIX_LOCKS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKV;
 import dev.logkv.build.ChildJvm;
+import dev.logkv.build.Needs;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.DiskFileSystem;
 import java.io.BufferedReader;
@@ -72,6 +74,7 @@ class ReadersLockTest {
     }
 
     @Test
+    @Needs(POSIX_LOCKS)
     void refresh_afterLockWasLost_takesItAgain() throws IOException {
         try (ChildJvm probe = startProbe();
                 LogKV reader = LogKV.openReadOnly(store)) {

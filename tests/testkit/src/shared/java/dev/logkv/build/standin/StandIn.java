@@ -1,6 +1,7 @@
 package dev.logkv.build.standin;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -51,6 +52,12 @@ public enum StandIn {
         } finally {
             isDiskFull = false;
         }
+    }
+
+    /** Returns a count that grows with each effective fsync of a file in this JVM. */
+    public static long fsyncsOf(Path file) throws IOException {
+        var provider = (StandInProvider) file.getFileSystem().provider();
+        return StandInChannel.FSYNCS.getOrDefault(provider.keyOf(file), 0L);
     }
 
     static void checkSpace() throws IOException {

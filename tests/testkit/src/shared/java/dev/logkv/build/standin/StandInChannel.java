@@ -9,6 +9,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -24,14 +25,33 @@ final class StandInChannel extends FileChannel {
 
     private static final Set<Use> USES = ConcurrentHashMap.newKeySet();
 
+    /** The number of effective fsyncs, by file key. */
+    static final Map<Object, Long> FSYNCS = new ConcurrentHashMap<>();
+
+    private static final boolean IS_WINDOWS = StandIn.current() == StandIn.WINDOWS;
+
     private final FileChannel real;
     private final Object fileKey;
+    private final boolean isWritable;
 
-    StandInChannel(FileChannel real, Object fileKey) {
+    /** Set after the descriptor is closed, so that no descriptor is ever unregistered. */
+    private volatile boolean isReleased;
+
+    StandInChannel(FileChannel real, Object fileKey, boolean isWritable) {
+        this.isWritable = isWritable;
         this.real = real;
         this.fileKey = fileKey;
+        addHandle(fileKey, () -> !isReleased);
+    }
+
+    /** Registers a handle of {@code java.nio.file}, which permits deletions and renames. */
+    static void addHandle(Object fileKey, BooleanSupplier lasts) {
         USES.removeIf(use -> !use.lasts.getAsBoolean());
-        USES.add(new Use(fileKey, false, real::isOpen));
+        USES.add(new Use(fileKey, false, lasts));
+    }
+
+    static long handles(Object fileKey) {
+        return usesOf(fileKey).filter(use -> !use.isMapping).count();
     }
 
     static boolean isMapped(Object fileKey) {
@@ -66,6 +86,11 @@ final class StandInChannel extends FileChannel {
 
     @Override
     public FileChannel truncate(long bytes) throws IOException {
+        if (IS_WINDOWS && bytes < size() && isMapped(fileKey)) {
+            throw new IOException(
+                    "The requested operation cannot be performed on a file with a user-mapped"
+                            + " section open");
+        }
         real.truncate(bytes);
         return this;
     }
@@ -78,7 +103,11 @@ final class StandInChannel extends FileChannel {
 
     @Override
     protected void implCloseChannel() throws IOException {
-        real.close();
+        try {
+            real.close();
+        } finally {
+            isReleased = true;
+        }
     }
 
     @Override
@@ -118,7 +147,10 @@ final class StandInChannel extends FileChannel {
 
     @Override
     public void force(boolean metadata) throws IOException {
-        real.force(metadata);
+        if (isWritable || !IS_WINDOWS) {
+            real.force(metadata);
+            FSYNCS.merge(fileKey, 1L, Long::sum);
+        }
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.logkv.build.standin;
 
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystem;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -93,6 +94,11 @@ record StandInPath(StandInFileSystem fileSystem, Path real) implements Path {
 
     @Override
     public Path toRealPath(LinkOption... options) throws IOException {
+        for (Path above = real.toAbsolutePath(); (above = above.getParent()) != null; ) {
+            if (Trait.UNLISTABLE.isOn(above)) {
+                throw new AccessDeniedException(toString());
+            }
+        }
         return fileSystem.wrap(real.toRealPath(options));
     }
 

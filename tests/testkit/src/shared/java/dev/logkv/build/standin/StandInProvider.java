@@ -13,17 +13,21 @@ import java.nio.file.CopyOption;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.FileSystem;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileAttributeView;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.spi.FileSystemProvider;
+import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
@@ -41,6 +45,11 @@ import java.util.stream.StreamSupport;
  *   <li>A directory cannot be opened, and so not synced.
  *   <li>A mapped file cannot be deleted, and an open or mapped one cannot be replaced.
  *   <li>A directory that contains such a file cannot be renamed.
+ *   <li>A mapped file cannot be truncated.
+ *   <li>A file that is open through {@code java.io} can be neither deleted nor renamed.
+ *   <li>The name of a deleted file stays, and denies access, until its last channel is closed.
+ *   <li>An fsync through a read-only channel silently does nothing.
+ *   <li>A test can give an entry a {@link Trait}.
  * </ul>
  *
  * <p>Only this JVM's channels count. Locks, separators and durability remain those of Linux.
@@ -51,6 +60,9 @@ public final class StandInProvider extends FileSystemProvider {
 
     private final FileSystemProvider real;
     private final StandInFileSystem fileSystem;
+
+    /** The keys of the deleted files that are still open, by absolute path. Guarded by this. */
+    private final Map<Path, Object> deleted = new HashMap<>();
 
     private record Keyless(
             FileTime lastModifiedTime,
@@ -81,19 +93,28 @@ public final class StandInProvider extends FileSystemProvider {
             throws IOException {
         refuseIf(Files.isDirectory(path), path);
         checkSupported(attributes.length == 0);
+        boolean writes =
+                options.contains(StandardOpenOption.WRITE)
+                        || options.contains(StandardOpenOption.APPEND);
+        refuseIf(isDeleted(path) || (writes && Trait.READ_ONLY.isOn(path)), path);
+        if (Trait.OPENED_EXCLUSIVELY.isOn(path)) {
+            throw sharingViolation(path);
+        }
         return new StandInChannel(
-                real.newFileChannel(unwrap(path), options, attributes), keyOf(path));
+                real.newFileChannel(unwrap(path), options, attributes), keyOf(path), writes);
     }
 
-    /** Such a channel does not count as a use of its file. */
     @Override
-    public AsynchronousFileChannel newAsynchronousFileChannel(
+    public synchronized AsynchronousFileChannel newAsynchronousFileChannel(
             Path path,
             Set<? extends OpenOption> options,
             ExecutorService executor,
             FileAttribute<?>... attributes)
             throws IOException {
-        return real.newAsynchronousFileChannel(unwrap(path), options, executor, attributes);
+        AsynchronousFileChannel channel =
+                real.newAsynchronousFileChannel(unwrap(path), options, executor, attributes);
+        StandInChannel.addHandle(keyOf(path), channel::isOpen);
+        return channel;
     }
 
     @Override
@@ -105,21 +126,75 @@ public final class StandInProvider extends FileSystemProvider {
 
     @Override
     public synchronized void delete(Path path) throws IOException {
-        refuseIf(StandInChannel.isMapped(keyOf(path)), path);
-        real.delete(unwrap(path));
+        checkShared(path);
+        Object key = keyOf(path);
+        refuseIf(StandInChannel.isMapped(key), path);
+        if (isWindows && StandInChannel.isOpenOrMapped(key)) {
+            deleted.put(unwrap(path).toAbsolutePath(), key);
+        } else {
+            real.delete(unwrap(path));
+        }
+    }
+
+    /** Completes the deletions of files that were closed, and returns whether one is pending. */
+    private synchronized boolean isDeleted(Path path) throws IOException {
+        for (Map.Entry<Path, Object> file : Map.copyOf(deleted).entrySet()) {
+            if (!StandInChannel.isOpenOrMapped(file.getValue())) {
+                real.deleteIfExists(file.getKey());
+                deleted.remove(file.getKey());
+            }
+        }
+        return deleted.containsKey(unwrap(path).toAbsolutePath());
+    }
+
+    /** Refuses to delete or rename a file whose deletion is pending, or whose handles forbid it. */
+    private void checkShared(Path path) throws IOException {
+        refuseIf(isDeleted(path), path);
+        if (Trait.OPENED_EXCLUSIVELY.isOn(path) || isOpenThroughJavaIo(path)) {
+            throw sharingViolation(path);
+        }
+    }
+
+    /** Returns whether the process has more descriptors of a file than this provider has opened. */
+    private boolean isOpenThroughJavaIo(Path path) throws IOException {
+        if (!isWindows || !Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
+            return false;
+        }
+        Object key = keyOf(path);
+        long unknown = -StandInChannel.handles(key);
+        Path descriptors = real.getPath(URI.create("file:///proc/self/fd"));
+        try (DirectoryStream<Path> all = real.newDirectoryStream(descriptors, any -> true)) {
+            for (Path descriptor : all) {
+                var file = real.readAttributesIfExists(descriptor, BasicFileAttributes.class);
+                unknown += file != null && key.equals(file.fileKey()) ? 1 : 0;
+            }
+        }
+        return unknown > 0;
+    }
+
+    private static FileSystemException sharingViolation(Path path) {
+        return new FileSystemException(
+                path.toString(),
+                null,
+                "The process cannot access the file because it is being used by another process");
     }
 
     @Override
     public synchronized void move(Path from, Path to, CopyOption... options) throws IOException {
-        refuseIf(Files.isDirectory(to) || StandInChannel.isOpenOrMapped(keyOf(to)), to);
+        checkShared(from);
+        refuseIf(Files.isDirectory(to) || isInUse(to), to);
         if (isWindows && Files.isDirectory(from)) {
             try (Stream<Path> inside = Files.walk(from)) {
                 for (Path file : inside.toList()) {
-                    refuseIf(StandInChannel.isOpenOrMapped(keyOf(file)), from);
+                    refuseIf(isInUse(file), from);
                 }
             }
         }
         real.move(unwrap(from), unwrap(to), options);
+    }
+
+    private boolean isInUse(Path path) throws IOException {
+        return StandInChannel.isOpenOrMapped(keyOf(path)) || isOpenThroughJavaIo(path);
     }
 
     @Override
@@ -132,19 +207,21 @@ public final class StandInProvider extends FileSystemProvider {
     public <A extends BasicFileAttributes> A readAttributes(
             Path path, Class<A> type, LinkOption... options) throws IOException {
         checkSupported(type == BasicFileAttributes.class);
+        boolean unused = isDeleted(path);
         A file = real.readAttributes(unwrap(path), type, options);
         if (!isWindows) {
             return file;
         }
+        boolean isReparsePoint = Trait.REPARSE_POINT.isOn(path);
         return type.cast(
                 new Keyless(
                         file.lastModifiedTime(),
                         file.lastAccessTime(),
                         file.creationTime(),
-                        file.isRegularFile(),
+                        file.isRegularFile() && !isReparsePoint,
                         file.isDirectory(),
                         file.isSymbolicLink(),
-                        file.isOther(),
+                        file.isOther() || isReparsePoint,
                         file.size()));
     }
 
@@ -182,7 +259,7 @@ public final class StandInProvider extends FileSystemProvider {
         }
     }
 
-    private Object keyOf(Path path) throws IOException {
+    Object keyOf(Path path) throws IOException {
         BasicFileAttributes file =
                 real.readAttributesIfExists(
                         unwrap(path), BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
@@ -192,6 +269,7 @@ public final class StandInProvider extends FileSystemProvider {
     @Override
     public DirectoryStream<Path> newDirectoryStream(
             Path path, DirectoryStream.Filter<? super Path> filter) throws IOException {
+        refuseIf(isDeleted(path) || Trait.UNLISTABLE.isOn(path), path);
         DirectoryStream<Path> entries =
                 real.newDirectoryStream(
                         unwrap(path), entry -> filter.accept(fileSystem.wrap(entry)));
@@ -248,7 +326,7 @@ public final class StandInProvider extends FileSystemProvider {
     }
 
     @Override
-    public void copy(Path from, Path to, CopyOption... options) throws IOException {
+    public synchronized void copy(Path from, Path to, CopyOption... options) throws IOException {
         real.copy(unwrap(from), unwrap(to), options);
     }
 
@@ -269,6 +347,8 @@ public final class StandInProvider extends FileSystemProvider {
 
     @Override
     public void checkAccess(Path path, AccessMode... modes) throws IOException {
+        boolean writes = List.of(modes).contains(AccessMode.WRITE);
+        refuseIf(isDeleted(path) || (writes && Trait.READ_ONLY.isOn(path)), path);
         real.checkAccess(unwrap(path), modes);
     }
 }
