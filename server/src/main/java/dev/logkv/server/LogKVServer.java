@@ -42,7 +42,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -403,8 +402,8 @@ public final class LogKVServer implements AutoCloseable {
         }
         SharedThreads.start(
                 () ->
-                        ForkJoinPool.commonPool()
-                                .schedule(() -> {}, 0, TimeUnit.SECONDS)
+                        new CompletableFuture<Boolean>()
+                                .completeOnTimeout(true, 1, TimeUnit.DAYS)
                                 .cancel(false));
     }
 

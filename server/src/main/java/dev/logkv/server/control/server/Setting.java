@@ -104,9 +104,10 @@ public record Setting(List<String> names, Supplier<String> getter, Consumer<Stri
         long unit =
                 parts.group(2) == null
                         ? 1
-                        : Math.powExact(
-                                parts.group(3).isEmpty() ? 1000L : 1024L,
-                                1 + "kmg".indexOf(parts.group(2).toLowerCase(Locale.ROOT)));
+                        : (long)
+                                Math.pow(
+                                        parts.group(3).isEmpty() ? 1000 : 1024,
+                                        1 + "kmg".indexOf(parts.group(2).toLowerCase(Locale.ROOT)));
         try {
             return Math.multiplyExact(Long.parseLong(parts.group(1)), unit);
         } catch (ArithmeticException | NumberFormatException e) {
