@@ -3,6 +3,7 @@ package dev.logkv.zstd;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ContextPool<C> {
 
-    /** The distance between two slots, which gives each its own cache line. */
-    private static final int SPACING = 16;
+    /** The distance between two slots, and from the array's length: 128 bytes, a cache line. */
+    private static final int SPACING = 32;
 
     private final int slots;
     private final AtomicReferenceArray<@Nullable C> idle;
@@ -36,7 +37,7 @@ final class ContextPool<C> {
             long contextBytes,
             AtomicLong nativeBytes) {
         this.slots = slots;
-        this.idle = new AtomicReferenceArray<>(slots * SPACING);
+        this.idle = new AtomicReferenceArray<>((slots + 1) * SPACING);
         this.factory = factory;
         this.closer = closer;
         this.contextBytes = contextBytes;
@@ -72,6 +73,21 @@ final class ContextPool<C> {
         nativeBytes.addAndGet(-contextBytes);
     }
 
+    /** Changes the idle contexts that pass a test. */
+    void update(Predicate<C> test, Consumer<C> change) {
+        for (int i = 0; i < slots; i++) {
+            int slot = slot(i);
+            C context = idle.get(slot);
+            if (context != null && test.test(context) && idle.compareAndSet(slot, context, null)) {
+                try {
+                    change.accept(context);
+                } finally {
+                    give(context);
+                }
+            }
+        }
+    }
+
     /** Frees the idle contexts. */
     void trim() {
         for (int i = 0; i < slots; i++) {
@@ -84,6 +100,6 @@ final class ContextPool<C> {
 
     /** Returns the index of the nth slot that this thread tries. */
     private int slot(int attempt) {
-        return (int) ((Thread.currentThread().threadId() + attempt) % slots) * SPACING;
+        return (int) ((Thread.currentThread().threadId() + attempt) % slots + 1) * SPACING;
     }
 }

@@ -4,15 +4,13 @@ import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdCompressCtx;
 import com.github.luben.zstd.ZstdDecompressCtx;
 import com.github.luben.zstd.ZstdDictCompress;
-import com.github.luben.zstd.ZstdDictDecompress;
 import com.github.luben.zstd.ZstdException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes and reads Zstandard frames, in pooled contexts. A frame omits what its table already
- * records: the magic number, the content size, the dictionary id and the checksum. An idle context
- * refers to no dictionary, so a dictionary can be freed whenever no call uses it. Thread-safe.
+ * records: the magic number, the content size, the dictionary id and the checksum. Thread-safe.
  */
 final class Frames {
 
@@ -39,7 +37,7 @@ final class Frames {
     private final AtomicLong nativeBytes = new AtomicLong();
     private final Runnable selfTest;
     private final ContextPool<ZstdCompressCtx> compression;
-    private final ContextPool<ZstdDecompressCtx> decompression;
+    private final ContextPool<Decompression> decompression;
 
     /**
      * Creates the pools.
@@ -59,8 +57,8 @@ final class Frames {
         decompression =
                 new ContextPool<>(
                         slots,
-                        Frames::newDecompressionContext,
-                        ZstdDecompressCtx::close,
+                        Decompression::new,
+                        Decompression::close,
                         DECOMPRESSION_CONTEXT_BYTES,
                         nativeBytes);
     }
@@ -138,17 +136,11 @@ final class Frames {
             int sourceBytes,
             byte[] target,
             int targetBytes,
-            @Nullable ZstdDictDecompress dictionary) {
-        ZstdDecompressCtx context = decompression.take();
+            Decompression.@Nullable Tables dictionary) {
+        Decompression context = decompression.take();
         int length;
         try {
-            if (dictionary != null) {
-                context.loadDict(dictionary);
-            }
-            length = context.decompressByteArray(target, 0, targetBytes, source, 0, sourceBytes);
-            if (dictionary != null) {
-                context.loadDict((byte[]) null);
-            }
+            length = context.run(source, sourceBytes, target, targetBytes, dictionary);
         } catch (ZstdException e) {
             decompression.discard(context);
             throw invalidFrame(Allocations.unlessOutOfMemory(e));
@@ -180,6 +172,14 @@ final class Frames {
     /** Returns an error, because the engine would report an exception as corruption. */
     private static LinkageError libraryFailure(RuntimeException cause) {
         return new LinkageError("the Zstandard library does not work: " + cause, cause);
+    }
+
+    /**
+     * Frees a dictionary that no call uses. A busy context that has it attaches another at once.
+     */
+    void free(Decompression.Tables dictionary) {
+        dictionary.retire();
+        decompression.update(Decompression::hasRetiredDictionary, idle -> idle.attach(null));
     }
 
     void trim() {

@@ -24,7 +24,7 @@ final class ZstdDictionary implements DictionaryCompressor.Dictionary {
     private static final long COMPRESSION_BYTES = 400 << 10;
 
     private final Frames frames;
-    private final ZstdDictDecompress decompression;
+    private final Decompression.Tables decompression;
     private final @Nullable ZstdDictCompress compression;
     private final long bytes;
 
@@ -34,7 +34,7 @@ final class ZstdDictionary implements DictionaryCompressor.Dictionary {
             @Nullable ZstdDictCompress compression,
             int contentBytes) {
         this.frames = frames;
-        this.decompression = decompression;
+        this.decompression = new Decompression.Tables(decompression);
         this.compression = compression;
         this.bytes =
                 DECOMPRESSION_BYTES
@@ -108,7 +108,7 @@ final class ZstdDictionary implements DictionaryCompressor.Dictionary {
 
     @Override
     public void close() {
-        decompression.close();
+        frames.free(decompression);
         if (compression != null) {
             compression.close();
         }

@@ -3,17 +3,24 @@ package dev.logkv.engine.cache;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.BitSet;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A bounded cache of immutable byte strings, by file and offset. Thread-safe; a hit takes no lock.
  *
- * <p>Entries are appended to a ring of large arrays, which are reused oldest first. There is no
- * object per entry, so a high turnover leaves nothing to the garbage collector. A hash table maps a
- * key to its entry's <i>position</i>, the number of bytes appended before it. A reader copies the
- * entry, and then checks that the ring has not wrapped over that position.
+ * <p>Entries are appended to a ring of large arrays, the <i>chunks</i>, which are reused oldest
+ * first. There is no object per entry, so a high turnover leaves nothing to the garbage collector.
+ * A hash table maps a key to its entry's <i>position</i> in the ring. A reader copies the entry,
+ * and then checks that the ring has not wrapped over that position. An entry that does not fit into
+ * the rest of a chunk is a chain of pieces in several.
+ *
+ * <p>Each writer appends to the chunk of its {@link Lane}, and takes the cache's monitor only to
+ * get the next chunk.
  */
 final class BlockCache {
     private static final int CHUNK_BITS = 17;
@@ -24,16 +31,24 @@ final class BlockCache {
      */
     private static final int CHUNK_BYTES = (1 << CHUNK_BITS) - 64;
 
-    /**
-     * The maximum size of an entry. Larger entries would waste too much space at the end of a
-     * chunk.
-     */
-    static final int ENTRY_BYTES_MAX = 60 << 10;
+    /** An entry of this size is stored even in the smallest cache. */
+    static final int SMALL_ENTRY_BYTES_MAX = 60 << 10;
 
-    // An entry: file i64, offset i64, length i32, bytes.
+    /** A larger entry may take 1/8 of the cache. */
+    private static final int ENTRY_PART = 8;
+
+    /** There is one lane for this many chunks, which limits the space that lanes leave unused. */
+    private static final int LANE_CHUNKS = 16;
+
+    private static final int LANES_MAX = 2 * Runtime.getRuntime().availableProcessors();
+
+    // A piece: file i64, offset i64, position of the next piece i64, length of this and all
+    // following pieces i32, own length i32, bytes.
     private static final int OFFSET_AT = 8;
-    private static final int LENGTH_AT = 16;
-    private static final int HEADER_BYTES = 20;
+    private static final int NEXT_AT = 16;
+    private static final int REST_AT = 24;
+    private static final int LENGTH_AT = 28;
+    private static final int HEADER_BYTES = 32;
 
     // A slot: the position divided by the alignment, the bit PREFETCHED, and 7 bits of the hash.
     private static final int ALIGNMENT = 16;
@@ -51,8 +66,25 @@ final class BlockCache {
     private static final VarHandle I32 =
             MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
 
+    /** The chunk to which some threads append. Its fields are guarded by itself. */
+    private static final class Lane {
+        byte @Nullable [] chunk;
+
+        /** The position of the next piece. */
+        long position;
+
+        @SuppressWarnings("UnusedVariable") // padding, so that two lanes share no cache line
+        long p0, p1, p2, p3, p4, p5, p6, p7, p8, p9, p10, p11, p12, p13, p14, p15;
+    }
+
     private final LongAdder hits;
     private final byte[] @Nullable [] chunks;
+
+    /** Whether a lane may still write to a chunk, which then cannot be reused. Guarded by this. */
+    private final BitSet inLane = new BitSet();
+
+    private final AtomicReferenceArray<@Nullable Lane> lanes =
+            new AtomicReferenceArray<>(LANES_MAX);
 
     /** The hash table; null until the first entry is stored. */
     private volatile @Nullable AtomicLongArray slots;
@@ -60,7 +92,7 @@ final class BlockCache {
     /** The first valid position. It starts above 0, because 0 marks an empty slot. */
     private volatile long tail = 1L << CHUNK_BITS;
 
-    /** The position of the next entry. Written under the monitor. */
+    /** The position of the next chunk. Written under the monitor. */
     private volatile long head = tail;
 
     private volatile int chunksMax;
@@ -90,6 +122,11 @@ final class BlockCache {
 
     long bytes() {
         return Math.max(0, head - tail);
+    }
+
+    /** Returns the size of the largest entry that {@link #put} stores. */
+    long entryBytesMax() {
+        return chunksMax == 0 ? 0 : Math.max(SMALL_ENTRY_BYTES_MAX, capacityBytes() / ENTRY_PART);
     }
 
     /** Returns whether another entry might evict others. */
@@ -125,22 +162,41 @@ final class BlockCache {
         return null;
     }
 
-    private byte @Nullable [] copy(long position, long file, long offset, byte[] scratch) {
-        byte[] chunk = position < tail ? null : chunks[chunkOf(position)];
-        int at = offsetOf(position);
-        if (chunk == null
-                || (long) I64.get(chunk, at) != file
-                || (long) I64.get(chunk, at + OFFSET_AT) != offset) {
-            return null;
+    private byte @Nullable [] copy(long first, long file, long offset, byte[] scratch) {
+        byte[] copy = null;
+        long position = first;
+        for (int done = 0; ; ) {
+            byte[] chunk = position < tail ? null : chunks[chunkOf(position)];
+            int at = offsetOf(position);
+            if (chunk == null
+                    || (long) I64.get(chunk, at) != file
+                    || (long) I64.get(chunk, at + OFFSET_AT) != offset) {
+                return null;
+            }
+            long next = (long) I64.get(chunk, at + NEXT_AT);
+            int rest = (int) I32.get(chunk, at + REST_AT);
+            int length = (int) I32.get(chunk, at + LENGTH_AT);
+            if (isOverwritten(position)) {
+                return null; // the header may be garbage
+            }
+            if (copy == null) {
+                copy = rest <= scratch.length ? scratch : new byte[rest];
+            }
+            System.arraycopy(chunk, at + HEADER_BYTES, copy, done, length);
+            if (isOverwritten(position)) {
+                return null;
+            } else if (length == rest) {
+                return copy;
+            }
+            done += length;
+            position = next;
         }
-        int length = (int) I32.get(chunk, at + LENGTH_AT);
-        if (length < 0 || length > CHUNK_BYTES - HEADER_BYTES - at) {
-            return null; // it is being overwritten
-        }
-        byte[] copy = length <= scratch.length ? scratch : new byte[length];
-        System.arraycopy(chunk, at + HEADER_BYTES, copy, 0, length);
+    }
+
+    /** Returns whether the earlier reads at a position may have seen the bytes of a later entry. */
+    private boolean isOverwritten(long position) {
         VarHandle.acquireFence();
-        return position < tail ? null : copy;
+        return position < tail;
     }
 
     /**
@@ -149,32 +205,19 @@ final class BlockCache {
      * @param isPrefetched whether the entry was loaded for a read that missed and will be retried.
      *     The entry's first use then does not count as a hit
      */
-    synchronized void put(long file, long offset, byte[] bytes, boolean isPrefetched) {
-        if (bytes.length > ENTRY_BYTES_MAX || chunksMax == 0) {
+    void put(long file, long offset, byte[] bytes, boolean isPrefetched) {
+        long position = bytes.length > entryBytesMax() ? 0 : append(file, offset, bytes);
+        AtomicLongArray table = slots;
+        if (position == 0 || table == null) {
             return;
         }
-        AtomicLongArray table = slots;
-        if (table == null) {
-            long count = ((long) chunks.length << CHUNK_BITS) / BYTES_PER_SLOT;
-            table = new AtomicLongArray((int) count);
-            slots = table;
-        }
-        int size = (HEADER_BYTES + bytes.length + ALIGNMENT - 1) & -ALIGNMENT;
-        byte[] chunk = chunkFor(size);
-        long position = head;
-        int at = offsetOf(position);
-        I64.set(chunk, at, file);
-        I64.set(chunk, at + OFFSET_AT, offset);
-        I32.set(chunk, at + LENGTH_AT, bytes.length);
-        System.arraycopy(bytes, 0, chunk, at + HEADER_BYTES, bytes.length);
-        head = position + size;
-
+        // Two writers may choose the same slot, which only loses an entry.
         long hash = hash(file, offset);
         int first = firstWay(table, hash);
         int oldest = first;
         for (int i = first + 1; i < first + WAYS; i++) {
             oldest =
-                    Long.compareUnsigned(table.getPlain(i), table.getPlain(oldest)) < 0
+                    Long.compareUnsigned(table.getOpaque(i), table.getOpaque(oldest)) < 0
                             ? i
                             : oldest;
         }
@@ -183,37 +226,88 @@ final class BlockCache {
     }
 
     /**
-     * Returns the chunk for the next entry. If the entry does not fit into the current chunk,
-     * advances {@link #head} to the start of a new chunk.
+     * Writes an entry's pieces, the last one first. Returns the position of the first piece, or 0
+     * if the cache has lost its capacity.
      */
-    private byte[] chunkFor(int size) {
-        int at = offsetOf(head);
-        byte[] chunk = at == 0 || at + size > CHUNK_BYTES ? null : chunks[chunkOf(head)];
-        if (chunk == null) {
-            head = roundUp(head);
-            byte[] free = isFull() ? evictChunk() : null;
-            chunk = free != null ? free : new byte[CHUNK_BYTES];
-            chunks[chunkOf(head)] = chunk;
+    private long append(long file, long offset, byte[] bytes) {
+        Lane lane = ownLane();
+        synchronized (lane) {
+            long next = 0;
+            int end = bytes.length;
+            do {
+                int room = CHUNK_BYTES - HEADER_BYTES - offsetOf(lane.position);
+                if (lane.chunk == null || room <= 0 || lane.position < tail) {
+                    nextChunk(lane);
+                    room = CHUNK_BYTES - HEADER_BYTES;
+                }
+                byte[] chunk = lane.chunk;
+                if (chunk == null) {
+                    return 0;
+                }
+                int at = offsetOf(lane.position);
+                int length = Math.min(end, room);
+                end -= length;
+                I64.set(chunk, at, file);
+                I64.set(chunk, at + OFFSET_AT, offset);
+                I64.set(chunk, at + NEXT_AT, next);
+                I32.set(chunk, at + REST_AT, bytes.length - end);
+                I32.set(chunk, at + LENGTH_AT, length);
+                System.arraycopy(bytes, end, chunk, at + HEADER_BYTES, length);
+                next = lane.position;
+                lane.position += (HEADER_BYTES + length + ALIGNMENT - 1) & -ALIGNMENT;
+            } while (end > 0);
+            return next;
         }
-        return chunk;
     }
 
+    private Lane ownLane() {
+        int count = Math.clamp(chunksMax / LANE_CHUNKS, 1, LANES_MAX);
+        int index = (int) (Thread.currentThread().threadId() % count);
+        Lane lane = lanes.get(index);
+        if (lane == null) {
+            lanes.compareAndSet(index, null, new Lane());
+            lane = Objects.requireNonNull(lanes.get(index));
+        }
+        return lane;
+    }
+
+    /** Gives a lane a new chunk, or none if the cache has no capacity. */
+    private synchronized void nextChunk(Lane lane) {
+        if (lane.chunk != null && lane.position >= tail) {
+            inLane.clear(chunkOf(lane.position));
+        }
+        lane.chunk = null;
+        if (chunksMax == 0) {
+            return;
+        }
+        if (slots == null) {
+            slots =
+                    new AtomicLongArray(
+                            (int) (((long) chunks.length << CHUNK_BITS) / BYTES_PER_SLOT));
+        }
+        byte[] free = isFull() ? evictChunk() : null;
+        byte[] chunk = free != null ? free : new byte[CHUNK_BYTES];
+        long position = head;
+        inLane.set(chunkOf(position));
+        chunks[chunkOf(position)] = chunk;
+        head = position + (1L << CHUNK_BITS);
+        lane.chunk = chunk;
+        lane.position = position;
+    }
+
+    /** Evicts the oldest chunk, and returns its array unless a lane may still write to it. */
     private byte @Nullable [] evictChunk() {
         long evicted = tail;
         tail = evicted + (1L << CHUNK_BITS);
         VarHandle.fullFence(); // readers must see the tail before any byte that is overwritten
-        head = Math.max(head, tail);
-        byte[] chunk = chunks[chunkOf(evicted)];
-        chunks[chunkOf(evicted)] = null;
-        return chunk;
+        int index = chunkOf(evicted);
+        byte[] chunk = chunks[index];
+        chunks[index] = null;
+        return inLane.get(index) ? null : chunk;
     }
 
     private long chunkCount() {
-        return (roundUp(head) - tail) >> CHUNK_BITS;
-    }
-
-    private static long roundUp(long position) {
-        return (position + (1L << CHUNK_BITS) - 1) & -(1L << CHUNK_BITS);
+        return (head - tail) >> CHUNK_BITS;
     }
 
     private int chunkOf(long position) {

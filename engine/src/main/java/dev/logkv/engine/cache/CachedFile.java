@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class CachedFile {
 
     /** The longest range for {@link #read}. */
-    public static final int READ_BYTES_MAX = BlockCache.ENTRY_BYTES_MAX;
+    public static final int READ_BYTES_MAX = BlockCache.SMALL_ENTRY_BYTES_MAX;
 
     /**
      * A full cache admits one decompressed block in this many. Hot blocks soon get in, and
@@ -156,13 +156,12 @@ public final class CachedFile {
 
     /** Returns whether a block is worth decompressing completely, for {@link #keep}. */
     public boolean admits(int bytes) {
-        if (residency == null || bytes > BlockCache.ENTRY_BYTES_MAX) {
+        if (residency == null) {
             return false;
         }
         BlockCache cache = residency.shared().blocks();
-        return !cache.isFull()
-                || (cache.capacityBytes() > 0
-                        && ThreadLocalRandom.current().nextInt(ADMITTED_PART) == 0);
+        return bytes <= cache.entryBytesMax()
+                && (!cache.isFull() || ThreadLocalRandom.current().nextInt(ADMITTED_PART) == 0);
     }
 
     /** Caches the {@link #decompressed} form of the block at an offset. */
@@ -191,6 +190,11 @@ public final class CachedFile {
             }
             return dictionary;
         }
+    }
+
+    /** Takes back a reference from {@link #dictionary} or {@link #loadDictionary}. */
+    public void release(SharedDictionary dictionary) {
+        dictionaries().release(dictionary);
     }
 
     private DictionaryCache dictionaries() {

@@ -1,12 +1,14 @@
 package dev.logkv.engine.cache;
 
 import dev.logkv.DictionaryCompressor.Dictionary;
+import dev.logkv.engine.codec.ThreadStripes;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * The loaded compression dictionaries of open tables, within a memory limit. Eviction follows the
  * CLOCK algorithm. An evicted dictionary is freed when its last reader has decompressed its block,
  * so only running threads can exceed the limit, by one dictionary each. Thread-safe.
+ *
+ * <p>A reader leaves its reference in its thread's stripe for the next one, so that threads which
+ * use one dictionary do not all write its reference count.
  */
 final class DictionaryCache {
 
@@ -22,6 +27,10 @@ final class DictionaryCache {
 
     /** Holds one reference to each dictionary. Modified only under the monitor. */
     private final Map<Key, SharedDictionary> loaded = new ConcurrentHashMap<>();
+
+    /** The references that readers have left. Taking one out of its slot transfers it. */
+    private final AtomicReferenceArray<@Nullable SharedDictionary> spare =
+            new AtomicReferenceArray<>(ThreadStripes.length(ThreadStripes.INTS));
 
     // Guarded by this.
     private final Queue<Key> clock = new ArrayDeque<>();
@@ -35,11 +44,36 @@ final class DictionaryCache {
     /** Returns a new reference to a dictionary, or null if it is not loaded. */
     @Nullable SharedDictionary find(long file, long offset) {
         SharedDictionary found = loaded.get(new Key(file, offset));
-        if (found == null || !found.retain()) {
+        if (found == null || !(spare.compareAndSet(ownSlot(), found, null) || found.retain())) {
             return null;
         }
-        found.wasUsed = true;
+        if (!found.wasUsed) {
+            found.wasUsed = true;
+        }
         return found;
+    }
+
+    /** Takes back a reference from {@link #find} or {@link #load}. */
+    void release(SharedDictionary dictionary) {
+        int slot = ownSlot();
+        SharedDictionary replaced = spare.getAndSet(slot, dictionary);
+        if (replaced != null) {
+            replaced.close();
+        }
+        // Both accesses are volatile, so either this thread or the evicting one sees the other's.
+        if (dictionary.isEvicted) {
+            dropSpare(slot, dictionary);
+        }
+    }
+
+    private void dropSpare(int slot, SharedDictionary dictionary) {
+        if (spare.get(slot) == dictionary && spare.compareAndSet(slot, dictionary, null)) {
+            dictionary.close();
+        }
+    }
+
+    private static int ownSlot() {
+        return ThreadStripes.start(ThreadStripes.own(), ThreadStripes.INTS);
     }
 
     /**
@@ -111,6 +145,10 @@ final class DictionaryCache {
     private void evict(Key key) {
         SharedDictionary dictionary = Objects.requireNonNull(loaded.remove(key));
         bytes -= dictionary.bytes();
+        dictionary.isEvicted = true;
+        for (int stripe = 0; stripe < ThreadStripes.COUNT; stripe++) {
+            dropSpare(ThreadStripes.start(stripe, ThreadStripes.INTS), dictionary);
+        }
         dictionary.close();
     }
 }

@@ -16,6 +16,9 @@ public final class SharedDictionary implements AutoCloseable {
     /** The reference bit of {@link DictionaryCache}. Races may lose updates. */
     boolean wasUsed;
 
+    /** Whether {@link DictionaryCache} has dropped it. */
+    volatile boolean isEvicted;
+
     public SharedDictionary(Dictionary dictionary) {
         this.dictionary = dictionary;
     }

@@ -6,17 +6,19 @@ package dev.logkv.engine.codec;
  */
 public final class ReadSink {
 
+    private static final long UNLIKELY = 0x5EED_1E55;
+
     /** Races on this field are harmless. */
     @SuppressWarnings({"UnusedVariable", "NonFinalStaticField"}) // write-only by design
     private static long last;
 
     private ReadSink() {}
 
-    /**
-     * Consumes a value that depends on all the reads. Call it once for many reads, because all
-     * threads write the same field.
-     */
+    /** Consumes a value that depends on all the reads. */
     public static void take(long sum) {
-        last = sum;
+        // The compiler must compute the sum for this test, but threads do not write a shared field.
+        if (sum == UNLIKELY) {
+            last = sum;
+        }
     }
 }

@@ -104,20 +104,20 @@ public final class Checkpointer {
         WritePath.End end = writePath.end();
         try {
             groupCommit.sync();
-            return new PinnedState(state, end, began, System.nanoTime() - syncBegan);
+            return new PinnedState(end, began, System.nanoTime() - syncBegan);
         } catch (Throwable failure) {
-            state.unpin(end.view());
+            end.pin().close();
             throw failure;
         }
     }
 
     /** The state being checkpointed. Its files are not deleted until it is closed. */
-    public record PinnedState(ReadState state, WritePath.End end, long beganNanos, long syncNanos)
+    public record PinnedState(WritePath.End end, long beganNanos, long syncNanos)
             implements AutoCloseable {
 
         @Override
         public void close() {
-            state.unpin(end.view());
+            end.pin().close();
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.logkv.engine.measure;
 
 import dev.logkv.Latencies.Latency;
+import dev.logkv.engine.codec.ThreadStripes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,11 +16,6 @@ import org.jspecify.annotations.Nullable;
 public final class Meter {
 
     private static final int FIRST = 64;
-
-    private static final int STRIPES = 32;
-
-    /** The stripe size in longs: two cache lines, because CPUs prefetch them in pairs. */
-    private static final int STRIPE_LONGS = 16;
 
     // The slots of each meter in a stripe. LEFT is the number of operations to skip before the next
     // sample. SEED is the random state that determines the interval; at first, it counts the
@@ -46,7 +42,7 @@ public final class Meter {
     }
 
     static long[] stripes() {
-        return new long[STRIPES * STRIPE_LONGS];
+        return new long[ThreadStripes.length(ThreadStripes.LONGS)];
     }
 
     /**
@@ -54,8 +50,7 @@ public final class Meter {
      * represents, including itself, or 0 if it is not sampled.
      */
     public int next() {
-        int stripe = (int) Thread.currentThread().threadId() & (STRIPES - 1);
-        int at = stripe * STRIPE_LONGS + offset;
+        int at = ThreadStripes.start(ThreadStripes.own(), ThreadStripes.LONGS) + offset;
         long left = stripes[at + LEFT];
         if (left > 0) {
             stripes[at + LEFT] = left - 1;

@@ -23,8 +23,8 @@ import java.util.Map;
  * entry, which skips the subtrees that have none. Tables record only their lowest and highest
  * sequence number, so each key and range is looked up in them.
  *
- * <p>The result is exact while the snapshot is registered with {@link Snapshots}, because
- * compactions keep all tombstones and sequence numbers that are newer than the oldest snapshot.
+ * <p>The result is exact while the snapshot is registered with {@link Readers}, because compactions
+ * keep all tombstones and sequence numbers that are newer than the oldest snapshot.
  */
 public final class ConflictChecker {
 
@@ -45,7 +45,7 @@ public final class ConflictChecker {
      * Returns whether the read set has changed since a sequence number.
      *
      * @param since the sequence number after which writes count as changes. This or a lower
-     *     sequence number must be registered with {@link Snapshots}
+     *     sequence number must be registered with {@link Readers}
      * @param upTo the newest sequence number that is visible, or indexed for a pending group
      *     commit; later changes may or may not be found
      */
@@ -53,15 +53,13 @@ public final class ConflictChecker {
         if (since >= upTo || reads.isEmpty()) {
             return false;
         }
-        View view = state.pin();
-        try {
+        try (Pin pin = state.pin()) {
+            View view = pin.view();
             boolean found = inLog(view, reads, since, upTo) || inTables(view, reads, since);
             MappedReads.settle();
             return found;
         } catch (RuntimeException | Error e) {
             throw health.explain(e);
-        } finally {
-            state.unpin(view);
         }
     }
 

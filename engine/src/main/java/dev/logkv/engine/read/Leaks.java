@@ -2,19 +2,22 @@ package dev.logkv.engine.read;
 
 import dev.logkv.Event;
 import dev.logkv.engine.task.Events;
+import dev.logkv.engine.task.OverlapGuard;
 import dev.logkv.engine.task.Scheduler;
 import java.lang.ref.PhantomReference;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
+import java.util.LongSummaryStatistics;
+import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks open cursors and snapshots, and detects leaked ones. They pin files, or old versions that
- * a compaction would otherwise drop. If one becomes unreachable without being closed, its resources
- * are released and an {@link Event.Leaked} is fired. Thread-safe.
+ * Detects leaked cursors and snapshots. They pin files, or old versions that a compaction would
+ * otherwise drop. If one becomes unreachable without being closed, its {@link Pin} is closed and an
+ * {@link Event.Leaked} is fired. Thread-safe.
  *
  * <p>Capturing a stack trace costs more than many scans. So it is captured for the first {@value
  * #TRACED_FIRST} objects, then for one in {@value #TRACED_EACH}. Until a leak has been reported
@@ -32,108 +35,119 @@ public final class Leaks {
     /** The most objects that are traced after one leak; it bounds the cost of leaks that cease. */
     private static final long BURST_MAX = 1_000_000;
 
+    /** A closed cursor whose move on another thread still needs the pin. */
+    private record Closing(Pin pin, OverlapGuard moves) {}
+
+    /** The number of open objects, and the age of the oldest or 0. */
+    public record Census(int count, long oldestAgeMillis) {}
+
+    private final Readers readers;
     private final Scheduler scheduler;
     private final Events events;
     private final ReferenceQueue<Object> unreachable = new ReferenceQueue<>();
-    private final Set<Handle> open = ConcurrentHashMap.newKeySet();
-    private final AtomicLong opened = new AtomicLong();
+    private final Queue<Closing> closing = new ConcurrentLinkedQueue<>();
 
-    /** The number of the last object in the current burst of captures. */
-    private volatile long tracedUntil = TRACED_FIRST;
+    // The objects that are still to be traced: of the first ones, and of the current burst.
+    private final AtomicLong firstLeft = new AtomicLong(TRACED_FIRST);
+    private final AtomicLong burstLeft = new AtomicLong();
 
     /** The length of the next burst, or 0 once a leak has been located. Guarded by this. */
     private long burst = TRACED_FIRST;
 
-    public Leaks(Scheduler scheduler, Events events) {
+    public Leaks(Readers readers, Scheduler scheduler, Events events) {
+        this.readers = readers;
         this.scheduler = scheduler;
         this.events = events;
     }
 
-    /** Owns the resources of one cursor or snapshot until that is closed or found leaked. */
-    public final class Handle extends PhantomReference<Object> {
-
+    /** Becomes ready for {@link #poll} when the holder of an open pin is unreachable. */
+    final class Watch extends PhantomReference<Object> {
+        private final Pin pin;
         private final String what;
-        private final long openedMillis;
+        private final long openedMillis = scheduler.millis();
         private final @Nullable Throwable place;
-        private final Runnable release;
 
-        private Handle(Object holder, String what, @Nullable Throwable place, Runnable release) {
+        private Watch(Object holder, Pin pin, String what, @Nullable Throwable place) {
             super(holder, unreachable);
+            this.pin = pin;
             this.what = what;
-            this.openedMillis = scheduler.millis();
             this.place = place;
-            this.release = release;
-        }
-
-        /** Releases the resources. Idempotent. */
-        public void close() {
-            if (open.remove(this)) {
-                release.run();
-            }
         }
 
         private void forgotten() {
-            if (open.remove(this)) {
+            if (pin.release()) {
                 adjustTracing(place != null);
-                release.run();
                 events.fire(new Event.Leaked(what, scheduler.millis() - openedMillis, place));
             }
         }
     }
 
     /**
-     * Registers a newly opened cursor or snapshot.
+     * Watches a newly opened cursor or snapshot.
      *
      * @param what its kind, in one word
-     * @param release releases its resources; must not refer to {@code holder}
      */
-    public Handle opened(Object holder, String what, Runnable release) {
+    public void watch(Object holder, String what, Pin pin) {
         poll();
-        long number = opened.incrementAndGet();
-        boolean traced = number <= tracedUntil || number % TRACED_EACH == 0;
-        Handle handle =
-                new Handle(
-                        holder,
-                        what,
-                        traced ? new Throwable("the " + what + " was opened here") : null,
-                        release);
-        open.add(handle);
-        return handle;
+        boolean isFirst = take(firstLeft);
+        boolean isInBurst = take(burstLeft);
+        boolean isTraced = readers.countWatched(pin) % TRACED_EACH == 0 || isFirst || isInBurst;
+        Throwable place = isTraced ? new Throwable("the " + what + " was opened here") : null;
+        pin.watch = new Watch(holder, pin, what, place);
+    }
+
+    /** Counts down, unless the count is used up. Threads then only read it. */
+    private static boolean take(AtomicLong left) {
+        return left.get() > 0 && left.getAndDecrement() > 0;
+    }
+
+    /**
+     * Closes a cursor's pin once its move has ended. The moving thread usually closes it first. But
+     * a move ends without a fence, so that thread can miss a close in the last nanoseconds.
+     */
+    void closeAfterMove(Pin pin, OverlapGuard moves) {
+        closing.add(new Closing(pin, moves));
     }
 
     /** Releases and reports leaked objects. Cheap if there are none. */
     public void poll() {
-        Reference<?> found = unreachable.poll();
-        while (found != null) {
-            if (found instanceof Handle handle) {
-                handle.forgotten();
+        for (Reference<?> found; (found = unreachable.poll()) != null; ) {
+            if (found instanceof Watch watch) {
+                watch.forgotten();
             }
-            found = unreachable.poll();
         }
+        if (!closing.isEmpty()) {
+            closing.removeIf(Leaks::tryClose);
+        }
+    }
+
+    private static boolean tryClose(Closing cursor) {
+        boolean hasEnded = !cursor.moves.isChanging();
+        if (hasEnded) {
+            cursor.pin.close();
+        }
+        return hasEnded;
     }
 
     private synchronized void adjustTracing(boolean isLocated) {
         if (isLocated) {
             burst = 0;
         }
-        tracedUntil = Math.max(TRACED_FIRST, opened.get() + burst);
+        burstLeft.set(burst);
         burst = Math.min(2 * burst, BURST_MAX);
     }
 
-    /** Returns the number of open objects of a kind. */
-    public int count(String what) {
-        return (int) open.stream().filter(handle -> handle.what.equals(what)).count();
-    }
-
-    /**
-     * Returns the age in milliseconds of the oldest open object of a kind, or 0 if there is none.
-     */
-    public long oldestAgeMillis(String what) {
-        long now = scheduler.millis();
-        return open.stream()
-                .filter(handle -> handle.what.equals(what))
-                .mapToLong(handle -> now - handle.openedMillis)
-                .max()
-                .orElse(0);
+    /** Counts the open objects of some kinds. */
+    public Census census(Set<String> kinds) {
+        var opened = new LongSummaryStatistics();
+        readers.visit(
+                pin -> {
+                    Watch watch = pin.watch;
+                    if (watch != null && kinds.contains(watch.what)) {
+                        opened.accept(watch.openedMillis);
+                    }
+                });
+        int count = (int) opened.getCount();
+        return new Census(count, count == 0 ? 0 : scheduler.millis() - opened.getMin());
     }
 }

@@ -10,6 +10,7 @@ import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.entry.SkippingCursor;
 import dev.logkv.engine.table.DeferredValue;
 import dev.logkv.engine.table.Table;
+import dev.logkv.engine.table.TableCursor;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +72,12 @@ final class LiveEntries {
      * linear search.
      */
     private @Nullable Table lastTable;
+
+    /**
+     * The deferred values that may still go through the block cache. Only the first few after a
+     * seek do, so that a long scan displaces no hot blocks.
+     */
+    private int cachedValuesLeft = TableCursor.CACHED_BLOCKS;
 
     private boolean isStarted;
 
@@ -148,7 +155,7 @@ final class LiveEntries {
         Consumer<Gap> widen =
                 gap -> {
                     ReadPath.settle(view);
-                    overlay.widened().accept(gap);
+                    overlay.widen(gap);
                 };
         this.hidden =
                 overlay.hidden().isEmpty()
@@ -208,7 +215,8 @@ final class LiveEntries {
                 table = Objects.requireNonNull(view.table(DeferredValue.tableOf(current)));
                 lastTable = table;
             }
-            known = DeferredValue.read(table, current, verifies);
+            known = DeferredValue.read(table, current, verifies, cachedValuesLeft > 0);
+            cachedValuesLeft = Math.max(0, cachedValuesLeft - 1);
             stored = known;
         }
         return known;
@@ -243,6 +251,7 @@ final class LiveEntries {
         isAtEntry = false;
         isKeyPassed = true;
         hasEntry = hasEntry && merge.seek(bound);
+        cachedValuesLeft = TableCursor.CACHED_BLOCKS;
         gaps.jumpedTo(bound);
         if (hidden != null) {
             hidden.jumpedTo(bound);

@@ -1,5 +1,6 @@
 package dev.logkv.engine.read;
 
+import dev.logkv.engine.codec.ThreadStripes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.locks.LockSupport;
@@ -8,8 +9,8 @@ import java.util.concurrent.locks.LockSupport;
  * Tracks the point reads in progress, so that memory and mappings are not released under them.
  * Thread-safe.
  *
- * <p>Point reads do not pin their view, because all threads would contend on one counter. Closing
- * an arena under a reader is memory-safe, but the JVM would throw in the reader and set its
+ * <p>Point reads do not pin their view, because a {@link Pin} costs an allocation and a lock.
+ * Closing an arena under a reader is memory-safe, but the JVM would throw in the reader and set its
  * interrupt flag.
  *
  * <p>The scheme is sleepable RCU (McKenney, "Sleepable Read-Copy Update", 2006). There are two
@@ -20,20 +21,15 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class PointReads {
 
-    private static final int STRIPES = 64;
-
-    /** The stripe size in longs: two cache lines, because they are fetched in pairs. */
-    private static final int STRIPE_LONGS = 16;
-
-    /** The distance between the two counters of a stripe, in longs. */
-    private static final int EPOCH_LONGS = 8;
+    /** The number of words that this class uses at the start of each stripe: its two counters. */
+    static final int WORDS = 2;
 
     private static final int CHECKS = 40;
     private static final long CHECK_NANOS = 50_000;
 
     private static final VarHandle COUNT = MethodHandles.arrayElementVarHandle(long[].class);
 
-    private final long[] counts = new long[STRIPES * STRIPE_LONGS];
+    private final long[] counts;
 
     private volatile int epoch;
 
@@ -41,10 +37,14 @@ public final class PointReads {
     private long last;
     private final long[] seenEmpty = new long[2];
 
+    /** Creates the counters in the stripes of {@link Readers}. */
+    PointReads(long[] stripes) {
+        counts = stripes;
+    }
+
     /** Registers a read and returns the token for {@link #end}. Call it before taking the view. */
     int begin() {
-        int stripe = (int) Thread.currentThread().threadId() & (STRIPES - 1);
-        int counter = stripe * STRIPE_LONGS + (epoch & 1) * EPOCH_LONGS;
+        int counter = ThreadStripes.start(ThreadStripes.own(), ThreadStripes.LONGS) + (epoch & 1);
         COUNT.getAndAdd(counts, counter, 1L);
         return counter;
     }
@@ -86,8 +86,8 @@ public final class PointReads {
     }
 
     private boolean isEmpty(int parity) {
-        for (int stripe = 0; stripe < STRIPES; stripe++) {
-            int counter = stripe * STRIPE_LONGS + parity * EPOCH_LONGS;
+        for (int stripe = 0; stripe < ThreadStripes.COUNT; stripe++) {
+            int counter = ThreadStripes.start(stripe, ThreadStripes.LONGS) + parity;
             if ((long) COUNT.getVolatile(counts, counter) != 0) {
                 return false;
             }

@@ -60,9 +60,11 @@ public final class ReadPath {
     /** The hints of a snapshot or transaction, or null to use the store's. */
     private final @Nullable SkipHints fork;
 
+    /** The pin of the only view that this path reads, or null to read the current one. */
+    private final @Nullable Pin owner;
+
     public ReadPath(
             ReadState state,
-            PointReads reads,
             Health health,
             Leaks leaks,
             ScanSorter sorter,
@@ -73,7 +75,7 @@ public final class ReadPath {
             boolean verifies) {
         this.verifies = verifies;
         this.state = state;
-        this.reads = reads;
+        this.reads = state.readers().pointReads();
         this.health = health;
         this.leaks = leaks;
         this.sorter = sorter;
@@ -83,11 +85,14 @@ public final class ReadPath {
         this.residency = residency;
         this.hashSeed = hashSeed;
         this.fork = null;
+        this.owner = null;
     }
 
-    private ReadPath(ReadPath other, ReadState state, @Nullable SkipHints fork, boolean verifies) {
+    private ReadPath(
+            ReadPath other, @Nullable Pin owner, @Nullable SkipHints fork, boolean verifies) {
         this.verifies = verifies;
-        this.state = state;
+        this.owner = owner;
+        this.state = other.state;
         this.reads = other.reads;
         this.health = other.health;
         this.leaks = other.leaks;
@@ -100,9 +105,36 @@ public final class ReadPath {
         this.fork = fork;
     }
 
-    /** Returns a read path that uses the skip hints of a snapshot or transaction. */
-    public ReadPath with(SkipHints hints) {
-        return new ReadPath(this, state, hints, verifies);
+    /**
+     * Takes a snapshot. Its reads go through {@link #of}.
+     *
+     * @param startClock gives a transaction its start time; null for a plain snapshot
+     * @param sequenceMin see {@link Readers#pinSequence}
+     */
+    public Pin snapshot(@Nullable InstantSource startClock, long sequenceMin) {
+        health.checkReadable();
+        // The skip hints must be read before the snapshot's sequence number.
+        SkipHints hints = state.view().hints;
+        Gaps gaps = hints.gaps();
+        Pin pin = state.readers().pinSequence(startClock, sequenceMin, health.isForReading());
+        try {
+            // A read-only store has other hints once it has reread its log.
+            View view = pin.view;
+            pin.hints =
+                    view == null || view.hints == hints
+                            ? hints.fork(gaps)
+                            : view.hints.fork(Gaps.NONE);
+            return pin;
+        } catch (Throwable failure) {
+            pin.close();
+            throw failure;
+        }
+    }
+
+    /** Returns a read path that uses the skip hints of a {@link #snapshot}, and its view if any. */
+    public ReadPath of(Pin snapshot) {
+        return new ReadPath(
+                this, snapshot.view == null ? null : snapshot, snapshot.hints, verifies);
     }
 
     /**
@@ -110,28 +142,15 @@ public final class ReadPath {
      * reads must use it, or corrupt bytes would get a new, valid checksum.
      */
     public ReadPath verifying() {
-        return verifies ? this : new ReadPath(this, state, fork, true);
+        return verifies ? this : new ReadPath(this, owner, fork, true);
     }
 
-    /**
-     * Pins the current view for a snapshot or transaction of a read-only store, whose refresh
-     * replaces the view without regard to snapshots.
-     */
-    public final class PinnedView implements AutoCloseable {
+    private View view() {
+        return owner == null ? state.view() : owner.view();
+    }
 
-        private final View view = state.pin();
-        private final ReadPath path =
-                new ReadPath(ReadPath.this, state.stayingAt(view), null, verifies);
-
-        /** Returns a read path that always uses the pinned view. */
-        public ReadPath path() {
-            return path;
-        }
-
-        @Override
-        public void close() {
-            state.unpin(view);
-        }
+    private Pin pin() {
+        return owner == null ? state.pin() : state.readers().pinViewOf(owner);
     }
 
     boolean verifies() {
@@ -170,7 +189,7 @@ public final class ReadPath {
     private byte @Nullable [] copy(int bucket, byte[] key, long sequence) {
         health.checkReadable();
         int read = reads.begin();
-        View view = state.view();
+        View view = view();
         try {
             Operation found = find(view, bucket, key, sequence);
             byte[] value = found != null && isLive(found) ? copyOfValue(found, view) : null;
@@ -186,7 +205,8 @@ public final class ReadPath {
     /** Returns the entry that a key had at a sequence number, or null. */
     public @Nullable Entry entry(int bucket, byte[] key, long sequence) {
         health.checkReadable();
-        View view = state.pin();
+        int read = reads.begin();
+        View view = view();
         try {
             Operation found = find(view, bucket, key, sequence);
             Entry entry = null;
@@ -202,7 +222,7 @@ public final class ReadPath {
         } catch (RuntimeException | Error e) {
             throw health.explain(view.values.causeOf(e));
         } finally {
-            state.unpin(view);
+            reads.end(read);
         }
     }
 
@@ -271,7 +291,7 @@ public final class ReadPath {
         Recorded event = measured == 0 ? Recorded.NONE : measures.read("getAll");
         long began = measured == 0 ? 0 : System.nanoTime();
         int read = reads.begin();
-        View view = state.view();
+        View view = view();
         try {
             new MultiGet(
                             view,
@@ -349,7 +369,8 @@ public final class ReadPath {
         Recorded event = measured == 0 ? Recorded.NONE : measures.read("read");
         long began = measured == 0 ? 0 : System.nanoTime();
         // Pin the view, because the function needs the mapping for as long as it runs.
-        View view = state.pin();
+        Pin pin = pin();
+        View view = pin.view();
         try {
             Operation found = find(view, bucket, key, sequence);
             MemorySegment value = null;
@@ -378,7 +399,7 @@ public final class ReadPath {
         } catch (RuntimeException | Error e) {
             throw health.explain(view.values.causeOf(e));
         } finally {
-            state.unpin(view);
+            pin.close();
         }
     }
 
@@ -466,7 +487,8 @@ public final class ReadPath {
         sorter.beforeScan(keys.bucket(), verifies);
         SkipHints hints = fork == null ? state.view().hints : fork;
         Gaps gaps = hints.gaps();
-        View view = state.pin();
+        Pin pin = pin();
+        View view = pin.view();
         try {
             if (fork == null && hints != view.hints) { // a read-only store has reread its log
                 hints = view.hints;
@@ -494,7 +516,7 @@ public final class ReadPath {
                 entries = new LiveEntries(reader.withoutGaps(), keys, sources, deletions, overlay);
             }
             settle(view);
-            var scan = new ViewScan(state, reader, overlay, entries);
+            var scan = new ViewScan(pin, reader, overlay, entries);
             return new StoreCursor(
                     scan,
                     new Navigator(scan, keys, limit),
@@ -506,7 +528,7 @@ public final class ReadPath {
                     began);
         } catch (RuntimeException | Error e) {
             Throwable cause = view.values.causeOf(e);
-            state.unpin(view);
+            pin.close();
             throw health.explain(cause);
         }
     }
@@ -514,7 +536,8 @@ public final class ReadPath {
     /** Estimates the current number of entries in a range. */
     public long estimateCount(int bucket, Range range) {
         health.checkReadable();
-        View view = state.pin();
+        Pin pin = pin();
+        View view = pin.view();
         try {
             long count = new CountEstimate(this, view, bucket, range).count();
             settle(view);
@@ -522,7 +545,7 @@ public final class ReadPath {
         } catch (RuntimeException | Error e) {
             throw health.explain(view.values.causeOf(e));
         } finally {
-            state.unpin(view);
+            pin.close();
         }
     }
 }

@@ -101,8 +101,8 @@ public final class ScanSorter implements Task {
      */
     @Override
     public long run() {
-        View view = state.pin();
-        try {
+        try (Pin pin = state.pin()) {
+            View view = pin.view();
             long visible = state.visibleSequence();
             for (int i = view.memtables.length - 1; i >= 0; i--) {
                 if (view.memtables[i].sortAhead(
@@ -116,8 +116,6 @@ public final class ScanSorter implements Task {
         } catch (LogKVException.Corruption | IndexOutOfBoundsException | InternalError ignored) {
             // Discard the failure. A scan or the flush will read the same data, and report it.
             var unused = MappedReads.takeFault();
-        } finally {
-            state.unpin(view);
         }
         return Scheduler.UNTIL_WOKEN;
     }

@@ -45,14 +45,9 @@ public final class SkipHints {
     }
 
     /**
-     * Returns a copy of these hints for a snapshot or transaction that begins now. The caller must
-     * {@link #close} the copy.
+     * Returns the hints of a reader that began when these hints had the given gaps. The caller must
+     * {@link #close} them.
      */
-    public SkipHints fork() {
-        return fork(gaps);
-    }
-
-    /** Like {@link #fork()}, for a reader that began when these hints had the given gaps. */
     SkipHints fork(Gaps known) {
         return new SkipHints(bytesMax, this, forkBytes, known);
     }
@@ -102,7 +97,7 @@ public final class SkipHints {
     }
 
     /** Releases a fork. */
-    public synchronized void close() {
+    synchronized void close() {
         isClosed = true;
         gaps = Gaps.NONE;
         charge(0);

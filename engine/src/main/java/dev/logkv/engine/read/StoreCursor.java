@@ -35,7 +35,7 @@ public final class StoreCursor implements SeekableCursor {
     private final ValueSegments values;
     private final Health health;
     private final Measures measures;
-    private final Runnable release;
+    private final @Nullable Leaks leaks;
     private final OverlapGuard guard = new OverlapGuard(KIND);
 
     /**
@@ -91,7 +91,10 @@ public final class StoreCursor implements SeekableCursor {
         this.measures = measures;
         this.measured = measured;
         this.toMeasured = measured == 0 ? STEPS_MEASURED : 1;
-        this.release = leaks == null ? scan::close : leaks.opened(this, KIND, scan::close)::close;
+        this.leaks = leaks;
+        if (leaks != null) {
+            leaks.watch(this, KIND, scan.pin());
+        }
         this.openNanos = measured == 0 ? 0 : System.nanoTime() - beganNanos;
     }
 
@@ -324,16 +327,22 @@ public final class StoreCursor implements SeekableCursor {
     @Override
     public void close() {
         closed = true;
-        // If another thread is inside move(), it still needs the files. That thread then calls
-        // close() again and releases them.
-        if (!released && !guard.isChanging()) {
+        if (released) {
+            return;
+        }
+        if (guard.isChanging()) {
+            // Another thread is inside move(). It still needs the files, and calls close() again.
+            if (leaks != null) {
+                leaks.closeAfterMove(scan.pin(), guard);
+            }
+        } else {
             released = true;
             try {
                 if (!health.isClosed()) {
                     checkLent();
                 }
             } finally {
-                release.run();
+                scan.pin().close();
             }
         }
     }

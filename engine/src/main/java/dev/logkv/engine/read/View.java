@@ -13,16 +13,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The immutable set of memtables and sorted runs that a read uses, newest first, like RocksDB's
- * {@code SuperVersion}. Only its pin count and its cache change.
+ * {@code SuperVersion}. Only its cache changes.
  *
- * <p>A long-lived reader, such as a cursor or a zero-copy read, pins the view so that nothing in it
- * is released. A point read does not pin the view; {@link PointReads} tracks it instead.
+ * <p>A long-lived reader, such as a cursor or a zero-copy read, {@linkplain Pin pins} the view so
+ * that nothing in it is released. A point read does not pin the view; {@link PointReads} tracks it
+ * instead.
  */
 public final class View {
 
@@ -48,9 +48,6 @@ public final class View {
      * Detects that another process has recycled a segment during a read. Null in a writable store.
      */
     final @Nullable RecycleGuard guard;
-
-    /** The reference count: one per pin, plus one while this is the store's current view. */
-    private final AtomicInteger pins = new AtomicInteger(1);
 
     public View(
             Memtable[] memtables,
@@ -255,24 +252,6 @@ public final class View {
             }
         }
         return false;
-    }
-
-    /** Pins this view, or returns false if its last pin is already gone. */
-    boolean tryPin() {
-        int present = pins.get();
-        while (present > 0) {
-            if (pins.compareAndSet(present, present + 1)) {
-                return true;
-            }
-            present = pins.get();
-        }
-        assert present == 0 : "unpinned more often than pinned";
-        return false;
-    }
-
-    /** Releases one pin, and returns whether it was the last. */
-    boolean unpin() {
-        return pins.decrementAndGet() == 0;
     }
 
     /** Returns the number of sorted runs. */

@@ -3,7 +3,6 @@ package dev.logkv.engine.read;
 import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.entry.KeyRange;
 import dev.logkv.engine.entry.Operation;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The restartable scan of one cursor. Every restart reads the same pinned view, at the same
@@ -12,24 +11,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class ViewScan implements Navigator.Scan {
 
-    private final ReadState state;
+    private final Pin pin;
     private final LiveEntries.Reader reader;
     private final Overlay overlay;
     private LiveEntries entries;
-
-    /**
-     * The skip hints that were known when the cursor was opened, and those that it has found since
-     * it first reopened its sources. Null until then.
-     */
-    private @Nullable SkipHints fork;
 
     /**
      * Creates a scan that owns a pin of the reader's view.
      *
      * @param entries the unstarted iterator over the cursor's range
      */
-    ViewScan(ReadState state, LiveEntries.Reader reader, Overlay overlay, LiveEntries entries) {
-        this.state = state;
+    ViewScan(Pin pin, LiveEntries.Reader reader, Overlay overlay, LiveEntries entries) {
+        this.pin = pin;
         this.reader = reader;
         this.overlay = overlay;
         this.entries = entries;
@@ -57,17 +50,16 @@ final class ViewScan implements Navigator.Scan {
             return;
         }
         ReadPath.settle(reader.view());
+        // The cursor's own hints are those from its opening, and those that it finds from now on.
+        SkipHints fork = pin.hints;
         if (fork == null) {
             fork = reader.hints().fork(reader.gaps());
+            pin.hints = fork;
         }
         entries = LiveEntries.open(reader.with(fork), rest, overlay);
     }
 
-    /** Releases the skip hints and the view. Call it only once. */
-    void close() {
-        if (fork != null) {
-            fork.close();
-        }
-        state.unpin(reader.view());
+    Pin pin() {
+        return pin;
     }
 }

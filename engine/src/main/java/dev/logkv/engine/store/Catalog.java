@@ -9,6 +9,7 @@ import dev.logkv.engine.entry.CatalogLayout;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.feed.FeedReader;
+import dev.logkv.engine.read.Pin;
 import dev.logkv.engine.read.ReadPath;
 import dev.logkv.engine.task.OutOfMemory;
 import dev.logkv.engine.write.Mutation;
@@ -238,17 +239,17 @@ final class Catalog {
      */
     FeedReader.Buckets buckets() {
         Map<Integer, String> names = new HashMap<>();
-        ReadPoint now = ReadPoint.ofSnapshot(parts);
-        try (Cursor cursor =
-                now.readPath().scan(CatalogLayout.CATALOG_ID, Range.all(), now.sequence())) {
+        ReadPath latest = parts.readPath();
+        try (Pin now = latest.snapshot(null, 0);
+                Cursor cursor =
+                        latest.of(now)
+                                .scan(CatalogLayout.CATALOG_ID, Range.all(), now.sequence())) {
             while (cursor.next()) {
                 CatalogLayout.decode(cursor.key(), cursor.value())
                         .filter(entry -> !entry.isNextId())
                         .ifPresent(entry -> names.put(entry.id(), entry.name()));
             }
             return new FeedReader.Buckets(names, now.sequence());
-        } finally {
-            now.end();
         }
     }
 

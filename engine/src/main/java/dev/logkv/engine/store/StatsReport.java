@@ -13,6 +13,8 @@ import dev.logkv.engine.compaction.WorkControl;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.memtable.Memtable;
+import dev.logkv.engine.read.Leaks;
+import dev.logkv.engine.read.Pin;
 import dev.logkv.engine.read.StoreCursor;
 import dev.logkv.engine.read.View;
 import dev.logkv.engine.version.Run;
@@ -23,6 +25,7 @@ import dev.logkv.engine.write.Throttle;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** Collects the metrics of an open store into a {@link Stats}. */
 final class StatsReport {
@@ -56,11 +59,15 @@ final class StatsReport {
 
     private static Stats collect(StoreParts parts, int buckets) {
         parts.leaks().poll();
-        View view = parts.state().pin(); // keeps the memtables and tables open while they are read
-        try {
+        try (Pin pin =
+                parts.state().pin()) { // keeps the memtables and tables open while they are read
+            View view = pin.view();
             List<SegmentStats> segments = segments(view);
             long logBytes = segments.stream().mapToLong(SegmentStats::usedBytes).sum();
             TreeStats tree = tree(parts, view.version());
+            Leaks.Census snapshots =
+                    parts.leaks().census(Set.of(StoreSnapshot.KIND, StoreTransaction.KIND));
+            Leaks.Census cursors = parts.leaks().census(Set.of(StoreCursor.KIND));
             return new Stats(
                     parts.readPath().visibleSequence(),
                     buckets,
@@ -81,13 +88,10 @@ final class StatsReport {
                     parts.writePath().syncs(),
                     parts.writePath().syncedWrites(),
                     parts.segments().active().rollStallNanosMax() / 1_000,
-                    parts.leaks().count(StoreSnapshot.KIND)
-                            + parts.leaks().count(StoreTransaction.KIND),
-                    Math.max(
-                            parts.leaks().oldestAgeMillis(StoreSnapshot.KIND),
-                            parts.leaks().oldestAgeMillis(StoreTransaction.KIND)),
-                    parts.leaks().count(StoreCursor.KIND),
-                    parts.leaks().oldestAgeMillis(StoreCursor.KIND),
+                    snapshots.count(),
+                    snapshots.oldestAgeMillis(),
+                    cursors.count(),
+                    cursors.oldestAgeMillis(),
                     tree,
                     parts.tasks().supervisor().stats(),
                     parts.health().readOnlyReason(),
@@ -95,8 +99,6 @@ final class StatsReport {
                     parts.measures().refusedWrites(),
                     reclaimableBytes(parts),
                     parts.tables().residency().shared().stats());
-        } finally {
-            parts.state().unpin(view);
         }
     }
 
@@ -189,7 +191,7 @@ final class StatsReport {
      */
     private static long reclaimableBytes(StoreParts parts) {
         if (parts.health().isForReading() || !parts.pressure().garbage().hasMeasured()) {
-            long nowMillis = parts.isolation().snapshots().expiryMillis(parts.expiryClock());
+            long nowMillis = parts.state().readers().expiryMillis(parts.expiryClock());
             WorkControl untilClosed = new WorkControl(parts.health()::isClosed);
             try {
                 parts.environment()

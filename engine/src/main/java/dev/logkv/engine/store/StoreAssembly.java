@@ -17,12 +17,10 @@ import dev.logkv.engine.measure.Measures;
 import dev.logkv.engine.read.ConflictChecker;
 import dev.logkv.engine.read.Health;
 import dev.logkv.engine.read.Leaks;
-import dev.logkv.engine.read.PointReads;
 import dev.logkv.engine.read.ReadPath;
 import dev.logkv.engine.read.ReadState;
 import dev.logkv.engine.read.ScanSorter;
 import dev.logkv.engine.read.SkipHints;
-import dev.logkv.engine.read.Snapshots;
 import dev.logkv.engine.table.Compressors;
 import dev.logkv.engine.table.TableSettings;
 import dev.logkv.engine.task.Events;
@@ -146,16 +144,14 @@ final class StoreAssembly {
                         toReclaim);
         state.onUpdate(view -> tables.residency().updateMemtables(view.memoryBytes()));
         ScanSorter sorter = new ScanSorter(state, toSort);
-        PointReads reads = new PointReads();
         Measures measures = new Measures(directory.path().toString());
-        Leaks leaks = new Leaks(scheduler, events);
-        Snapshots snapshots = new Snapshots(state);
+        Leaks leaks = new Leaks(state.readers(), scheduler, events);
         ValueSettings valueSettings = ValueSettings.of(options);
         TreeTools tools =
                 new TreeTools(directory, settings(), valueSettings, shape, manifest::newNumber);
         DiskBudget diskBudget = new DiskBudget(directory, options, tables, state, tools, finished);
         long memoryBudget = Math.min(options.memoryBudget(), options.resources().memoryBudget());
-        GarbageMeter garbage = new GarbageMeter(state, snapshots, scheduler, manifest.hashSeed());
+        GarbageMeter garbage = new GarbageMeter(state, scheduler, manifest.hashSeed());
         Throttle throttle =
                 new Throttle(
                         scheduler,
@@ -184,7 +180,6 @@ final class StoreAssembly {
                 new Reclaimer(
                         directory,
                         state,
-                        reads,
                         log,
                         finished,
                         spaceWait,
@@ -264,7 +259,6 @@ final class StoreAssembly {
                         directory,
                         tables,
                         state,
-                        snapshots,
                         reclaimer,
                         leaks,
                         throttle,
@@ -288,7 +282,7 @@ final class StoreAssembly {
                     flush.abandon(reason);
                     compaction.abandon(reason);
                 });
-        snapshots.onRelease(compaction::wakeIfIdle);
+        state.readers().onRelease(compaction::wakeIfIdle);
         StoreParts parts =
                 new StoreParts(
                         environment,
@@ -300,10 +294,8 @@ final class StoreAssembly {
                         health,
                         state,
                         leaks,
-                        reads,
                         new ReadPath(
                                 state,
-                                reads,
                                 health,
                                 leaks,
                                 sorter,
@@ -329,7 +321,6 @@ final class StoreAssembly {
                         loads(context, flush, active, measures),
                         new StoreParts.Segments(factory, supply, active, finished),
                         new StoreParts.Isolation(
-                                snapshots,
                                 new ConflictChecker(state, health, manifest.hashSeed()),
                                 starvationGuard,
                                 new TransactionScope()),

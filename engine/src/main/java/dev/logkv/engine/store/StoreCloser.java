@@ -5,6 +5,7 @@ import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.read.Health;
+import dev.logkv.engine.read.PointReads;
 import dev.logkv.engine.read.View;
 import dev.logkv.engine.task.OutOfMemory;
 import dev.logkv.engine.task.Scheduler;
@@ -179,8 +180,9 @@ final class StoreCloser {
         if (reader != null) {
             reader.await();
         }
-        long ticket = parts.reads().ticket();
-        for (int i = 0; i < READS_AWAITED && !parts.reads().await(ticket); i++) {
+        PointReads reads = parts.state().readers().pointReads();
+        long ticket = reads.ticket();
+        for (int i = 0; i < READS_AWAITED && !reads.await(ticket); i++) {
             // a long read is in progress
         }
         if (!hasEndedLog) {

@@ -10,10 +10,8 @@ import dev.logkv.engine.measure.Measures;
 import dev.logkv.engine.read.ConflictChecker;
 import dev.logkv.engine.read.Health;
 import dev.logkv.engine.read.Leaks;
-import dev.logkv.engine.read.PointReads;
 import dev.logkv.engine.read.ReadPath;
 import dev.logkv.engine.read.ReadState;
-import dev.logkv.engine.read.Snapshots;
 import dev.logkv.engine.task.Events;
 import dev.logkv.engine.task.Supervisor;
 import dev.logkv.engine.tree.CompactionTask;
@@ -42,7 +40,6 @@ record StoreParts(
         Health health,
         ReadState state,
         Leaks leaks,
-        PointReads reads,
         ReadPath readPath,
         WritePath writePath,
         GroupCommit groupCommit,
@@ -62,10 +59,7 @@ record StoreParts(
 
     /** The components that isolate snapshots and transactions from other writers. */
     record Isolation(
-            Snapshots snapshots,
-            ConflictChecker conflicts,
-            StarvationGuard starvationGuard,
-            TransactionScope scope) {}
+            ConflictChecker conflicts, StarvationGuard starvationGuard, TransactionScope scope) {}
 
     /**
      * The components that delay writers when memory or disk space is short, and that estimate the

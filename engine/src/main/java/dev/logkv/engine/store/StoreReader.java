@@ -250,20 +250,17 @@ final class StoreReader {
      * Publishes the sequence number and then the view. In this order, a concurrent reader may
      * combine the new number with the old view, which is safe: it sees only that view's part of the
      * log. In the other order, it could read at the old number from new tables that have dropped
-     * the versions it needs. A new snapshot or transaction pins its view, so the lock makes it wait
-     * until both are published; see {@link ReadPoint}.
+     * the versions it needs.
      */
     private void show() {
-        synchronized (parts.isolation().snapshots()) {
-            parts.state().publish(followed.log().nextSequence() - 1);
-            parts.tables()
-                    .follow(
-                            parts.state(),
-                            parts.tasks().reclaimer(),
-                            followed.memtables().memtables(),
-                            followed.log().segments().reversed().toArray(Segment[]::new),
-                            hints);
-        }
+        parts.state().publish(followed.log().nextSequence() - 1);
+        parts.tables()
+                .follow(
+                        parts.state(),
+                        parts.tasks().reclaimer(),
+                        followed.memtables().memtables(),
+                        followed.log().segments().reversed().toArray(Segment[]::new),
+                        hints);
     }
 
     /** Waits for a refresh in progress to end. Called after the store has been marked closed. */

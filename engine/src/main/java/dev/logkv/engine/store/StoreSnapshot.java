@@ -8,6 +8,7 @@ import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.engine.entry.CatalogLayout;
 import dev.logkv.engine.read.Leaks;
+import dev.logkv.engine.read.Pin;
 import dev.logkv.engine.read.ReadPath;
 import dev.logkv.engine.read.StoreCursor;
 import dev.logkv.engine.write.WritePath;
@@ -29,19 +30,19 @@ final class StoreSnapshot implements Snapshot {
     private final ReadPath readPath;
     private final WritePath store;
     private final long sequence;
-    private final Leaks.Handle handle;
+    private final Pin pin;
     private volatile boolean closed;
 
     /** Takes a snapshot. */
     StoreSnapshot(StoreParts parts) {
         this.store = parts.writePath();
-        ReadPoint taken = ReadPoint.ofSnapshot(parts);
-        this.readPath = taken.readPath();
-        this.sequence = taken.sequence();
+        this.pin = parts.readPath().snapshot(null, 0);
+        this.sequence = pin.sequence();
         try {
-            this.handle = parts.leaks().opened(this, KIND, taken::end);
+            this.readPath = parts.readPath().of(pin);
+            parts.leaks().watch(this, KIND, pin);
         } catch (Throwable failure) {
-            taken.end();
+            pin.close();
             throw failure;
         }
     }
@@ -155,6 +156,6 @@ final class StoreSnapshot implements Snapshot {
     @Override
     public void close() {
         closed = true;
-        handle.close();
+        pin.close();
     }
 }

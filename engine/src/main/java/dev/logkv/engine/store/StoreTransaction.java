@@ -17,6 +17,8 @@ import dev.logkv.engine.entry.CatalogLayout;
 import dev.logkv.engine.entry.KeyRange;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.read.Leaks;
+import dev.logkv.engine.read.Pin;
+import dev.logkv.engine.read.ReadPath;
 import dev.logkv.engine.read.ReadSet;
 import dev.logkv.engine.read.StoreCursor;
 import dev.logkv.engine.typed.BucketMap;
@@ -63,14 +65,18 @@ final class StoreTransaction implements Transaction {
 
     private final StoreParts parts;
     private final InstantSource clock;
-    private final ReadPoint beginning;
+    private final Pin beginning;
+
+    /** Always verifies checksums, because the transaction could write corrupt data back. */
+    private final ReadPath readPath;
+
     private final ReadSet reads = new ReadSet();
     private final OwnWrites writes = new OwnWrites();
     private final BatchBuilder batch;
     private final List<TransactionCursor> cursors = new ArrayList<>(0);
 
-    /** Tracks a transaction that the caller must close; null for other transactions. */
-    private final Leaks.@Nullable Handle handle;
+    /** Whether the caller commits and closes this transaction. */
+    private final boolean isCallers;
 
     /**
      * Lets this retry read a pending group of synced writes and join that group's fsync; null for
@@ -110,13 +116,16 @@ final class StoreTransaction implements Transaction {
         this.clock = parts.expiryClock();
         this.invitation = invitation;
         this.batch = new BatchBuilder(parts.writePath(), clock, writes);
-        ReadPoint began =
-                ReadPoint.ofTransaction(parts, invitation == null ? 0 : invitation.sequence());
-        this.beginning = began;
+        this.isCallers = isCallers;
+        ReadPath verifying = parts.readPath().verifying();
+        this.beginning = verifying.snapshot(clock, invitation == null ? 0 : invitation.sequence());
         try {
-            this.handle = isCallers ? parts.leaks().opened(this, KIND, began::end) : null;
+            this.readPath = verifying.of(beginning);
+            if (isCallers) {
+                parts.leaks().watch(this, KIND, beginning);
+            }
         } catch (Throwable failure) {
-            began.end();
+            beginning.close();
             throw failure;
         }
     }
@@ -218,9 +227,7 @@ final class StoreTransaction implements Transaction {
                     return reader.apply(value, found.expiryMillis());
                 };
         R result =
-                beginning
-                        .readPath()
-                        .read(bucket, key, beginning.sequence(), beginning.millis(), found, noting);
+                readPath.read(bucket, key, beginning.sequence(), beginning.millis(), found, noting);
         if (!isPresent[0]) {
             checkOpen();
         }
@@ -286,14 +293,12 @@ final class StoreTransaction implements Transaction {
             TransactionCursor cursor =
                     new TransactionCursor(
                             this,
-                            beginning
-                                    .readPath()
-                                    .scan(
-                                            keys,
-                                            Long.MAX_VALUE,
-                                            beginning.sequence(),
-                                            beginning.millis(),
-                                            writes.overlay()),
+                            readPath.scan(
+                                    keys,
+                                    Long.MAX_VALUE,
+                                    beginning.sequence(),
+                                    beginning.millis(),
+                                    writes.overlay()),
                             writes.puts(),
                             keys,
                             range.limit());
@@ -445,7 +450,7 @@ final class StoreTransaction implements Transaction {
     @Override
     public void commit(Durability durability) {
         checkOpen();
-        if (handle == null) {
+        if (!isCallers) {
             throw new IllegalStateException(
                     "transact commits when its body returns: remove the call to"
                             + " commit(), or use begin()");
@@ -569,11 +574,7 @@ final class StoreTransaction implements Transaction {
         try {
             closeCursors();
         } finally {
-            if (handle == null) {
-                beginning.end();
-            } else {
-                handle.close();
-            }
+            beginning.close();
         }
     }
 }

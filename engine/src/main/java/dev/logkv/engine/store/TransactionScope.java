@@ -1,6 +1,7 @@
 package dev.logkv.engine.store;
 
 import dev.logkv.Bucket;
+import dev.logkv.engine.codec.ThreadStripes;
 import dev.logkv.engine.task.Events;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicIntegerArray;
@@ -28,19 +29,11 @@ final class TransactionScope extends ThreadLocal<TransactionScope.@Nullable Call
     }
 
     /**
-     * The number of counters in {@link #RUNNING}: a power of two, large enough that running threads
-     * rarely share a counter.
-     */
-    private static final int STRIPES = 256;
-
-    /** The distance between two counters, in ints: one cache line, to avoid false sharing. */
-    private static final int STRIPE_INTS = 16;
-
-    /**
      * The number of running callbacks in all stores, striped by thread. If its thread's counter is
      * zero, a read skips the thread-local lookup, which allocates on each new thread.
      */
-    private static final AtomicIntegerArray RUNNING = new AtomicIntegerArray(STRIPES * STRIPE_INTS);
+    private static final AtomicIntegerArray RUNNING =
+            new AtomicIntegerArray(ThreadStripes.length(ThreadStripes.INTS));
 
     /**
      * Whether a callback has ever run. Not volatile: only the callback's own thread must see it.
@@ -65,7 +58,7 @@ final class TransactionScope extends ThreadLocal<TransactionScope.@Nullable Call
     }
 
     private static int stripe() {
-        return ((int) Thread.currentThread().threadId() & (STRIPES - 1)) * STRIPE_INTS;
+        return ThreadStripes.start(ThreadStripes.own(), ThreadStripes.INTS);
     }
 
     /** Logs a warning the first time that a transaction body reads outside its transaction. */

@@ -266,6 +266,12 @@ final class BlockCursor {
         return (int) (entry - windowStart);
     }
 
+    /** Returns the first entry of the current block, which must be all in the window. */
+    LargeEntries.Entry firstEntry() {
+        Operation first = new Operation();
+        return new LargeEntries.Entry(EntryLayout.read(bytes, start, first), first);
+    }
+
     /** Returns the bytes of all entries of the current block. */
     MemorySegment allEntries() {
         return bytes.asSlice(start, entriesEnd);

@@ -28,8 +28,11 @@ record BlockDecompressor(CachedFile file, int version, BlockCompressor compresso
         if (!header.hasDictionary()) {
             return new PackedBlock(header, stored, compressor, scratch);
         }
-        try (SharedDictionary dictionary = dictionary(header.dictionary())) {
+        SharedDictionary dictionary = dictionary(header.dictionary());
+        try {
             return new PackedBlock(header, stored, dictionary.compressor(), scratch);
+        } finally {
+            file.release(dictionary);
         }
     }
 

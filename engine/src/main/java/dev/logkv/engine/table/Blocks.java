@@ -5,6 +5,7 @@ import static dev.logkv.engine.table.PartStates.UNTOUCHED;
 import static dev.logkv.engine.table.PartStates.VERIFIED;
 
 import dev.logkv.BlockCompressor;
+import dev.logkv.DictionaryCompressor;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.cache.CachedFile;
 import dev.logkv.engine.cache.ColdPages;
@@ -144,8 +145,8 @@ final class Blocks {
      * copy instead of the mapping.
      */
     boolean isCacheable(int block) {
-        return (cache.isScarce() || isPacked(block))
-                && index.storedBytes(block) <= CachedFile.READ_BYTES_MAX;
+        return isPacked(block)
+                || (cache.isScarce() && index.storedBytes(block) <= CachedFile.READ_BYTES_MAX);
     }
 
     /** Like {@link #stored}; avoids the mapping if memory is scarce. */
@@ -181,6 +182,12 @@ final class Blocks {
     /** Returns whether {@link #search} can read a block. */
     boolean isPacked(int block) {
         return arePacked && isCompressed(block);
+    }
+
+    /** Returns whether reading a block's first key costs as much as reading all of the block. */
+    boolean isReadWhole(int block) {
+        return isPacked(block)
+                && decompressorOf(block).compressor() instanceof DictionaryCompressor;
     }
 
     /**

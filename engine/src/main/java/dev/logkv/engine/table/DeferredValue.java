@@ -28,15 +28,20 @@ public final class DeferredValue {
      *
      * @param verifies whether to verify checksums again; the same setting as in the scan that
      *     returned the placeholder
+     * @param usesCache whether to read a compressed value through the block cache, as a get does
      * @throws dev.logkv.LogKVException.Corruption if its block is corrupt
      */
-    public static Operation read(Table table, Operation stub, boolean verifies) {
+    public static Operation read(Table table, Operation stub, boolean verifies, boolean usesCache) {
         TableContents contents = verifies ? table.contents().verifying() : table.contents();
         int block = (int) ValuePointer.offset(stub.bytes(), stub.valueOffset());
         contents.index().verifyEntry(block);
-        contents.loadForScan(block);
         BlockCursor entries = new BlockCursor(contents);
-        entries.enterForScan(block);
+        if (usesCache && contents.blocks().isPacked(block)) {
+            entries.enterForGet(block);
+        } else {
+            contents.loadForScan(block);
+            entries.enterForScan(block);
+        }
         entries.next();
         return entries.operation();
     }

@@ -73,17 +73,22 @@ final class LargeEntries {
      */
     MemorySegment stub(int block) {
         byte[] stub = cached(block);
-        if (stub == null) {
-            stub = encode(blocks.firstEntry(block), block);
-            MappedReads.settle();
-            AtomicReferenceArray<byte @Nullable []> all = stubs.get();
-            if (all == null) {
-                all = new AtomicReferenceArray<>(index.blocks());
-                stubs = new SoftReference<>(all);
-            }
-            all.set(block, stub);
+        return MemorySegment.ofArray(
+                        stub != null ? stub : remember(block, blocks.firstEntry(block)))
+                .asReadOnly();
+    }
+
+    /** Caches and returns the stub of a block, given its entry. */
+    byte[] remember(int block, Entry entry) {
+        byte[] stub = encode(entry, block);
+        MappedReads.settle();
+        AtomicReferenceArray<byte @Nullable []> all = stubs.get();
+        if (all == null) {
+            all = new AtomicReferenceArray<>(index.blocks());
+            stubs = new SoftReference<>(all);
         }
-        return MemorySegment.ofArray(stub).asReadOnly();
+        all.set(block, stub);
+        return stub;
     }
 
     private byte @Nullable [] cached(int block) {

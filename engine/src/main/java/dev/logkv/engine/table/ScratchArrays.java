@@ -1,6 +1,7 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.engine.codec.StoredChecksum;
+import dev.logkv.engine.codec.ThreadStripes;
 import java.lang.foreign.MemorySegment;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
@@ -12,13 +13,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ScratchArrays {
     private static final int BYTES = 8 << 10;
-    private static final int STRIPES = 64;
-
-    /** The distance between two stripes, which gives each its own cache line. */
-    private static final int SPACING = 16;
 
     private static final AtomicReferenceArray<byte @Nullable []> FREE =
-            new AtomicReferenceArray<>(STRIPES * SPACING);
+            new AtomicReferenceArray<>(ThreadStripes.length(ThreadStripes.INTS));
 
     private ScratchArrays() {}
 
@@ -42,6 +39,6 @@ final class ScratchArrays {
     }
 
     private static int stripe() {
-        return (int) (Thread.currentThread().threadId() % STRIPES) * SPACING;
+        return ThreadStripes.start(ThreadStripes.own(), ThreadStripes.INTS);
     }
 }

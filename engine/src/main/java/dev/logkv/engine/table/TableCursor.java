@@ -20,7 +20,7 @@ public final class TableCursor implements EntryCursor, Stretch {
      * The number of blocks after a seek that a scan reads as a point lookup would. For later
      * blocks, the scan counts as long: it reads ahead, and evicts nothing from the block cache.
      */
-    private static final int CACHED_BLOCKS = 3;
+    public static final int CACHED_BLOCKS = 3;
 
     /**
      * The minimum number of consecutive blocks that a compaction copies without recompressing them.
@@ -189,10 +189,16 @@ public final class TableCursor implements EntryCursor, Stretch {
     private void enter() {
         int block = block();
         index.verifyEntry(block);
+        boolean isLarge = defersValues && contents.largeEntries().contains(block);
+        // If the stub costs the value's decompression, use that value, or it may be paid for twice.
+        boolean makesStub =
+                isLarge
+                        && !contents.largeEntries().isCached(block)
+                        && contents.blocks().isReadWhole(block);
         if (cold != null) {
             contents.loadForCompaction(block, cold);
             entries.enterForScan(block);
-        } else if (defersValues && contents.largeEntries().contains(block)) {
+        } else if (isLarge && !makesStub) {
             if (!contents.largeEntries().isCached(block)) {
                 contents.loadForScan(block);
             }
@@ -203,6 +209,9 @@ public final class TableCursor implements EntryCursor, Stretch {
         } else {
             contents.loadForScan(block);
             entries.enterForScan(block);
+        }
+        if (makesStub) {
+            contents.largeEntries().remember(block, entries.firstEntry());
         }
         if (reversed && to != null) {
             entries.endAt(to);

@@ -9,7 +9,6 @@ import dev.logkv.engine.measure.Measures;
 import dev.logkv.engine.read.Health;
 import dev.logkv.engine.read.Leaks;
 import dev.logkv.engine.read.ReadState;
-import dev.logkv.engine.read.Snapshots;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.version.VersionChange;
 import dev.logkv.engine.write.Reclaimer;
@@ -27,7 +26,6 @@ public record CompactionContext(
         Directory directory,
         TableSet tables,
         ReadState state,
-        Snapshots snapshots,
         Reclaimer reclaimer,
         Leaks leaks,
         Throttle throttle,

@@ -212,7 +212,7 @@ public final class CompactionTask implements Task {
     /** Measures the store and takes one step; returns the milliseconds until the next. */
     private long step(Pressure pressure, WorkControl control) throws IOException {
         boolean isUrgent = pressure.wantsSpace() || flushAtClose != null;
-        long nowMillis = context.snapshots().expiryMillis(context.expiryClock());
+        long nowMillis = context.state().readers().expiryMillis(context.expiryClock());
         Garbage garbage = context.garbage().measure(nowMillis, isUrgent, control);
         StepContext step = stepContext(nowMillis, control);
         if (containment.announce()) {
@@ -248,7 +248,7 @@ public final class CompactionTask implements Task {
                 context.diskBudget().tools(),
                 version,
                 context.tables(),
-                context.snapshots().sequences(),
+                context.state().readers().sequences(),
                 nowMillis,
                 context.freeBytes(),
                 containment.update(version).segments(),

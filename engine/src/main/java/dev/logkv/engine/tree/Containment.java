@@ -7,6 +7,7 @@ import dev.logkv.engine.compaction.Outcome;
 import dev.logkv.engine.compaction.Quarantine;
 import dev.logkv.engine.compaction.StepContext;
 import dev.logkv.engine.compaction.TableRewriter;
+import dev.logkv.engine.read.Pin;
 import dev.logkv.engine.read.View;
 import dev.logkv.engine.table.CorruptTable;
 import dev.logkv.engine.version.Run;
@@ -94,13 +95,11 @@ final class Containment {
         if (known.isEmpty()) {
             return false;
         }
-        View view = context.state().pin();
-        try {
+        try (Pin pin = context.state().pin()) {
+            View view = pin.view();
             List<CorruptFiles.Finding> findings = files.findings(view);
             findings.forEach(finding -> announce(finding.file()));
             return !view.hasSealed() && findings.stream().anyMatch(CorruptFiles.Finding::isDeleted);
-        } finally {
-            context.state().unpin(view);
         }
     }
 

@@ -191,11 +191,11 @@ public final class FlushTask implements Task {
         if (flusher.leavesValuesIn(source)) {
             writePath.fsyncSealed(segment); // must be durable before a table points to it
         }
-        long now = context.snapshots().expiryMillis(context.expiryClock());
+        long now = context.state().readers().expiryMillis(context.expiryClock());
         Version version = context.tables().version();
         Retention retention =
                 new Retention(
-                        context.snapshots().sequences(),
+                        context.state().readers().sequences(),
                         now,
                         version.runs().isEmpty(),
                         RangeDeletions.of(memtable.rangeDeletions().between(0, Long.MAX_VALUE)));

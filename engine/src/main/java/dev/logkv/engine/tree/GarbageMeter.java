@@ -4,8 +4,8 @@ import dev.logkv.engine.compaction.Garbage;
 import dev.logkv.engine.compaction.GarbageSurvey;
 import dev.logkv.engine.compaction.WorkControl;
 import dev.logkv.engine.log.Segment;
+import dev.logkv.engine.read.Pin;
 import dev.logkv.engine.read.ReadState;
-import dev.logkv.engine.read.Snapshots;
 import dev.logkv.engine.read.View;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.version.Version;
@@ -30,7 +30,6 @@ public final class GarbageMeter {
     private static final int LIVE_MEMTABLES_MAX = 64;
 
     private final ReadState state;
-    private final Snapshots snapshots;
     private final Scheduler scheduler;
 
     /** Guarded by this. */
@@ -45,9 +44,8 @@ public final class GarbageMeter {
     private volatile long reclaimableBytes;
     private volatile boolean hasMeasured;
 
-    public GarbageMeter(ReadState state, Snapshots snapshots, Scheduler scheduler, long hashSeed) {
+    public GarbageMeter(ReadState state, Scheduler scheduler, long hashSeed) {
         this.state = state;
-        this.snapshots = snapshots;
         this.scheduler = scheduler;
         this.survey = new GarbageSurvey(hashSeed);
         this.liveSurvey = new GarbageSurvey(hashSeed);
@@ -56,29 +54,27 @@ public final class GarbageMeter {
     /**
      * Measures the current view. Engine threads only.
      *
-     * @param nowMillis see {@link Snapshots#expiryMillis}
+     * @param nowMillis see {@link dev.logkv.engine.read.Readers#expiryMillis}
      * @param isUrgent whether to account for the latest writes even if the cached results are
      *     recent
      */
     public synchronized Garbage measure(long nowMillis, boolean isUrgent, WorkControl control) {
-        View view = state.pin();
-        try {
+        try (Pin pin = state.pin()) {
+            View view = pin.view();
             GarbageSurvey.Subject subject =
-                    subject(view, MEMTABLES_MAX, snapshots.sequences(), nowMillis);
+                    subject(view, MEMTABLES_MAX, state.readers().sequences(), nowMillis);
             Garbage garbage = survey.measure(subject, scheduler.millis(), isUrgent, control);
             reclaimableBytes = garbage.reclaimableBytes(view.version());
             hasMeasured = true;
             return garbage;
-        } finally {
-            state.unpin(view);
         }
     }
 
     /** Implements {@link dev.logkv.LogKV#liveBytes}. Engine threads only. */
     public long measureLive(long nowMillis, WorkControl control) {
         synchronized (liveSurvey) {
-            View view = state.pin();
-            try {
+            try (Pin pin = state.pin()) {
+                View view = pin.view();
                 Version version = view.version();
                 long stored =
                         Arrays.stream(view.segments()).mapToLong(Segment::usedBytes).sum()
@@ -91,8 +87,6 @@ public final class GarbageMeter {
                     garbage = liveSurvey.measure(subject, scheduler.millis(), true, control);
                 } while (!garbage.isCurrent() && !control.isStopped());
                 return Math.max(0, stored - garbage.reclaimableBytes(version));
-            } finally {
-                state.unpin(view);
             }
         }
     }

@@ -5,6 +5,7 @@ import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.fs.FileSweep;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.values.ValueSegment;
+import dev.logkv.engine.read.Pin;
 import dev.logkv.engine.read.View;
 import dev.logkv.engine.table.Table;
 import dev.logkv.engine.version.Run;
@@ -89,15 +90,13 @@ final class Scrub {
 
     /** Verifies about this many bytes, and returns how many it has read. */
     long verify(long bytes) {
-        View view = context.state().pin();
-        try {
+        try (Pin pin = context.state().pin()) {
+            View view = pin.view();
             long done = 0;
             while (done < bytes && !isDone() && !context.health().isClosed()) {
                 done += verify(view, pass.remove(), bytes - done);
             }
             return done;
-        } finally {
-            context.state().unpin(view);
         }
     }
 

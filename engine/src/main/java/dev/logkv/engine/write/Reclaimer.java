@@ -88,7 +88,6 @@ public final class Reclaimer implements Task {
     public Reclaimer(
             Directory directory,
             ReadState state,
-            PointReads reads,
             Log log,
             FinishedSegments finished,
             SpaceWait spaceWait,
@@ -97,7 +96,7 @@ public final class Reclaimer implements Task {
             boolean ownsFiles) {
         this.directory = directory;
         this.state = state;
-        this.reads = reads;
+        this.reads = state.readers().pointReads();
         this.log = log;
         this.finished = finished;
         this.spaceWait = spaceWait;
@@ -169,7 +168,9 @@ public final class Reclaimer implements Task {
     private long releaseUnreachable() throws IOException {
         assert releasing.isHeldByCurrentThread() : "requires the release lock";
         if (ending.isEmpty()) {
-            ending = waiting().stream().filter(candidate -> !isReachable(candidate)).toList();
+            List<Retired> waiting = waiting();
+            Set<View> live = waiting.isEmpty() ? Set.of() : state.readers().liveViews();
+            ending = waiting.stream().filter(candidate -> !isReachable(candidate, live)).toList();
             ticket = reads.ticket();
         }
         if (ending.isEmpty()) {
@@ -202,8 +203,8 @@ public final class Reclaimer implements Task {
         retired.remove(released);
     }
 
-    private boolean isReachable(Retired candidate) {
-        for (View view : state.liveViews()) {
+    private static boolean isReachable(Retired candidate, Set<View> live) {
+        for (View view : live) {
             boolean holds =
                     switch (candidate) {
                         case Retired.FormerMemtable former ->

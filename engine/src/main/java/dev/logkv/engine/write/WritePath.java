@@ -10,6 +10,7 @@ import dev.logkv.engine.measure.Measures;
 import dev.logkv.engine.measure.Meter;
 import dev.logkv.engine.measure.Stall;
 import dev.logkv.engine.read.Health;
+import dev.logkv.engine.read.Pin;
 import dev.logkv.engine.read.ReadPath;
 import dev.logkv.engine.read.ReadState;
 import dev.logkv.engine.read.View;
@@ -308,12 +309,16 @@ public final class WritePath {
     /**
      * A view and the end of the log, captured at the same instant.
      *
-     * @param view the view, which is pinned
+     * @param pin the pin of the view
      * @param log the end of the view's newest segment
      */
-    public record End(View view, LogEnd log) {}
+    public record End(Pin pin, LogEnd log) {
+        public View view() {
+            return pin.view();
+        }
+    }
 
-    /** Returns the current end of the log. The caller must unpin the view. */
+    /** Returns the current end of the log. The caller must close the pin. */
     public End end() {
         lock.lock();
         try {

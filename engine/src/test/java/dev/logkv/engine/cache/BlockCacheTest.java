@@ -9,6 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class BlockCacheTest {
     private static final int CAPACITY = 1 << 20;
@@ -28,6 +30,21 @@ class BlockCacheTest {
         assertThat(cache.get(1, 0, NONE)).isNull();
         assertThat(cache.get(1, 1_900, NONE)).isEqualTo(block(1_900));
         assertThat(cache.get(2, 1_900, NONE)).isNull();
+    }
+
+    @Test
+    void put_entryOfSeveralChunks_isStoredUpToAnEighthOfTheCache() {
+        var large = new BlockCache(8 * CAPACITY, hits);
+        large.limit(8 * CAPACITY);
+        for (int n = 0; n < 40; n++) {
+            byte[] entry = block(n, CAPACITY - 26_000 * n);
+            large.put(1, n, entry, false);
+            assertThat(large.get(1, n, NONE)).isEqualTo(entry);
+        }
+        large.put(2, 0, new byte[CAPACITY + 1], false);
+
+        assertThat(large.get(2, 0, NONE)).isNull();
+        assertThat(large.get(1, 0, NONE)).isNull();
     }
 
     @Test
@@ -55,26 +72,33 @@ class BlockCacheTest {
         assertThat(hits.sum()).isOne();
     }
 
-    @Test
-    void get_whileOthersOverwriteTheRing_neverReturnsOtherBytes() {
-        cache.limit(CAPACITY / 8);
-        List<byte[]> blocks = IntStream.range(0, 60).mapToObj(BlockCacheTest::block).toList();
+    /** The smallest ring has one lane, and the other has two, with entries in several pieces. */
+    @ParameterizedTest
+    @CsvSource({"131072, 8000, 100000", "4194304, 300000, 3000"})
+    void get_whileOthersOverwriteTheRing_neverReturnsOtherBytes(
+            int capacity, int bytesMax, int gets) {
+        var ring = new BlockCache(capacity, hits);
+        ring.limit(capacity);
+        List<byte[]> blocks =
+                IntStream.range(0, 60)
+                        .mapToObj(n -> block(n, new SplittableRandom(n).nextInt(1, bytesMax)))
+                        .toList();
         List<CompletableFuture<Integer>> threads =
                 IntStream.range(0, 4)
                         .mapToObj(
                                 seed ->
                                         CompletableFuture.supplyAsync(
-                                                () -> countWrong(seed, blocks),
+                                                () -> countWrong(ring, seed, blocks, gets),
                                                 task -> Thread.ofPlatform().start(task)))
                         .toList();
         assertThat(threads).map(CompletableFuture::join).containsOnly(0);
         assertThat(hits.sum()).isPositive();
     }
 
-    private int countWrong(int seed, List<byte[]> blocks) {
+    private static int countWrong(BlockCache cache, int seed, List<byte[]> blocks, int gets) {
         SplittableRandom random = new SplittableRandom(seed);
         int wrong = 0;
-        for (int i = 0; i < 100_000; i++) {
+        for (int i = 0; i < gets; i++) {
             int n = random.nextInt(blocks.size());
             byte[] found = cache.get(1, n, NONE);
             if (found == null) {
@@ -87,9 +111,12 @@ class BlockCacheTest {
     }
 
     private static byte[] block(int n) {
-        SplittableRandom random = new SplittableRandom(n);
-        byte[] block = new byte[random.nextInt(1, 8_000)];
-        random.nextBytes(block);
+        return block(n, new SplittableRandom(n).nextInt(1, 8_000));
+    }
+
+    private static byte[] block(int n, int length) {
+        byte[] block = new byte[length];
+        new SplittableRandom(n).nextBytes(block);
         return block;
     }
 }

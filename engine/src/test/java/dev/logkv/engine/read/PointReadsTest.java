@@ -2,12 +2,14 @@ package dev.logkv.engine.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.engine.codec.ThreadStripes;
 import org.junit.jupiter.api.Test;
 
 /** Tests waiting for earlier point reads to end while new ones keep starting. */
 class PointReadsTest {
 
-    private final PointReads reads = new PointReads();
+    private final PointReads reads =
+            new PointReads(new long[ThreadStripes.length(ThreadStripes.LONGS)]);
 
     @Test
     void await_readOfTheTicketGoesOn_isFalseUntilItEnds() {

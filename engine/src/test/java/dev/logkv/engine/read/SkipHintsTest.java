@@ -56,7 +56,7 @@ class SkipHintsTest {
     void fork_laterGaps_reachTheStoreButNotOlderForks() {
         SkipHints hints = new SkipHints(BUDGET);
         hints.add(gap(0, 10, 5, 20));
-        SkipHints fork = hints.fork();
+        SkipHints fork = hints.fork(hints.gaps());
 
         hints.add(gap(0, 20, 9, 20));
         fork.add(gap(0, 30, 6, 20));
@@ -71,7 +71,7 @@ class SkipHintsTest {
         SkipHints hints = new SkipHints(BUDGET);
         List<SkipHints> forks = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            forks.add(hints.fork());
+            forks.add(hints.fork(hints.gaps()));
         }
         for (int i = 0; i < 10_000; i++) {
             forks.get(i % forks.size()).add(gap(i, i + 1, 7, 20));

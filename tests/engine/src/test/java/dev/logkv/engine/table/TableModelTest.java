@@ -197,7 +197,9 @@ class TableModelTest {
             if (more) {
                 Operation found = cursor.operation();
                 Operation stored =
-                        DeferredValue.isIn(found) ? DeferredValue.read(table, found, true) : found;
+                        DeferredValue.isIn(found)
+                                ? DeferredValue.read(table, found, true, true)
+                                : found;
                 assertThat(Entry.of(stored, cursor.sequence())).isEqualTo(left.get(next));
                 left = left.subList(next + 1, left.size());
             }

@@ -7,6 +7,7 @@ import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
+import dev.logkv.Transaction;
 import dev.logkv.tests.support.StampedValue;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -90,6 +91,18 @@ final class TreeLedger {
                 }
             }
         }
+    }
+
+    /** Checks the total in a transaction, which the caller ends. */
+    void check(Transaction transaction) {
+        assertThat(sum(transaction.getAll(bucket, keys()))).isEqualTo(SUM);
+        assertThat(sum(transaction.scan(bucket, Range.all()), false)).isEqualTo(SUM);
+    }
+
+    /** Opens a cursor, and returns the check of its total, which closes it. */
+    Runnable beginScan() {
+        Cursor cursor = bucket.scan(Range.all());
+        return () -> assertThat(sum(cursor, false)).isEqualTo(SUM);
     }
 
     /** Checks the total with every kind of read on a snapshot. */

@@ -43,7 +43,7 @@ final class PolicyBugs {
                 bug(
                         "snapshots keep no garbage",
                         "tree/GarbageMeter.java",
-                        "snapshots.sequences(),",
+                        "state.readers().sequences(),",
                         "new long[] {state.visibleSequence()},",
                         2),
                 bug(

@@ -469,14 +469,27 @@ public final class SeededBugs {
                         "transactions"),
                 SeededBug.of(
                         "merges do not know of transactions",
-                        "read/Snapshots.java",
-                        "all.add(Math.min(held.sequence, visible));",
-                        "all.add(held.millis == Held.NO_TIME ? held.sequence : visible);",
+                        "read/Readers.java",
+                        "all.add(Math.min(pin.sequence, visible));",
+                        "all.add(pin.millis == Pin.NONE ? pin.sequence : visible);",
                         "transactions"),
                 SeededBug.of(
+                        "a compaction misses the snapshots behind a closed reader",
+                        "read/Readers.java",
+                        "newest[at] = pin.older;",
+                        "newest[at] = pin.older != null && pin.older.view == null ? null : pin.older;",
+                        "model"),
+                SeededBug.of(
+                        "a view is freed under a cursor",
+                        "read/Readers.java",
+                        "pin.view != null && live.add(pin.view)",
+                        "pin.view != null && pin.watch == null && live.add(pin.view)",
+                        "model",
+                        "cursors"),
+                SeededBug.of(
                         "merges drop what has expired since a transaction began",
-                        "read/Snapshots.java",
-                        "earliest = Math.min(earliest, held.millis);",
+                        "read/Readers.java",
+                        "visit(pin -> earliest[0] = Math.min(earliest[0], pin.millis));",
                         "",
                         "transactions"),
                 SeededBug.of(
