@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Entries are appended to a ring of large arrays, the <i>chunks</i>, which are reused oldest
  * first. There is no object per entry, so a high turnover leaves nothing to the garbage collector.
  * A hash table maps a key to its entry's <i>position</i> in the ring. A reader copies the entry,
- * and then checks that the ring has not wrapped over that position. An entry that does not fit into
- * the rest of a chunk is a chain of pieces in several.
+ * and then checks that the ring has not wrapped over that position. A large entry is a chain of
+ * pieces in several chunks.
  *
  * <p>Each writer appends to the chunk of its {@link Lane}, and takes the cache's monitor only to
  * get the next chunk.
@@ -236,7 +236,9 @@ final class BlockCache {
             int end = bytes.length;
             do {
                 int room = CHUNK_BYTES - HEADER_BYTES - offsetOf(lane.position);
-                if (lane.chunk == null || room <= 0 || lane.position < tail) {
+                // A small entry stays in one piece, which its own eviction of a chunk cannot hit.
+                boolean fits = room >= Math.min(end, SMALL_ENTRY_BYTES_MAX);
+                if (lane.chunk == null || !fits || lane.position < tail) {
                     nextChunk(lane);
                     room = CHUNK_BYTES - HEADER_BYTES;
                 }

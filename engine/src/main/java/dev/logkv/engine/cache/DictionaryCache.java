@@ -28,9 +28,12 @@ final class DictionaryCache {
     /** Holds one reference to each dictionary. Modified only under the monitor. */
     private final Map<Key, SharedDictionary> loaded = new ConcurrentHashMap<>();
 
-    /** The references that readers have left. Taking one out of its slot transfers it. */
-    private final AtomicReferenceArray<@Nullable SharedDictionary> spare =
-            new AtomicReferenceArray<>(ThreadStripes.length(ThreadStripes.INTS));
+    /**
+     * The references that readers have left. Taking one out of its slot transfers it. The first load
+     * allocates the slots, before any reader can have a reference.
+     */
+    private volatile AtomicReferenceArray<@Nullable SharedDictionary> spare =
+            new AtomicReferenceArray<>(0);
 
     // Guarded by this.
     private final Queue<Key> clock = new ArrayDeque<>();
@@ -84,6 +87,9 @@ final class DictionaryCache {
         SharedDictionary dictionary = find(file, offset);
         if (dictionary != null) {
             return dictionary;
+        }
+        if (spare.length() == 0) {
+            spare = new AtomicReferenceArray<>(ThreadStripes.length(ThreadStripes.INTS));
         }
         Key key = new Key(file, offset);
         dictionary = new SharedDictionary(loader.get());

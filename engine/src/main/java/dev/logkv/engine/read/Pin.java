@@ -50,7 +50,7 @@ public final class Pin implements AutoCloseable {
         return Objects.requireNonNull(view);
     }
 
-    /** Returns the sequence number that was visible when the snapshot was taken. */
+    /** Returns the sequence number at which the snapshot reads. */
     public long sequence() {
         return sequence;
     }

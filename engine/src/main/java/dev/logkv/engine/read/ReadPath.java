@@ -150,7 +150,7 @@ public final class ReadPath {
     }
 
     private Pin pin() {
-        return owner == null ? state.pin() : state.readers().pinViewOf(owner);
+        return state.readers().pinView(owner);
     }
 
     boolean verifies() {
@@ -506,7 +506,8 @@ public final class ReadPath {
             // Use the scan cache only if there are skip hints; otherwise scans are cheap enough. A
             // verifying reader bypasses it, because it must check the entries each time.
             boolean usesCache = !gaps.isEmpty() && !verifies && overlay.hidden().isEmpty();
-            FirstEntries first = usesCache ? view.scanCache.find(reader, keys, limit) : null;
+            boolean mayEvict = measured != 0 || leaks == null;
+            FirstEntries first = usesCache ? view.scanCache.find(reader, keys, limit, mayEvict) : null;
             LiveEntries entries;
             if (first == null) {
                 entries = LiveEntries.open(reader, keys, overlay);

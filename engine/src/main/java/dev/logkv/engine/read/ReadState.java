@@ -80,7 +80,7 @@ public final class ReadState {
 
     /** Pins the current view. */
     public Pin pin() {
-        return readers.pinView();
+        return readers.pinView(null);
     }
 
     public long visibleSequence() {

@@ -1,5 +1,6 @@
 package dev.logkv.engine.read;
 
+import java.util.concurrent.locks.LockSupport;
 import dev.logkv.engine.codec.ThreadStripes;
 import dev.logkv.engine.task.Signal;
 import java.lang.invoke.MethodHandles;
@@ -43,7 +44,7 @@ public final class Readers {
     private static final int LOCK = PointReads.WORDS;
     private static final int WATCHED = LOCK + 1;
 
-    /** The attempts to take a lock before the thread yields to a holder that may be preempted. */
+    /** The attempts to take a lock before the thread parks, since the holder may be preempted. */
     private static final int SPINS = 64;
 
     private static final VarHandle WORD = MethodHandles.arrayElementVarHandle(long[].class);
@@ -57,6 +58,13 @@ public final class Readers {
 
     /** The number of times that {@link #expiryMillis} has read the clock. */
     private final AtomicInteger clockReads = new AtomicInteger();
+
+    /**
+     * Always 0. If the call of {@link #unlock} fails for lack of stack or memory, its caller releases
+     * the lock without a call: it writes this field, and copies it to the lock's word. The two
+     * volatile accesses order that plain store after the critical section.
+     */
+    private volatile long unlocked;
 
     private final ReadState state;
     private final Signal toReclaim;
@@ -85,36 +93,23 @@ public final class Readers {
         onRelease = listener;
     }
 
-    /** Pins the current view. */
-    Pin pinView() {
-        Pin pin = new Pin(this, ThreadStripes.own());
-        lock(pin.stripe);
-        try {
-            pin.view = state.view();
-            add(pin);
-        } finally {
-            unlock(pin.stripe);
-        }
-        return pin;
-    }
-
     /**
-     * Pins the view of another pin. The new pin joins the same stripe, because a visitor could
-     * otherwise pass one stripe before the new pin is added, and the other after the old is gone.
+     * Pins the current view, or that of another pin. The latter joins the other's stripe, because a
+     * visitor could otherwise pass one stripe before it is added, and the other after that is gone.
      *
-     * @throws IllegalStateException if that pin is closed
+     * @throws IllegalStateException if the other pin is closed
      */
-    Pin pinViewOf(Pin owner) {
-        Pin pin = new Pin(this, owner.stripe);
-        lock(pin.stripe);
+    Pin pinView(@Nullable Pin owner) {
+        Pin pin = new Pin(this, owner == null ? ThreadStripes.own() : owner.stripe);
+        int lock = lock(pin.stripe);
         try {
-            if (!owner.isOpen) {
+            if (owner != null && !owner.isOpen) {
                 throw new IllegalStateException("the snapshot or transaction is closed");
             }
-            pin.view = owner.view;
+            pin.view = owner == null ? state.view() : owner.view;
             add(pin);
         } finally {
-            unlock(pin.stripe);
+            try { unlock(lock); } catch (StackOverflowError | OutOfMemoryError e) { unlocked = 0; words[lock] = unlocked; }
         }
         return pin;
     }
@@ -135,7 +130,7 @@ public final class Readers {
             // as one under the lock if no visitor has read the clock in between.
             int clockReadsBefore = clockReads.get();
             pin.millis = clock == null ? Pin.NONE : clock.millis();
-            lock(pin.stripe);
+            int lock = lock(pin.stripe);
             try {
                 if (clockReads.get() == clockReadsBefore) {
                     View view = keepsView ? state.view() : null;
@@ -147,7 +142,7 @@ public final class Readers {
                     return pin;
                 }
             } finally {
-                unlock(pin.stripe);
+                try { unlock(lock); } catch (StackOverflowError | OutOfMemoryError e) { unlocked = 0; words[lock] = unlocked; }
             }
         }
     }
@@ -166,7 +161,7 @@ public final class Readers {
     /** Removes a pin, and wakes the tasks that wait for it. Returns false if it was closed. */
     boolean remove(Pin pin) {
         int at = ThreadStripes.start(pin.stripe, ThreadStripes.INTS);
-        lock(pin.stripe);
+        int lock = lock(pin.stripe);
         try {
             if (!pin.isOpen) {
                 return false;
@@ -183,7 +178,7 @@ public final class Readers {
             pin.newer = null;
             pin.older = null;
         } finally {
-            unlock(pin.stripe);
+            try { unlock(lock); } catch (StackOverflowError | OutOfMemoryError e) { unlocked = 0; words[lock] = unlocked; }
         }
         if (pin.wakesReclaimer) {
             toReclaim.send();
@@ -238,14 +233,14 @@ public final class Readers {
     /** Passes each open pin to a visitor, under the lock of its stripe. */
     void visit(Consumer<Pin> visitor) {
         for (int stripe = 0; stripe < ThreadStripes.COUNT; stripe++) {
-            lock(stripe);
+            int lock = lock(stripe);
             try {
                 Pin first = newest[ThreadStripes.start(stripe, ThreadStripes.INTS)];
                 for (Pin pin = first; pin != null; pin = pin.older) {
                     visitor.accept(pin);
                 }
             } finally {
-                unlock(stripe);
+                try { unlock(lock); } catch (StackOverflowError | OutOfMemoryError e) { unlocked = 0; words[lock] = unlocked; }
             }
         }
     }
@@ -257,24 +252,22 @@ public final class Readers {
         return ++words[ThreadStripes.start(pin.stripe, ThreadStripes.LONGS) + WATCHED];
     }
 
-    private void lock(int stripe) {
-        int at = ThreadStripes.start(stripe, ThreadStripes.LONGS) + LOCK;
-        for (int spins = SPINS; !WORD.compareAndSet(words, at, 0L, 1L); ) {
+    /** Takes a stripe's lock, and returns the index of its word. */
+    private int lock(int stripe) {
+        int lock = ThreadStripes.start(stripe, ThreadStripes.LONGS) + LOCK;
+        for (int spins = SPINS; !WORD.compareAndSet(words, lock, 0L, 1L); ) {
             if (spins > 0) {
                 spins--;
                 Thread.onSpinWait();
             } else {
-                yieldToHolder();
+                LockSupport.parkNanos(1);
             }
         }
+        return lock;
     }
 
-    @SuppressWarnings("ThreadPriorityCheck") // the holder needs only a moment on a core
-    private static void yieldToHolder() {
-        Thread.yield();
-    }
-
-    private void unlock(int stripe) {
-        WORD.setRelease(words, ThreadStripes.start(stripe, ThreadStripes.LONGS) + LOCK, 0L);
+    /** Releases a lock. The call itself can fail; see {@link #unlocked}. */
+    private void unlock(int lock) {
+        WORD.setRelease(words, lock, 0L);
     }
 }

@@ -65,8 +65,13 @@ final class ScanCache {
     private final AtomicReferenceArray<@Nullable Slot> slots =
             new AtomicReferenceArray<>(1 << SLOT_BITS);
 
-    /** Notes a scan, and returns its entries if the cache can provide them. */
-    @Nullable FirstEntries find(LiveEntries.Reader reader, KeyRange range, long limit) {
+    /**
+     * Notes a scan, and returns its entries if the cache can provide them.
+     *
+     * @param mayEvict whether the range may take the slot of another that was scanned recently. Only
+     *     a sample of the scans may, or threads that scan random ranges would all write the slots
+     */
+    @Nullable FirstEntries find(LiveEntries.Reader reader, KeyRange range, long limit, boolean mayEvict) {
         // Around a switch to a new log segment or a bulk load, the latest writes may not be in the
         // active memtable.
         Memtable active = reader.view().active();
@@ -75,22 +80,23 @@ final class ScanCache {
                         && limit <= LIMIT_MAX
                         && reader.visible() >= active.firstSequence() - 1
                         && reader.visible() <= active.lastSequence();
-        return applies ? entriesOf(reader, range, (int) limit) : null;
+        return applies ? entriesOf(reader, range, (int) limit, mayEvict) : null;
     }
 
-    private @Nullable FirstEntries entriesOf(LiveEntries.Reader reader, KeyRange range, int limit) {
+    private @Nullable FirstEntries entriesOf(LiveEntries.Reader reader, KeyRange range, int limit, boolean mayEvict) {
         int index = (range.hashCode() * 0x9E3779B9) >>> (Integer.SIZE - SLOT_BITS);
         Slot old = slots.getAcquire(index);
-        long writes =
-                old != null && old.range().equals(range)
-                        ? reader.visible() - old.sequence()
-                        : Long.MAX_VALUE;
-        if (writes < 0) {
+        boolean isOwn = old != null && old.range().equals(range);
+        long writes = old == null ? Long.MAX_VALUE : reader.visible() - old.sequence();
+        if (!isOwn && !mayEvict && writes <= WRITES_MAX) {
+            return null;
+        }
+        if (isOwn && writes < 0) {
             // The slot is newer than this reader, which uses a snapshot or was overtaken by
             // another.
             return null;
         }
-        Slot next = old != null && writes <= WRITES_MAX ? advance(old, reader, limit) : null;
+        Slot next = old != null && isOwn && writes <= WRITES_MAX ? advance(old, reader, limit) : null;
         if (next != old || next == null) {
             // Throw if a mapped read has failed, before wrong entries are cached.
             ReadPath.settle(reader.view());

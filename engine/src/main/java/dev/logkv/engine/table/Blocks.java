@@ -184,8 +184,11 @@ final class Blocks {
         return arePacked && isCompressed(block);
     }
 
-    /** Returns whether reading a block's first key costs as much as reading all of the block. */
-    boolean isReadWhole(int block) {
+    /**
+     * Returns whether reading a block's first key decompresses all of the block. A compressor with
+     * dictionaries cannot decompress on demand.
+     */
+    boolean decompressesAtOnce(int block) {
         return isPacked(block)
                 && decompressorOf(block).compressor() instanceof DictionaryCompressor;
     }

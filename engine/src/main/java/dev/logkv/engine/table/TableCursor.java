@@ -194,7 +194,7 @@ public final class TableCursor implements EntryCursor, Stretch {
         boolean makesStub =
                 isLarge
                         && !contents.largeEntries().isCached(block)
-                        && contents.blocks().isReadWhole(block);
+                        && contents.blocks().decompressesAtOnce(block);
         if (cold != null) {
             contents.loadForCompaction(block, cold);
             entries.enterForScan(block);

@@ -48,6 +48,16 @@ class BlockCacheTest {
     }
 
     @Test
+    void put_inTheSmallestCache_neverEvictsTheEntryItself() {
+        cache.limit(CAPACITY / 8);
+        for (int n = 0; n < 7; n++) {
+            byte[] entry = block(n, BlockCache.SMALL_ENTRY_BYTES_MAX);
+            cache.put(1, n, entry, false);
+            assertThat(cache.get(1, n, NONE)).isEqualTo(entry);
+        }
+    }
+
+    @Test
     void limit_loweredAndRaised_freesAndStoresAgain() {
         cache.limit(CAPACITY);
         cache.put(1, 1, block(1), false);

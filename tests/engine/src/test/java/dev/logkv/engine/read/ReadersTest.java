@@ -80,14 +80,14 @@ class ReadersTest {
         View first = state.view();
         Pin owner = state.pin();
         state.update(ignored -> emptyView());
-        Pin derived = CompletableFuture.supplyAsync(() -> readers.pinViewOf(owner)).join();
+        Pin derived = CompletableFuture.supplyAsync(() -> readers.pinView(owner)).join();
         owner.close();
 
         assertThat(readers.liveViews()).containsOnly(first, state.view());
         assertThat(derived.wakesReclaimer).isTrue();
         derived.close();
         assertThat(readers.liveViews()).containsOnly(state.view());
-        assertThatIllegalStateException().isThrownBy(() -> readers.pinViewOf(owner));
+        assertThatIllegalStateException().isThrownBy(() -> readers.pinView(owner));
     }
 
     @Test

@@ -56,6 +56,10 @@ class ReadersStressTest {
                 stats = store.stats();
             }
             assertThat(stats.cursors() + stats.snapshots()).isZero();
+            for (int i = 0; i < 200 && store.stats().tree().releasableBytes() > 0; i++) {
+                store.compact();
+            }
+            assertThat(store.stats().tree().releasableBytes()).as("pinned files").isZero();
             assertThat(stats.tree().mergeSteps()).isPositive();
             assertThat(stats.tasks()).allMatch(task -> task.failures() == 0);
 
@@ -74,6 +78,27 @@ class ReadersStressTest {
         }
         assertThat(events).allMatch(Event.Leaked.class::isInstance).hasSizeBetween(1, leaked.get());
         assertThat(LogKV.verify(directory).problems()).isEmpty();
+    }
+
+    @Test
+    void snapshots_ofAReadOnlyStoreThatRefreshes_seeOneState() throws InterruptedException {
+        try (LogKV store = TreeStore.open(directory, events)) {
+            var ledger = new TreeLedger(store, 1);
+            try (LogKV reader = LogKV.openReadOnly(directory)) {
+                var crew = new WorkerThreads(SEED, TRANSFERS);
+                crew.writer("transfers", random -> ledger.transfer(0, random));
+                crew.other("compacts", random -> store.compact());
+                crew.other("refreshes", random -> reader.refresh());
+                crew.other(
+                        "reads",
+                        random -> {
+                            try (Snapshot snapshot = reader.snapshot()) {
+                                TreeLedger.check(snapshot, reader.bucket("ledger"));
+                            }
+                        });
+                crew.run();
+            }
+        }
     }
 
     private WorkerThreads readers(LogKV store, TreeLedger ledger, int writes) {
@@ -128,7 +153,7 @@ class ReadersStressTest {
                         default -> store.begin();
                     };
         }
-        assertThat(store.stats().cursors()).isNotNegative();
+        var ignoredStats = store.stats(); // visits the stripes, and collects leaks
     }
 
     /** Once the store is closing, a step may fail, but only because of that. */

@@ -1,5 +1,7 @@
 package dev.logkv.tests.fault;
 
+import java.util.List;
+import java.lang.foreign.MemorySegment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Durability;
@@ -81,6 +83,31 @@ class StoreStackTest {
                 assertThat(db.get(key(1))).isEqualTo(key(acknowledged));
             }
             assertThat(db.stats().readOnlyReason()).isEmpty();
+        }
+    }
+
+    /** A lock that stayed held would make the flush and the statistics wait for ever. */
+    @Test
+    @Tag("long")
+    void read_overflowsAtEveryDepth_releasesTheLockOfItsStripe() throws Exception {
+        try (quiet;
+                LogKV db = LogKV.open(temp)) {
+            db.put(key(1), key(2));
+            List<Runnable> reads =
+                    List.of(
+                            () -> db.read(key(1), MemorySegment::byteSize),
+                            () -> db.first(),
+                            () -> db.transact(transaction -> transaction.get(key(1))),
+                            db::stats);
+            for (Runnable read : reads) {
+                read.run();
+                FutureTask<?> deep = new FutureTask<>(() -> runAtEndOfStack(read), null);
+                new Thread(null, deep, "deep", STACK_BYTES).start();
+                deep.get();
+            }
+            db.flush();
+            assertThat(db.stats().readOnlyReason()).isEmpty();
+            assertThat(db.get(key(1))).isEqualTo(key(2));
         }
     }
 
