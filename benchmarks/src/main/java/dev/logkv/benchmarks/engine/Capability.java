@@ -18,6 +18,9 @@ public enum Capability {
     /** Runs read-modify-write transactions. */
     TRANSACTION,
 
+    /** Runs transactions, including read-only ones, on the same entries as plain gets and puts. */
+    MIXED_TRANSACTION,
+
     /** Reads and deletes the entries between two keys. */
     RANGES,
 

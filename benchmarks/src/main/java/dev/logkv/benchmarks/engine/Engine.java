@@ -40,6 +40,24 @@ public interface Engine extends AutoCloseable {
     }
 
     /**
+     * Gets a value in a transaction that writes nothing. Needs {@link
+     * Capability#MIXED_TRANSACTION}.
+     */
+    default byte @Nullable [] getInTransaction(byte[] key) {
+        throw new UnsupportedOperationException("no transactions");
+    }
+
+    /**
+     * Returns the value of the greatest key up to the given one, or null if there is none. Needs
+     * {@link Capability#REVERSE}.
+     */
+    default byte @Nullable [] floor(byte[] key) {
+        try (EntryCursor cursor = scan(key, true)) {
+            return cursor.next() ? cursor.value() : null;
+        }
+    }
+
+    /**
      * Opens a scan in key order. Needs {@link Capability#ORDER}, and {@link Capability#REVERSE} for
      * a reverse scan.
      *

@@ -1,12 +1,14 @@
 package dev.logkv.benchmarks.engine;
 
 import dev.logkv.Cursor;
+import dev.logkv.Entry;
 import dev.logkv.Latencies;
 import dev.logkv.Latencies.Cause;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.Stats;
+import dev.logkv.Transaction;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -63,6 +65,19 @@ final class LogKVEngine implements Engine {
     @Override
     public void modify(byte[] key, Function<byte @Nullable [], byte[]> change) {
         db.transact(transaction -> transaction.put(key, change.apply(transaction.get(key))));
+    }
+
+    @Override
+    public byte @Nullable [] getInTransaction(byte[] key) {
+        Transaction.Body<byte @Nullable [], RuntimeException> get =
+                transaction -> transaction.get(key);
+        return db.transact(get);
+    }
+
+    @Override
+    public byte @Nullable [] floor(byte[] key) {
+        Entry entry = db.floor(key);
+        return entry == null ? null : entry.value();
     }
 
     @Override

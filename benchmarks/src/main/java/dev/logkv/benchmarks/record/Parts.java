@@ -70,7 +70,7 @@ final class Parts {
                     new Part(
                             "compressible",
                             "Compressible data",
-                            260,
+                            220,
                             List.of(),
                             "compressible --rounds 1",
                             SUITE_TRIAL,
@@ -134,6 +134,22 @@ final class Parts {
                             commits: on one thread with random keys, and on 2 and 8 threads
                             with 100 hot keys. `get+put` is the same without a transaction."""),
                     new Part(
+                            "threads",
+                            "One and two threads",
+                            170,
+                            List.of(),
+                            "--engines logkv,rocksdb-optimistic,lmdb --entries 20000 --rounds 3"
+                                    + " --operations 100000000 --warm-up 0.4 --seconds 0.4 --workloads threads",
+                            SUITE_TRIAL,
+                            """
+                            The threads share a compacted store of 20,000 entries, and each uses
+                            its own half of the keys. The speed-up is their total rate divided by
+                            one thread's. `snapshot` and `read-tx` open a snapshot or a transaction
+                            for one get; in LMDB, every get does that. `query` finds one record by
+                            an index, and `write-tx` gets and puts one key. Writers share the
+                            cores with flushes and compactions. The warm-up is repeated until the JIT
+                            compiler is nearly idle."""),
+                    new Part(
                             "indexes",
                             "Typed buckets with indexes",
                             100,
@@ -161,7 +177,7 @@ final class Parts {
                     new Part(
                             "application",
                             "A whole application",
-                            180,
+                            100,
                             List.of(),
                             "application --rounds 1",
                             "--blocks 50",

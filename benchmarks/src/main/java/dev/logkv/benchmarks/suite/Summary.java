@@ -150,7 +150,7 @@ public final class Summary {
      */
     private boolean isCut(String engine, String workload) {
         long most = rounds(workload).mapToLong(Measured::operations).max().orElse(0);
-        return !workload.equals("sustained")
+        return !Families.isOpenEnded(workload)
                 && results.of(engine, workload).stream()
                         .anyMatch(m -> m.operations() < most * 0.99);
     }

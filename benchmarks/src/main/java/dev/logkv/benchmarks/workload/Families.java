@@ -15,6 +15,7 @@ public final class Families {
                     new Batches(),
                     new SyncedPuts(),
                     new Transactions(),
+                    new ThreadScaling(),
                     new Deletes(),
                     new ApplicationShapes(),
                     new LargeValues("1k", 1 << 10, 250),
@@ -52,6 +53,13 @@ public final class Families {
     /** Returns the names of all workloads. */
     public static List<String> workloads() {
         return ALL.stream().flatMap(family -> family.workloads().stream()).toList();
+    }
+
+    /**
+     * Returns whether engines may complete different numbers of a workload's operations by design.
+     */
+    public static boolean isOpenEnded(String workload) {
+        return workload.equals("sustained") || ThreadScaling.WORKLOADS.contains(workload);
     }
 
     /** Returns the workloads that a name stands for: one workload, a family, or "all". */

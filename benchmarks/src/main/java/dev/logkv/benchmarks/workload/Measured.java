@@ -37,6 +37,12 @@ public record Measured(
         return new Measured(workload, 0, 0, Map.of(), figures, List.of(), 0, List.of());
     }
 
+    /** Returns a copy without latencies, for operations that were timed in groups. */
+    Measured withoutLatencies() {
+        return new Measured(
+                workload, operations, seconds, Map.of(), figures, rates, sliceSeconds, space);
+    }
+
     /** Returns a copy with additional metrics and the given disk space samples. */
     public Measured with(Map<String, Double> more, List<double[]> spaceOverTime) {
         var all = new TreeMap<>(figures);

@@ -1,6 +1,7 @@
 package dev.logkv.benchmarks.workload;
 
 import dev.logkv.benchmarks.engine.Engine;
+import dev.logkv.benchmarks.engine.EngineSnapshot;
 import dev.logkv.benchmarks.engine.EntryCursor;
 import java.util.Locale;
 import java.util.function.LongPredicate;
@@ -93,9 +94,33 @@ record Subject(Engine engine, Keys keys, Values values, Model model) implements 
         model.setGeneration(entry, generation);
     }
 
+    /** Like {@link #putNext}, in a transaction that first reads and checks the entry. */
+    void modifyNext(long entry) {
+        short generation = model.next(entry);
+        engine.modify(
+                keys.key(entry),
+                value -> {
+                    check(entry, value);
+                    return values.value(entry, (byte) generation);
+                });
+        model.setGeneration(entry, generation);
+    }
+
     /** Gets and checks an entry that no other thread is writing. */
     void check(long entry) {
-        byte[] value = get(entry);
+        check(entry, engine.get(keys.key(entry)));
+    }
+
+    /** Like {@link #check(long)}, in a snapshot that is opened for this one get. */
+    void checkInSnapshot(long entry) {
+        try (EngineSnapshot snapshot = engine.snapshot()) {
+            check(entry, snapshot.get(keys.key(entry)));
+        }
+    }
+
+    /** Checks the result of any read of an entry that no other thread is writing. */
+    void check(long entry, byte @Nullable [] result) {
+        byte[] value = values.check(entry, result);
         byte generation = (byte) model.generation(entry);
         if (Values.generationOf(value) != generation) {
             throw new IllegalStateException(
@@ -111,7 +136,7 @@ record Subject(Engine engine, Keys keys, Values values, Model model) implements 
     /** Gets an entry that another thread may be writing. */
     void checkShared(long entry) {
         short before = model.generation(entry);
-        byte[] value = get(entry);
+        byte[] value = values.check(entry, engine.get(keys.key(entry)));
         short after = model.generation(entry);
         if (!Model.isBetween(Values.generationOf(value), before, after)) {
             throw new IllegalStateException(
@@ -123,10 +148,6 @@ record Subject(Engine engine, Keys keys, Values values, Model model) implements 
                             before & 0xff,
                             (after + 1) & 0xff));
         }
-    }
-
-    private byte[] get(long entry) {
-        return values.check(entry, engine.get(keys.key(entry)));
     }
 
     /**

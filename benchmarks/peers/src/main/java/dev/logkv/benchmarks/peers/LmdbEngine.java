@@ -132,6 +132,12 @@ final class LmdbEngine implements Engine {
         }
     }
 
+    /** Every get is a read transaction. */
+    @Override
+    public byte @Nullable [] getInTransaction(byte[] key) {
+        return get(key);
+    }
+
     @Override
     public EntryCursor scan(byte @Nullable [] from, boolean reversed) {
         Txn<ByteBuffer> reader = readers.get();

@@ -18,6 +18,7 @@ public final class MvStoreKind extends EngineKind {
                 "MVStore",
                 EnumSet.complementOf(
                         EnumSet.of(
+                                Capability.MIXED_TRANSACTION,
                                 Capability.RANGES,
                                 Capability.SNAPSHOT,
                                 Capability.COMPACT,

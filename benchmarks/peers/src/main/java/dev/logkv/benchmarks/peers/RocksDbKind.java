@@ -23,7 +23,10 @@ public class RocksDbKind extends EngineKind {
                 EnumSet.complementOf(
                         transactional
                                 ? EnumSet.of(Capability.LOGKV_API)
-                                : EnumSet.of(Capability.TRANSACTION, Capability.LOGKV_API)));
+                                : EnumSet.of(
+                                        Capability.TRANSACTION,
+                                        Capability.MIXED_TRANSACTION,
+                                        Capability.LOGKV_API)));
     }
 
     @Override

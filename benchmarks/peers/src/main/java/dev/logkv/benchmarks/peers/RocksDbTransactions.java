@@ -43,6 +43,16 @@ final class RocksDbTransactions extends RocksDbEngine {
                 (options, path) -> TransactionDB.open(options, new TransactionDBOptions(), path));
     }
 
+    /** A single read needs neither validation nor a commit. */
+    @Override
+    public byte @Nullable [] getInTransaction(byte[] key) {
+        try (Transaction transaction = beginner.apply(writes())) {
+            return transaction.get(reads(), key);
+        } catch (RocksDBException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
     @Override
     public void modify(byte[] key, Function<byte @Nullable [], byte[]> change) {
         while (true) {
