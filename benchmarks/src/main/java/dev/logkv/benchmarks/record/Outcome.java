@@ -11,6 +11,7 @@ import tools.jackson.databind.JsonNode;
  * The stored result of a part.
  *
  * @param arguments its arguments, without the directories
+ * @param setup its build and machine; null in the records up to 0.7.0
  * @param programs the versions of the external programs that it used
  * @param started when it started, in UTC
  * @param seconds how long it took
@@ -22,6 +23,7 @@ import tools.jackson.databind.JsonNode;
  */
 record Outcome(
         List<String> arguments,
+        @Nullable Setup setup,
         Map<String, String> programs,
         String started,
         long seconds,

@@ -93,13 +93,18 @@ record RecordReport(
     }
 
     private Map<String, String> properties() {
-        var properties = new LinkedHashMap<String, String>();
-        properties.put("build", "`" + setup.commit() + "`");
-        properties.putAll(setup.machine());
+        Map<String, String> properties = properties(setup);
         parts.stream()
                 .filter(outcomes::containsKey)
                 .map(outcomes::get)
                 .forEach(outcome -> properties.putAll(outcome.programs()));
+        return properties;
+    }
+
+    private static Map<String, String> properties(Setup setup) {
+        var properties = new LinkedHashMap<String, String>();
+        properties.put("build", "`" + setup.commit() + "`");
+        properties.putAll(setup.machine());
         return properties;
     }
 
@@ -117,6 +122,12 @@ record RecordReport(
                                 + " % of the CPU time.");
             }
             page.paragraph(part.description());
+            Setup own = outcome.setup();
+            if (own != null && !own.equals(setup)) {
+                Map<String, String> differences = properties(own);
+                differences.entrySet().removeAll(properties(setup).entrySet());
+                page.properties("setup of this part", differences);
+            }
             page.paragraph(
                     "    benchmarks/run.sh "
                             + outcome.arguments().stream()

@@ -121,6 +121,7 @@ record Recorder(
             var outcome =
                     new Outcome(
                             arguments,
+                            setup,
                             versions(part),
                             started.toString(),
                             seconds,

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Tests the published record. {@code -Dlogkv.manual.update=true} rewrites it from its results. */
@@ -54,7 +55,27 @@ class RecordReportTest {
         assertThat(Excerpt.of(part, outcome(1, all))).isEqualTo(all.strip());
     }
 
+    @Test
+    void page_partFromAnotherRecord_showsWhereItsSetupDiffers() {
+        var setup = new Setup("abc", false, "", Map.of("cores", "2"));
+        var other = new Setup("def", false, "", Map.of("cores", "2"));
+
+        assertThat(page(setup, outcome(setup, 0, ""))).doesNotContain("setup of this part");
+        assertThat(page(setup, outcome(other, 0, "")))
+                .contains("| setup of this part |  |\n|---|---|\n| build | `def` |\n\n");
+    }
+
+    private static String page(Setup setup, Outcome outcome) {
+        Part part = Parts.named("threads");
+        return new RecordReport(setup, List.of(part), Map.of(part, outcome), _ -> "").page();
+    }
+
     private static Outcome outcome(int exit, String summary) {
-        return new Outcome(List.of(), Map.of(), "", 0, 0, exit, summary, Json.LINES.readTree("{}"));
+        return outcome(null, exit, summary);
+    }
+
+    private static Outcome outcome(@Nullable Setup setup, int exit, String summary) {
+        return new Outcome(
+                List.of(), setup, Map.of(), "", 0, 0, exit, summary, Json.LINES.readTree("{}"));
     }
 }
