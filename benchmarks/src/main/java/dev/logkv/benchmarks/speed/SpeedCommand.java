@@ -39,6 +39,7 @@ import picocli.CommandLine.Spec;
                   ycsb       YCSB E on that store, with two more runs
                   step       the same seeks after a compaction
                   burst      put, with one scan before the fill, and a few after it and after the overwrites
+                  threads    two threads that open a snapshot for each get of a hot key, in a compacted store
                   set, mix   a server with a heap of 64 MiB: pipelined SET, or 16 commands on all types
                   ranks      ZINCRBY and ZREVRANK on that server
                   pages      GET of 30 KB on that server

@@ -20,6 +20,9 @@ enum Workload {
      */
     BURST(10, 0, 10),
 
+    /** Snapshots on two threads, whose CPU time grows if they write the same cache line. */
+    THREADS(8, 12, 30),
+
     SET(24, 56, 80),
 
     /** A compaction comes about every 90 slices, and costs as much as 7 of them. */
@@ -51,6 +54,7 @@ enum Workload {
             case YCSB -> new EngineInstance(setup, Step.SCAN_AND_INSERT, 2_000);
             case STEP -> new EngineInstance(setup, Step.SCAN, 2_000).compacted();
             case BURST -> new EngineInstance(setup, Step.PUT, 50_000).withScans();
+            case THREADS -> new EngineInstance(setup, Step.SNAPSHOTS, 200_000).compacted();
             case RANKS -> new ServerInstance(setup, Traffic.RANKS, false);
             case PAGES -> new ServerInstance(setup, Traffic.PAGES, false);
             case READER -> new ServerInstance(setup, Traffic.ONE_READER, true);

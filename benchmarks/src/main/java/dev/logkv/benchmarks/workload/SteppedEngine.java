@@ -11,6 +11,9 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 
 /**
  * The entry point of a measured JVM that runs operations on a store when its parent asks, so that
@@ -30,6 +33,13 @@ public final class SteppedEngine {
     private static final int SEEK_LENGTH = 50;
     private static final long SEED = 1;
 
+    /** These entries fit into the CPU's caches, because cache misses would hide contention. */
+    private static final int HOT_ENTRIES = 256;
+
+    /** A daemon, so that an exception in the main thread ends the JVM. */
+    private final Executor secondThread =
+            Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().factory());
+
     private final Subject subject;
     private final int capacity;
     private final Zipf popular;
@@ -47,6 +57,10 @@ public final class SteppedEngine {
         SCAN,
         /** YCSB's workload E: short scans from popular entries, and an insert in twenty. */
         SCAN_AND_INSERT,
+        /**
+         * Two threads each open snapshots, get one of a few hot entries from each, and close it.
+         */
+        SNAPSHOTS,
         /** Waits for flushes and compactions. */
         SETTLE,
         FLUSH,
@@ -98,6 +112,7 @@ public final class SteppedEngine {
             case GET -> get(count);
             case SCAN -> scan(count);
             case SCAN_AND_INSERT -> scanAndInsert(count);
+            case SNAPSHOTS -> snapshots(count);
             case SETTLE -> settle();
             case FLUSH -> subject.engine().flush();
             case COMPACT -> subject.engine().compact();
@@ -136,6 +151,20 @@ public final class SteppedEngine {
                 long entry = Mix.below(capacity, SEED, popular.next());
                 subject.seek(entry, 1 + (int) Mix.below(Ycsb.SCAN_LENGTH_MAX, SEED, draws++));
             }
+        }
+    }
+
+    private void snapshots(int count) {
+        CompletableFuture<Void> other =
+                CompletableFuture.runAsync(() -> snapshots(count / 2, SEED + 1), secondThread);
+        snapshots(count - count / 2, SEED);
+        other.join();
+    }
+
+    private void snapshots(int count, long seed) {
+        int hot = Math.min(HOT_ENTRIES, subject.model().count());
+        for (int i = 0; i < count; i++) {
+            subject.checkInSnapshot(Mix.below(hot, seed, i));
         }
     }
 
