@@ -32,7 +32,11 @@ final class AtomicFile {
 
     static void write(Path file, Content content) throws IOException {
         if (Files.exists(file) && !Files.isRegularFile(file)) {
-            content.write(new Target(Files.newOutputStream(file, StandardOpenOption.WRITE), file));
+            // A device ignores the truncation. A reparse point on Windows needs it.
+            OutputStream out =
+                    Files.newOutputStream(
+                            file, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING);
+            content.write(new Target(out, file));
             return;
         }
         Path target = Files.isSymbolicLink(file) && Files.exists(file) ? file.toRealPath() : file;

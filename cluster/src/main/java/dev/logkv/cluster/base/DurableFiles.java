@@ -1,6 +1,7 @@
 package dev.logkv.cluster.base;
 
 import dev.logkv.LogKV;
+import dev.logkv.server.spi.FileRetry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -10,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
@@ -65,7 +65,7 @@ public final class DurableFiles {
 
     /** Renames a file or a directory within its directory. */
     public static void move(Path from, Path to) throws IOException {
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        FileRetry.move(from, to);
         sync(parent(to));
     }
 
@@ -121,7 +121,7 @@ public final class DurableFiles {
                 throw e.getCause();
             }
         }
-        Files.deleteIfExists(path);
+        FileRetry.delete(path);
     }
 
     private static Path parent(Path path) {

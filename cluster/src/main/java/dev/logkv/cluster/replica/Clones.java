@@ -1,11 +1,10 @@
 package dev.logkv.cluster.replica;
 
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
-
 import dev.logkv.LogKV;
 import dev.logkv.cluster.base.DurableFiles;
 import dev.logkv.cluster.placement.Placement;
 import dev.logkv.cluster.raft.LogEntry;
+import dev.logkv.server.spi.FileRetry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AtomicMoveNotSupportedException;
@@ -74,7 +73,7 @@ public final class Clones {
      */
     public boolean reaches(Path directory) throws IOException {
         try {
-            Files.move(root.resolve(ABSENT), directory.resolve(ABSENT), ATOMIC_MOVE);
+            FileRetry.move(root.resolve(ABSENT), directory.resolve(ABSENT));
         } catch (AtomicMoveNotSupportedException _) {
             return false;
         } catch (NoSuchFileException _) {

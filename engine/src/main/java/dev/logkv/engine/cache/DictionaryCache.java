@@ -29,8 +29,8 @@ final class DictionaryCache {
     private final Map<Key, SharedDictionary> loaded = new ConcurrentHashMap<>();
 
     /**
-     * The references that readers have left. Taking one out of its slot transfers it. The first load
-     * allocates the slots, before any reader can have a reference.
+     * The references that readers have left. Taking one out of its slot transfers it. The first
+     * load allocates the slots, before any reader can have a reference.
      */
     private volatile AtomicReferenceArray<@Nullable SharedDictionary> spare =
             new AtomicReferenceArray<>(0);

@@ -11,6 +11,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.management.ManagementFactory;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -230,11 +231,18 @@ final class DiskDirectory implements Directory {
     public boolean discard(String name) throws IOException {
         deleteDeferred();
         Path file = resolveToChange(name);
+        if (inode == null && Files.isDirectory(file)) {
+            return false; // deleteNow would rename another program's directory out of sight
+        }
         try {
             BusyFiles.deleteNow(file);
             return true;
+        } catch (DirectoryNotEmptyException e) {
+            return false;
         } catch (FileSystemException e) {
-            if (inode != null || e instanceof NoSuchFileException) {
+            if (inode == null && e instanceof NoSuchFileException) {
+                return true; // its deferred deletion may have succeeded since it was listed
+            } else if (inode != null) {
                 throw e;
             }
             deferred.add(name);

@@ -1,5 +1,7 @@
 package dev.logkv.engine.fs;
 
+import java.util.regex.Pattern;
+
 /**
  * Recognizes the names of the files in a store or a backup repository. {@link Directory#list} shows
  * every entry with such a name, even a directory or a dangling link, because a store that
@@ -16,12 +18,16 @@ final class OwnNames {
         ".log", ".table", ".values", ".manifest", ".load", ".unload", ".backup"
     };
 
+    private static final Pattern OBJECT = Pattern.compile("[0-9]{12}-[0-9]+[-.]");
+
     private static final String HEAD = "head-";
 
     private OwnNames() {}
 
     static boolean matches(String name) {
-        if (hasNumberAt(name, 0)) {
+        // The name of a repository's object continues with a hyphen and another number.
+        if (hasNumberAt(name, 0)
+                && (name.startsWith(".", DIGITS) || OBJECT.matcher(name).lookingAt())) {
             for (String kind : NUMBERED) {
                 int end = name.length() - (name.endsWith(UNFINISHED) ? UNFINISHED.length() : 0);
                 if (name.startsWith(kind, end - kind.length())) {

@@ -65,7 +65,16 @@ public final class SharingViolations {
             throws IOException {
         return DiskFileSystem.isPosix(file)
                 ? call.run()
-                : retry(call, isTransient, LockSupport::parkNanos);
+                : retry(call, isTransient, SharingViolations::pause);
+    }
+
+    /** Parks even an interrupted thread, which keeps its flag. */
+    private static void pause(long nanos) {
+        boolean isInterrupted = Thread.interrupted();
+        LockSupport.parkNanos(nanos);
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /**

@@ -107,9 +107,9 @@ public final class Leaks {
      */
     void closeAfterMove(Pin pin, OverlapGuard moves) {
         closing.add(new Closing(pin, moves));
- if (pin.watch != null) {
- pin.watch.clear(); // the cursor is no leak
- }
+        if (pin.watch != null) {
+            pin.watch.clear(); // the cursor is no leak
+        }
     }
 
     /** Releases and reports leaked objects. Cheap if there are none. */

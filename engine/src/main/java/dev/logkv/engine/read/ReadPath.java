@@ -507,7 +507,8 @@ public final class ReadPath {
             // verifying reader bypasses it, because it must check the entries each time.
             boolean usesCache = !gaps.isEmpty() && !verifies && overlay.hidden().isEmpty();
             boolean mayEvict = measured != 0 || leaks == null;
-            FirstEntries first = usesCache ? view.scanCache.find(reader, keys, limit, mayEvict) : null;
+            FirstEntries first =
+                    usesCache ? view.scanCache.find(reader, keys, limit, mayEvict) : null;
             LiveEntries entries;
             if (first == null) {
                 entries = LiveEntries.open(reader, keys, overlay);

@@ -1,6 +1,5 @@
 package dev.logkv.engine.read;
 
-import java.util.concurrent.locks.LockSupport;
 import dev.logkv.engine.codec.ThreadStripes;
 import dev.logkv.engine.task.Signal;
 import java.lang.invoke.MethodHandles;
@@ -9,6 +8,7 @@ import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -60,9 +60,9 @@ public final class Readers {
     private final AtomicInteger clockReads = new AtomicInteger();
 
     /**
-     * Always 0. If the call of {@link #unlock} fails for lack of stack or memory, its caller releases
-     * the lock without a call: it writes this field, and copies it to the lock's word. The two
-     * volatile accesses order that plain store after the critical section.
+     * Always 0. If the call of {@link #unlock} fails for lack of stack or memory, its caller
+     * releases the lock without a call: it writes this field, and copies it to the lock's word. The
+     * two volatile accesses order that plain store after the critical section.
      */
     private volatile long unlocked;
 
@@ -109,7 +109,12 @@ public final class Readers {
             pin.view = owner == null ? state.view() : owner.view;
             add(pin);
         } finally {
-            try { unlock(lock); } catch (StackOverflowError | OutOfMemoryError e) { unlocked = 0; words[lock] = unlocked; }
+            try {
+                unlock(lock);
+            } catch (StackOverflowError | OutOfMemoryError e) {
+                unlocked = 0;
+                words[lock] = unlocked;
+            }
         }
         return pin;
     }
@@ -142,7 +147,12 @@ public final class Readers {
                     return pin;
                 }
             } finally {
-                try { unlock(lock); } catch (StackOverflowError | OutOfMemoryError e) { unlocked = 0; words[lock] = unlocked; }
+                try {
+                    unlock(lock);
+                } catch (StackOverflowError | OutOfMemoryError e) {
+                    unlocked = 0;
+                    words[lock] = unlocked;
+                }
             }
         }
     }
@@ -178,7 +188,12 @@ public final class Readers {
             pin.newer = null;
             pin.older = null;
         } finally {
-            try { unlock(lock); } catch (StackOverflowError | OutOfMemoryError e) { unlocked = 0; words[lock] = unlocked; }
+            try {
+                unlock(lock);
+            } catch (StackOverflowError | OutOfMemoryError e) {
+                unlocked = 0;
+                words[lock] = unlocked;
+            }
         }
         if (pin.wakesReclaimer) {
             toReclaim.send();
@@ -240,7 +255,12 @@ public final class Readers {
                     visitor.accept(pin);
                 }
             } finally {
-                try { unlock(lock); } catch (StackOverflowError | OutOfMemoryError e) { unlocked = 0; words[lock] = unlocked; }
+                try {
+                    unlock(lock);
+                } catch (StackOverflowError | OutOfMemoryError e) {
+                    unlocked = 0;
+                    words[lock] = unlocked;
+                }
             }
         }
     }

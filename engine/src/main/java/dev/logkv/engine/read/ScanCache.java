@@ -68,10 +68,12 @@ final class ScanCache {
     /**
      * Notes a scan, and returns its entries if the cache can provide them.
      *
-     * @param mayEvict whether the range may take the slot of another that was scanned recently. Only
-     *     a sample of the scans may, or threads that scan random ranges would all write the slots
+     * @param mayEvict whether the range may take the slot of another that was scanned recently.
+     *     Only a sample of the scans may, or threads that scan random ranges would all write the
+     *     slots
      */
-    @Nullable FirstEntries find(LiveEntries.Reader reader, KeyRange range, long limit, boolean mayEvict) {
+    @Nullable FirstEntries find(
+            LiveEntries.Reader reader, KeyRange range, long limit, boolean mayEvict) {
         // Around a switch to a new log segment or a bulk load, the latest writes may not be in the
         // active memtable.
         Memtable active = reader.view().active();
@@ -83,7 +85,8 @@ final class ScanCache {
         return applies ? entriesOf(reader, range, (int) limit, mayEvict) : null;
     }
 
-    private @Nullable FirstEntries entriesOf(LiveEntries.Reader reader, KeyRange range, int limit, boolean mayEvict) {
+    private @Nullable FirstEntries entriesOf(
+            LiveEntries.Reader reader, KeyRange range, int limit, boolean mayEvict) {
         int index = (range.hashCode() * 0x9E3779B9) >>> (Integer.SIZE - SLOT_BITS);
         Slot old = slots.getAcquire(index);
         boolean isOwn = old != null && old.range().equals(range);
@@ -96,7 +99,8 @@ final class ScanCache {
             // another.
             return null;
         }
-        Slot next = old != null && isOwn && writes <= WRITES_MAX ? advance(old, reader, limit) : null;
+        Slot next =
+                old != null && isOwn && writes <= WRITES_MAX ? advance(old, reader, limit) : null;
         if (next != old || next == null) {
             // Throw if a mapped read has failed, before wrong entries are cached.
             ReadPath.settle(reader.view());

@@ -1,6 +1,7 @@
 package dev.logkv.server.acl;
 
 import dev.logkv.server.resp.Text;
+import dev.logkv.server.spi.FileRetry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -11,7 +12,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -115,7 +115,7 @@ public final class AclFile {
             if (isPosix && Files.exists(file)) {
                 Files.setPosixFilePermissions(temporary, Files.getPosixFilePermissions(file));
             }
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+            FileRetry.move(temporary, file);
         } finally {
             Files.deleteIfExists(temporary);
         }
@@ -171,8 +171,11 @@ public final class AclFile {
     }
 
     private static byte[] bytes(Path file) {
-        // Reject pipes: ACL LOAD could not read a pipe again, and the read might never end.
-        if (Files.exists(file) && !Files.isRegularFile(file)) {
+        // Reject pipes: ACL LOAD could not read a pipe again, and the read might never end. On
+        // Windows, a deduplicated file is not regular either.
+        boolean isPosix = file.getFileSystem().supportedFileAttributeViews().contains("posix");
+        if (Files.isDirectory(file)
+                || (isPosix && Files.exists(file) && !Files.isRegularFile(file))) {
             throw new IllegalArgumentException("the ACL file " + file + " is not a regular file");
         }
         try (InputStream in = Files.newInputStream(file)) {

@@ -56,8 +56,11 @@ final class KeptLoads {
     /** Deletes the load that followed a segment, without a grace period. */
     void delete(long segment) throws IOException {
         if (dueMillis.containsKey(segment)) {
-            files.delete(segment);
-            dueMillis.remove(segment);
+            if (files.delete(segment)) {
+                dueMillis.remove(segment);
+            } else {
+                dueMillis.put(segment, Long.MIN_VALUE); // another program has one of its files open
+            }
         }
     }
 
@@ -67,6 +70,9 @@ final class KeptLoads {
         for (Map.Entry<Long, Long> load : Map.copyOf(dueMillis).entrySet()) {
             if (load.getValue() <= nowMillis) {
                 delete(load.getKey());
+                if (dueMillis.containsKey(load.getKey())) {
+                    next = Math.min(next, nowMillis + LONGER_MILLIS);
+                }
             } else {
                 next = Math.min(next, load.getValue());
             }

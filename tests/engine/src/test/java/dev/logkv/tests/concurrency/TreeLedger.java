@@ -107,10 +107,10 @@ final class TreeLedger {
 
     /** Checks the total with every kind of read on a snapshot. */
     void check(Snapshot snapshot) {
- check(snapshot, bucket);
- }
+        check(snapshot, bucket);
+    }
 
- static void check(Snapshot snapshot, Bucket bucket) {
+    static void check(Snapshot snapshot, Bucket bucket) {
         assertThat(sum(snapshot.getAll(bucket, keys()))).isEqualTo(SUM);
         assertThat(sum(snapshot.scan(bucket, Range.all()), false)).isEqualTo(SUM);
         assertThat(sum(snapshot.scan(bucket, Range.all().reversed()), true)).isEqualTo(SUM);

@@ -1,15 +1,15 @@
 package dev.logkv.tests.fault;
 
-import java.util.List;
-import java.lang.foreign.MemorySegment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import dev.logkv.build.Effort;
 import dev.logkv.tests.support.QuietLog;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

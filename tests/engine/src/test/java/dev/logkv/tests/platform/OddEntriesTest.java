@@ -98,8 +98,20 @@ class OddEntriesTest {
     void open_entriesOfOtherPrograms_ignoresThem() throws IOException {
         Kind.DANGLING_LINK.create(store.resolve("server.log"));
         Kind.DIRECTORY.create(store.resolve("202701041200.old"));
+        Kind.DIRECTORY.create(store.resolve("20270104120000.backup"));
+        Kind.DIRECTORY.create(store.resolve("202701041200-old.backup"));
         Kind.PIPE.create(store.resolve("control"));
         assertIntact(Options.builder().diskBytesMax(1L << 30).build());
+    }
+
+    @Test
+    void open_directoryWithTheNameOfAnObsoleteTable_leavesIt() throws IOException {
+        Path foreign = Files.createDirectory(store.resolve("000000000099.table")).resolve("notes");
+        Files.writeString(foreign, "text");
+
+        assertIntact(Options.builder().build());
+
+        assertThat(foreign).hasContent("text");
     }
 
     private void assertIntact(Options options) {
