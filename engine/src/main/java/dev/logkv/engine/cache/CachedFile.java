@@ -31,6 +31,12 @@ public final class CachedFile {
      */
     private static final int ADMITTED_PART = 16;
 
+    /**
+     * A cache that is more than half full admits one {@linkplain #admitsLarge large value} in this
+     * many. Each evicts small blocks, and each of those then misses {@link #ADMITTED_PART} times.
+     */
+    private static final int LARGE_ADMITTED_PART = 16 * ADMITTED_PART;
+
     private static final int PIECE_BYTES = 64 << 10;
     private static final byte[] NO_SCRATCH = new byte[0];
     private static final AtomicLong IDS = new AtomicLong();
@@ -155,13 +161,30 @@ public final class CachedFile {
     }
 
     /** Returns whether a block is worth decompressing completely, for {@link #keep}. */
-    public boolean admits(int bytes) {
+    public boolean admits() {
+        if (residency == null) {
+            return false;
+        }
+        BlockCache cache = residency.shared().blocks();
+        return !cache.isFull() || (cache.capacityBytes() > 0 && isOneIn(ADMITTED_PART));
+    }
+
+    /**
+     * Like {@link #admits}, for a large value. Values that are seldom read must not displace the
+     * hot small blocks.
+     */
+    public boolean admitsLarge(int bytes) {
         if (residency == null) {
             return false;
         }
         BlockCache cache = residency.shared().blocks();
         return bytes <= cache.entryBytesMax()
-                && (!cache.isFull() || ThreadLocalRandom.current().nextInt(ADMITTED_PART) == 0);
+                && (cache.bytes() + bytes <= cache.capacityBytes() / 2
+                        || isOneIn(LARGE_ADMITTED_PART));
+    }
+
+    private static boolean isOneIn(int count) {
+        return ThreadLocalRandom.current().nextInt(count) == 0;
     }
 
     /** Caches the {@link #decompressed} form of the block at an offset. */

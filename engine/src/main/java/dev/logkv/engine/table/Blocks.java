@@ -290,7 +290,7 @@ final class Blocks {
     long search(int block, int bucket, byte[] key, long sequenceMax, Operation view) {
         byte[] scratch = ScratchArrays.take();
         try {
-            PackedBlock packed = packed(block, true, scratch);
+            PackedBlock packed = packed(block, true, false, scratch);
             try {
                 return packed.search(bucket, key, sequenceMax, view);
             } catch (RuntimeException e) {
@@ -301,7 +301,14 @@ final class Blocks {
         }
     }
 
-    private PackedBlock packed(int block, boolean usesCache, byte[] scratch) {
+    /**
+     * Opens a packed block.
+     *
+     * @param isLargeScanned whether a cursor reads a large entry. Scans in pages read many of those
+     *     only once
+     */
+    private PackedBlock packed(
+            int block, boolean usesCache, boolean isLargeScanned, byte[] scratch) {
         long offset = index.offset(block);
         MappedReads.settle();
         byte[] cached = usesCache ? cache.decompressed(offset, scratch) : null;
@@ -317,7 +324,9 @@ final class Blocks {
         // A server reads a block from the disk on one thread, and at once again on another.
         boolean isReadAgain = wasOnDisk[0] && packed.isDecompressed();
         try {
-            if (usesCache && (isReadAgain || cache.admits(packed.decompressedBytes()))) {
+            int bytes = packed.decompressedBytes();
+            boolean isLarge = isLargeScanned || bytes > CachedFile.READ_BYTES_MAX;
+            if (usesCache && (isLarge ? cache.admitsLarge(bytes) : isReadAgain || cache.admits())) {
                 cache.keep(offset, packed.decompressed());
             }
             return packed;
@@ -364,7 +373,7 @@ final class Blocks {
         int entries = index.entries(block);
         int dataBytes = index.dataBytes(block);
         byte[] scratch = ScratchArrays.take();
-        PackedBlock packed = packed(block, usesCache, scratch);
+        PackedBlock packed = packed(block, usesCache, LargeEntries.isLarge(index, block), scratch);
         try {
             return packed.unpack(entries, dataBytes);
         } catch (RuntimeException e) {

@@ -46,9 +46,12 @@ final class LargeEntries {
      * or checksum.
      */
     boolean contains(int block) {
-        return (index.compression(block) != 0 || index.isVerifying())
-                && index.dataBytes(block) > LARGE_BYTES
-                && index.entries(block) == 1;
+        return (index.compression(block) != 0 || index.isVerifying()) && isLarge(index, block);
+    }
+
+    /** Returns whether a block consists of one large entry. */
+    static boolean isLarge(BlockIndex index, int block) {
+        return index.dataBytes(block) > LARGE_BYTES && index.entries(block) == 1;
     }
 
     /** Returns whether a cached stub shows that a block does not have a key. */

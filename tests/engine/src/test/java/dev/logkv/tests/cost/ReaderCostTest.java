@@ -61,6 +61,40 @@ class ReaderCostTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"LZ4, 20000", "ZSTD, 20000", "LZ4, 100000", "ZSTD, 100000"})
+    void largeValuesReadOnce_leaveTheHotBlocksInTheCache(Compression compression, int bytes) {
+        int small = 6_000; // more than half of the cache
+        int large = (6 << 20) / bytes;
+        Options options =
+                Options.builder()
+                        .compression(compression)
+                        .resources(Resources.own(8 << 20))
+                        .build();
+        try (LogKV db = LogKV.open(directory, options)) {
+            db.load(
+                    load ->
+                            IntStream.range(0, small + large)
+                                    .forEach(
+                                            i ->
+                                                    load.put(
+                                                            key(2 * i),
+                                                            value(i, i < small ? 400 : bytes))));
+            IntStream.range(0, small).forEach(i -> db.get(key(2 * i)));
+            assertThat(db.stats().cache().bytes())
+                    .isGreaterThan(db.stats().cache().capacityBytes() / 2);
+
+            for (int i = small; i < small + large; i++) {
+                assertThat(Objects.requireNonNull(db.floor(key(2 * i + 1))).value()).hasSize(bytes);
+            }
+
+            long misses = db.stats().cache().misses();
+            IntStream.range(0, small).forEach(i -> db.get(key(2 * i)));
+            // A full set of the cache's hash table can also drop a block.
+            assertThat(db.stats().cache().misses() - misses).isLessThan(50);
+        }
+    }
+
     private static void readHot(LogKV db, int bytes) {
         for (int i = 10; i < 10 + HOT; i++) {
             Entry floor = Objects.requireNonNull(db.floor(key(2 * i + 1)));
