@@ -299,7 +299,7 @@ public record Stats(
      * @param levels the non-empty levels, from newest to oldest
      * @param valueSegments the value log: the segments with large values that tables point to
      * @param releasableBytes the size of obsolete files, in bytes; they are deleted once no reader,
-     *     such as an open cursor, pins them
+     *     such as an open cursor, pins them, and no other program forbids it
      * @param flushes the number of memtables flushed
      * @param flushedBytes the number of bytes that flushes wrote to tables and value segments
      * @param mergeSteps the number of compaction steps, each of which rewrites, moves or drops

@@ -97,6 +97,13 @@ public interface Directory extends AutoCloseable {
         return true;
     }
 
+    /**
+     * Retries the deletions that {@link #discard} has deferred, and returns the bytes that stay.
+     */
+    default long retryDiscards() {
+        return 0;
+    }
+
     /** Deletes a file if it exists. */
     default void deleteIfPresent(String name) throws IOException {
         if (list().contains(name)) {

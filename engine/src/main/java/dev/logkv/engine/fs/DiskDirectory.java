@@ -229,7 +229,7 @@ final class DiskDirectory implements Directory {
 
     @Override
     public boolean discard(String name) throws IOException {
-        deleteDeferred();
+        retryDiscards();
         Path file = resolveToChange(name);
         if (inode == null && Files.isDirectory(file)) {
             return false; // deleteNow would rename another program's directory out of sight
@@ -250,10 +250,13 @@ final class DiskDirectory implements Directory {
         }
     }
 
-    private void deleteDeferred() {
-        if (!deferred.isEmpty()) { // avoids an allocation, because the heap may be exhausted
-            deferred.removeIf(this::tryDelete);
+    @Override
+    public long retryDiscards() {
+        if (deferred.isEmpty()) {
+            return 0; // avoids an allocation, because the heap may be exhausted
         }
+        deferred.removeIf(this::tryDelete);
+        return deferred.stream().mapToLong(name -> resolve(name).toFile().length()).sum();
     }
 
     private boolean tryDelete(String name) {
@@ -303,7 +306,7 @@ final class DiskDirectory implements Directory {
         checkInPlace();
         DiskFileSystem.sync(path);
         checkHeld();
-        deleteDeferred();
+        retryDiscards();
     }
 
     /**
@@ -446,7 +449,7 @@ final class DiskDirectory implements Directory {
 
     @Override
     public synchronized void close() throws IOException {
-        deleteDeferred();
+        retryDiscards();
         deferred.clear();
         BusyFiles.sweep();
         try (NamedLock ignored = readers;

@@ -57,6 +57,11 @@ public record QuotaDirectory(Directory directory, Quota quota) implements Direct
     }
 
     @Override
+    public long retryDiscards() {
+        return directory.retryDiscards();
+    }
+
+    @Override
     public long freeBytes() throws IOException {
         return Math.min(directory.freeBytes(), quota.freeBytes());
     }

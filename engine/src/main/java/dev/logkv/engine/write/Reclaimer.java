@@ -33,6 +33,9 @@ public final class Reclaimer implements Task {
 
     private static final long RETRY_MILLIS = 20;
 
+    /** The interval between attempts to delete a file that another program has open. */
+    private static final long DISCARD_RETRY_MILLIS = 1_000;
+
     /** An object that new readers no longer see. */
     private sealed interface Retired {
 
@@ -71,6 +74,9 @@ public final class Reclaimer implements Task {
     private List<Retired> ending = List.of();
 
     private long ticket;
+
+    /** The size of the files whose deletion is deferred. */
+    private volatile long deferredBytes;
 
     /**
      * The objects that await release. It is a set because a retry after an error retires the same
@@ -152,7 +158,9 @@ public final class Reclaimer implements Task {
     public long run() throws IOException {
         releasing.lock();
         try {
-            return Math.min(releaseUnreachable(), tidyLog());
+            long wait = Math.min(releaseUnreachable(), tidyLog());
+            deferredBytes = directory.retryDiscards();
+            return deferredBytes > 0 ? Math.min(wait, DISCARD_RETRY_MILLIS) : wait;
         } finally {
             releasing.unlock();
         }
@@ -296,11 +304,11 @@ public final class Reclaimer implements Task {
     }
 
     /**
-     * Returns the size in bytes of the obsolete files that are kept for readers, change feeds or
-     * backups.
+     * Returns the size in bytes of the obsolete files that are kept for readers, change feeds,
+     * backups or other programs.
      */
     public long waitingBytes() {
-        long bytes = finished.heldBytes();
+        long bytes = finished.heldBytes() + deferredBytes;
         for (Retired candidate : waiting()) {
             bytes +=
                     switch (candidate) {

@@ -140,6 +140,26 @@ class WindowsRulesTest {
     }
 
     @Test
+    void compact_obsoleteTableIsScanned_countsItAndDeletesItWhileIdle() throws IOException {
+        createStore();
+        Path table = files(".table").getFirst();
+        long bytes = Files.size(table);
+        scan(table);
+        try (LogKV db = LogKV.open(store())) {
+            db.put(key(1), key(2));
+            db.compact();
+            while (db.stats().tree().releasableBytes() != bytes) {
+                Thread.yield();
+            }
+            release();
+            while (db.stats().tree().releasableBytes() > 0) {
+                Thread.yield();
+            }
+            assertThat(table).doesNotExist();
+        }
+    }
+
+    @Test
     void discard_fileIsScanned_deletesItAfterwardsButNotAfterClose() throws IOException {
         try (Directory directory = new DiskFileSystem().openDirectory(store())) {
             directory.create("a").close();
