@@ -35,12 +35,7 @@ class ReaderCostTest {
     void hotLargeValues_comeFromTheCache_alsoAfterASeekAndALongScan(
             Compression compression, int bytes) {
         int count = (6 << 20) / bytes; // more than the cache holds
-        Options options =
-                Options.builder()
-                        .compression(compression)
-                        .resources(Resources.own(8 << 20))
-                        .build();
-        try (LogKV db = LogKV.open(directory, options)) {
+        try (LogKV db = openWithSmallCache(compression)) {
             db.load(
                     load ->
                             IntStream.range(0, count)
@@ -66,12 +61,7 @@ class ReaderCostTest {
     void largeValuesReadOnce_leaveTheHotBlocksInTheCache(Compression compression, int bytes) {
         int small = 6_000; // more than half of the cache
         int large = (6 << 20) / bytes;
-        Options options =
-                Options.builder()
-                        .compression(compression)
-                        .resources(Resources.own(8 << 20))
-                        .build();
-        try (LogKV db = LogKV.open(directory, options)) {
+        try (LogKV db = openWithSmallCache(compression)) {
             db.load(
                     load ->
                             IntStream.range(0, small + large)
@@ -93,6 +83,15 @@ class ReaderCostTest {
             // A full set of the cache's hash table can also drop a block.
             assertThat(db.stats().cache().misses() - misses).isLessThan(50);
         }
+    }
+
+    private LogKV openWithSmallCache(Compression compression) {
+        return LogKV.open(
+                directory,
+                Options.builder()
+                        .compression(compression)
+                        .resources(Resources.own(8 << 20))
+                        .build());
     }
 
     private static void readHot(LogKV db, int bytes) {
