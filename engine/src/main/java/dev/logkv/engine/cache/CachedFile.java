@@ -35,7 +35,7 @@ public final class CachedFile {
      * A cache that is more than half full admits one {@linkplain #admitsLarge large value} in this
      * many. Each evicts small blocks, and each of those then misses {@link #ADMITTED_PART} times.
      */
-    private static final int LARGE_ADMITTED_PART = 16 * ADMITTED_PART;
+    private static final int LARGE_ADMITTED_PART = 64 * ADMITTED_PART;
 
     private static final int PIECE_BYTES = 64 << 10;
     private static final byte[] NO_SCRATCH = new byte[0];
