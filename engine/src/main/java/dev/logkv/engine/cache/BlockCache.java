@@ -80,7 +80,10 @@ final class BlockCache {
     private final LongAdder hits;
     private final byte[] @Nullable [] chunks;
 
-    /** Whether a lane may still write to a chunk, which then cannot be reused. Guarded by this. */
+    /**
+     * The chunks to which a lane may still append, by index. An eviction must not reuse their
+     * arrays. Guarded by this.
+     */
     private final BitSet inLane = new BitSet();
 
     private final AtomicReferenceArray<@Nullable Lane> lanes =

@@ -199,7 +199,7 @@ final class DiskFile implements StoreFile {
                         path, true, () -> FileChannel.open(path, StandardOpenOption.WRITE))) {
             writable.force(false);
         } catch (NoSuchFileException e) {
-            // The store no longer needs the file.
+            // The writer has deleted the file, so there is nothing to sync.
         } catch (FileSystemException e) {
             // A read-only volume, such as a shadow copy, has nothing to sync.
             if (!Files.getFileStore(path).isReadOnly()) {

@@ -60,7 +60,10 @@ public final class Leaks {
         this.events = events;
     }
 
-    /** Becomes ready for {@link #poll} when the holder of an open pin is unreachable. */
+    /**
+     * A reference to the cursor or snapshot that holds a pin. The garbage collector queues it for
+     * {@link #poll} if that holder becomes unreachable while the pin is open.
+     */
     final class Watch extends PhantomReference<Object> {
         private final Pin pin;
         private final String what;

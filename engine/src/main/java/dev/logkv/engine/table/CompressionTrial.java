@@ -23,7 +23,10 @@ public final class CompressionTrial {
     /** The pieces of a second sample are centered 1/6 of a value's length from its ends. */
     private static final int SIDE_PART = 6;
 
-    /** A second sample must save 1/8 of a full one, which a short header before a blob does not. */
+    /**
+     * A second sample counts only if compression saves 1/8 of a full sample's size. A short text
+     * header before binary data saves less.
+     */
     private static final int SIDES_GAIN_MIN = 8;
 
     /** The number of samples that {@link #isIncompressible} takes. */

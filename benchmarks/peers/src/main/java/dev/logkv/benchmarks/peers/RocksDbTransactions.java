@@ -43,7 +43,7 @@ final class RocksDbTransactions extends RocksDbEngine {
                 (options, path) -> TransactionDB.open(options, new TransactionDBOptions(), path));
     }
 
-    /** A single read needs neither validation nor a commit. */
+    /** Reads one key in a transaction. The transaction writes nothing, so it is not committed. */
     @Override
     public byte @Nullable [] getInTransaction(byte[] key) {
         try (Transaction transaction = beginner.apply(writes())) {

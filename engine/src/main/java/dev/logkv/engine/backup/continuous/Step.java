@@ -55,7 +55,7 @@ enum Step {
         EXPIRED
     }
 
-    /** The failure of the last step. It has dropped the base, the prune and the round. */
+    /** How the last step has failed. After a failure, no base, prune or round is in progress. */
     enum Failure {
         NONE,
         /** The repository had no room, and this cycle has not yet tried to make some. */
