@@ -8,6 +8,7 @@ import dev.logkv.server.command.FlushLog;
 import dev.logkv.server.command.Receiver;
 import dev.logkv.server.control.CompactionCommands;
 import dev.logkv.server.control.Deployment;
+import dev.logkv.server.control.Modules;
 import dev.logkv.server.control.ShutdownCommand;
 import dev.logkv.server.control.client.AclCommands;
 import dev.logkv.server.control.client.ClientCommands;
@@ -38,6 +39,7 @@ import dev.logkv.server.type.generic.KeyCommands;
 import dev.logkv.server.type.geo.GeoCommands;
 import dev.logkv.server.type.hash.HashCommands;
 import dev.logkv.server.type.hyperloglog.HyperLogLogCommands;
+import dev.logkv.server.type.json.JsonCommands;
 import dev.logkv.server.type.list.ListCommands;
 import dev.logkv.server.type.set.SetCommands;
 import dev.logkv.server.type.stream.StreamCommands;
@@ -107,6 +109,7 @@ final class Commands {
     static CommandTable inspect(boolean isClustered) {
         var table = new CommandTable();
         declare(table, Receiver.absent(), isClustered, isClustered);
+        table.enableJson();
         return table;
     }
 
@@ -120,7 +123,10 @@ final class Commands {
                 server.map(
                         s ->
                                 new ConnectionCommands(
-                                        s.node().clients(), s.node().acl(), s.deployment())));
+                                        s.node().clients(),
+                                        s.node().acl(),
+                                        s.deployment(),
+                                        new Modules(table))));
         ClientCommands.declare(table, node.map(n -> new ClientCommands(n.clients(), n.pause())));
         ClientListCommands.declare(
                 table, node.map(n -> new ClientListCommands(n.clients(), n.pubSub(), n.acl())));
@@ -177,6 +183,7 @@ final class Commands {
         SortedSetCommands.declare(table);
         GeoCommands.declare(table);
         StreamCommands.declare(table, nodeLimits);
+        JsonCommands.declare(table);
 
         TransactionCommands.declare(table);
         ScriptCommands.declare(

@@ -9,6 +9,7 @@ import dev.logkv.server.keyspace.Layout;
 import dev.logkv.server.lane.Backend;
 import dev.logkv.server.lane.LocalBackend;
 import dev.logkv.server.node.Node;
+import dev.logkv.server.node.StoredJson;
 import dev.logkv.server.node.Stores;
 import dev.logkv.server.routing.Admission;
 import dev.logkv.server.routing.ClusterObserver;
@@ -35,6 +36,7 @@ final class Core {
     private final @Nullable Scripts scripts;
     private final @Nullable Functions functions;
     private final ShutdownCommand shutdown = new ShutdownCommand();
+    private final StoredJson json;
     private final Admission admission;
     private final ClusterObserver observer;
 
@@ -51,7 +53,8 @@ final class Core {
         int commandBytesMax = node.limits().commandBytesMax();
         stores = new Stores(backend.store());
         lanes = new Lanes(node, commands, backend);
-        observer = new ClusterObserver(node.loop(), lanes, stores, commandBytesMax);
+        json = new StoredJson(commands, node.cluster());
+        observer = new ClusterObserver(node.loop(), lanes, stores, json, commandBytesMax);
         admission =
                 new Admission(
                         commands,
@@ -105,6 +108,8 @@ final class Core {
     /** Starts the lanes, and then the cluster. */
     void start() {
         node.statistics().start(commands);
+        stores.all().forEach(json::inspect);
+        json.inspectFormat();
         lanes.start();
         Cluster cluster = node.cluster();
         if (cluster != null) {
@@ -123,6 +128,7 @@ final class Core {
         var overlay = new Overlay(backend.store(), Long.MAX_VALUE);
         Layout.initialize(overlay);
         backend.commit(overlay.drain(), false).join();
+        json.inspect(backend.store());
         return lanes.endLoading(backend, () -> stores.setStandalone(backend.store()));
     }
 

@@ -240,6 +240,9 @@ public final class LogKVServer implements AutoCloseable {
             }
         }
         Commands.declare(core, deployment);
+        if (options.get(Option.JSON_TYPE)) {
+            core.commands().enableJson();
+        }
         if (options.get(Option.SHUTDOWN_COMMAND)) {
             core.shutdown().enable(() -> ended.complete(true));
         }

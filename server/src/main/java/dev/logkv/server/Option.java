@@ -98,6 +98,8 @@ final class Option<T> {
     static final Option<EvictionPolicy> EVICTION_POLICY = of(EvictionPolicy.NOEVICTION);
     static final Option<Backups.Target> BACKUP = new Option<>();
 
+    static final Option<Boolean> JSON_TYPE = of(false);
+
     // Scripts.
     static final Option<Boolean> SCRIPTS = of(false);
     static final Option<InterpreterProvider> INTERPRETER = of(Option::fromClassPath);

@@ -470,6 +470,14 @@ public final class ServerOptions {
         }
 
         /**
+         * Sets whether the {@code JSON.*} commands exist. They always do once a document has been
+         * stored, after which releases before 0.8.0 refuse the store.
+         */
+        public Builder jsonType(boolean enabled) {
+            return set(Option.JSON_TYPE, enabled);
+        }
+
+        /**
          * Sets whether clients may run Lua scripts. That loads native code, and needs {@code
          * logkv-lua} on the class path. Allow scripts only to trusted clients.
          */

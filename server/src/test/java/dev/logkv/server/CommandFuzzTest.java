@@ -67,7 +67,12 @@ class CommandFuzzTest {
                     "sorted-set",
                     List.of("zset", "ZSET", "set", "missing"),
                     "stream",
-                    List.of("stream", "STREAM", "missing"));
+                    List.of("stream", "STREAM", "missing"),
+                    "json",
+                    List.of("json", "JSON", "missing"));
+
+    private static final List<String> PATHS =
+            List.of("$ . $..* $[0] [1] $[2].a ..a $[*][-1] $[?(@>0)] $[1:] $[2].new".split(" "));
 
     private static final List<String> ANY_KEY =
             KEYS.values().stream().flatMap(List::stream).distinct().sorted().toList();
@@ -86,7 +91,8 @@ class CommandFuzzTest {
                     .toList();
 
     @RegisterExtension
-    final TestServer server = new TestServer(options -> options.memoryBytes(8 << 20));
+    final TestServer server =
+            new TestServer(options -> options.memoryBytes(8 << 20).jsonType(true));
 
     private final SplittableRandom random = new SplittableRandom(SEED);
     private long requests;
@@ -184,6 +190,9 @@ class CommandFuzzTest {
         if (name.matches("key\\d?|newkey|source|destination")) {
             return pick(random.nextInt(8) == 0 ? ANY_KEY : keys);
         }
+        if (name.equals("path")) {
+            return pick(PATHS);
+        }
         return name.startsWith("num") ? Integer.toString(random.nextInt(1, 3)) : pick(ORDINARY);
     }
 
@@ -201,6 +210,15 @@ class CommandFuzzTest {
     /** Replaces what earlier commands have left with fresh keys. */
     private static void restoreKeys(RespClient client, List<String> keys) {
         client.send("FLUSHALL").send("MSET", "string", "1", "STRING", "1".repeat(9_000));
+        String document = "[1,[true,2.5],{\"a\":\"%s\"}]";
+        client.send(
+                "JSON.MSET",
+                "json",
+                "$",
+                document.formatted(""),
+                "JSON",
+                "$",
+                document.formatted("x".repeat(9_000)));
         var creations =
                 new ArrayList<>(List.of("RPUSH list", "SADD set", "HSET hash", "ZADD zset"));
         Stream.of("RPUSH LIST", "SADD SET", "HSET HASH", "ZADD ZSET")
@@ -216,7 +234,7 @@ class CommandFuzzTest {
         }
         List<String> streams = streamCreations(keys);
         streams.forEach(request -> client.sendRaw(request + "\r\n"));
-        assertThat(Stream.generate(client::read).limit(2L + creations.size() + streams.size()))
+        assertThat(Stream.generate(client::read).limit(3L + creations.size() + streams.size()))
                 .noneMatch(reply -> reply.startsWith("-"));
     }
 

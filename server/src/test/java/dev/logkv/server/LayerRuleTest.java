@@ -47,6 +47,7 @@ class LayerRuleTest {
                     "type.stream",
                     "type.hyperloglog",
                     "type.geo",
+                    "type.json",
                     "type.bucket",
                     "type.generic",
                     "load",

@@ -127,6 +127,9 @@ enum ServeOption {
     BACKUP_ADOPT(
             toggle().needs(BACKUP),
             "Take the repository over although it has newer backups of another copy or cluster. Give it for one start only."),
+    JSON_TYPE(
+            toggle().sets(() -> ServerOptions.Builder::jsonType),
+            "Accept the JSON commands, such as JSON.SET. After the first document they are always on, and releases before 0.8.0 refuse the store."),
     SCRIPTS(
             toggle().sets(() -> ServerOptions.Builder::scripts),
             "Run Lua scripts (EVAL), which job queues and locks need. This loads native code; allow scripts only to trusted clients."),

@@ -15,7 +15,13 @@ public final class Encoder {
     public static final int VERSION = 1;
 
     /** The newest format of a cluster that this release supports. */
-    public static final int FORMAT = 2;
+    public static final int FORMAT = 3;
+
+    /**
+     * The format of a new or upgraded cluster. Only a JSON document raises it further, so that
+     * other clusters can return to the previous release.
+     */
+    public static final int DEFAULT_FORMAT = 2;
 
     private ByteBuffer buffer = ByteBuffer.allocate(256);
 

@@ -93,6 +93,9 @@ final class Administration {
                 (request, planner, _) ->
                         planner.configure(request.getString(), request.getString()));
         serve(
+                PeerNetwork.Method.RAISE_FORMAT,
+                (request, planner, _) -> raise(planner, request.getInt()));
+        serve(
                 PeerNetwork.Method.REBALANCE,
                 (_, planner, reply) ->
                         reply.putString(
@@ -127,6 +130,14 @@ final class Administration {
 
     void configure(String name, String value) {
         ask(PeerNetwork.Method.CONFIGURE, peers.request().putString(name).putString(value));
+    }
+
+    /** Raises the cluster's format, or fails unless every member has recently reported it. */
+    void raiseFormat(int format) {
+        if (view.placement().format() < format) {
+            checkSupported(view.placement(), format);
+            ask(PeerNetwork.Method.RAISE_FORMAT, peers.request().putInt(format));
+        }
     }
 
     /**
@@ -210,12 +221,12 @@ final class Administration {
     }
 
     /**
-     * Records each member's zone, raises the cluster's format once all members support it, and
-     * drops the leaving members that no longer vote in any shard.
+     * Records each member's zone, raises the cluster to the default format once all members support
+     * it, and drops the leaving members that no longer vote in any shard.
      */
     private void tidy(Planner planner) {
         Placement placement = view.placement();
-        int format = Encoder.FORMAT;
+        int format = Encoder.DEFAULT_FORMAT;
         for (Placement.Member member : placement.members()) {
             Report report = view.reports().recent(member.id());
             format = Math.min(format, report == null ? 1 : report.formatMax());
@@ -228,6 +239,25 @@ final class Administration {
         }
         if (format > placement.format()) {
             planner.configure(Topology.FORMAT, Integer.toString(format));
+        }
+    }
+
+    private void raise(Planner planner, int format) {
+        if (planner.current().format() < format) {
+            checkSupported(planner.current(), format);
+            planner.configure(Topology.FORMAT, Integer.toString(format));
+        }
+    }
+
+    private void checkSupported(Placement placement, int format) {
+        for (Placement.Member member : placement.members()) {
+            Report report = view.reports().recent(member.id());
+            if (report == null || report.formatMax() < format) {
+                throw new IllegalStateException(
+                        "the node "
+                                + member
+                                + (report == null ? " does not answer" : " is not upgraded"));
+            }
         }
     }
 
@@ -269,23 +299,27 @@ final class Administration {
                 || !zone.matches("[\\w.-]{0,64}")) {
             throw new IllegalStateException("the request to join is malformed");
         }
-        if (formatMax < view.placement().format()) {
-            throw new IllegalStateException(
-                    "the cluster has been upgraded, and admits no node of an earlier release; upgrade the joining node");
-        }
+        checkMayJoin(formatMax, view.placement());
         if (isForwarded) {
-            addMember(id, address, zone);
+            addMember(id, address, zone, formatMax);
         } else {
             ask(PeerNetwork.Method.JOIN, joinRequest(id, address, formatMax, true, zone));
         }
         reply.putArray(view.placement().encode());
     }
 
+    private static void checkMayJoin(int formatMax, Placement placement) {
+        if (formatMax < placement.format()) {
+            throw new IllegalStateException(
+                    "the cluster has been upgraded, and admits no node of an earlier release; upgrade the joining node");
+        }
+    }
+
     /**
      * Adds a node to the placement, after checking that it answers at its address. An unreachable
      * member would reduce the fault tolerance of its shards.
      */
-    private void addMember(String id, NodeAddress address, String zone) {
+    private void addMember(String id, NodeAddress address, String zone, int formatMax) {
         String answering;
         try {
             answering = Hello.of(peers.network(), address.forNodes()).id();
@@ -304,7 +338,13 @@ final class Administration {
                             + " and is running");
         }
         try {
-            change(planner -> planner.join(id, address, zone));
+            change(
+                    planner -> {
+                        checkMayJoin(
+                                formatMax,
+                                planner.current()); // the format may have risen meanwhile
+                        planner.join(id, address, zone);
+                    });
         } catch (IllegalStateException e) {
             // Let the joining node retry: the refusal may end when unreachable members return.
             throw new RetryException(String.valueOf(e.getMessage()));

@@ -249,7 +249,7 @@ final class Bootstrap {
         while (planner.rebalance() != null) {
             // Balance completely: moves are free while the shards have no data.
         }
-        Placement placement = planner.result().inNewestFormat();
+        Placement placement = planner.result().forNewCluster();
         return start(
                 Charter.draft(placement, node.preparer(), directory.node().resolve("draft")),
                 founder.address());

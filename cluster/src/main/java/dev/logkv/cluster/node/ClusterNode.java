@@ -94,6 +94,9 @@ final class ClusterNode implements Cluster, ReplicaListener {
             new ScheduledThreadPoolExecutor(
                     2, Thread.ofPlatform().name("logkv-cluster-admin-", 0).daemon().factory());
 
+    private final Object formatLock = new Object();
+    private CompletableFuture<@Nullable Void> formatChange =
+            CompletableFuture.completedFuture(null);
     private final Runnable tick = Shortage.guard(this::tick, this::tickFailed);
     private final AtomicBoolean isChangePending = new AtomicBoolean();
     private final AtomicBoolean isNewsUrgent = new AtomicBoolean();
@@ -206,6 +209,17 @@ final class ClusterNode implements Cluster, ReplicaListener {
     @Override
     public CompletableFuture<@Nullable Void> configure(String name, String value) {
         return administer(() -> administration.configure(name, value));
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Void> allowJson() {
+        // Callers share one attempt, which can occupy the chore thread for seconds.
+        synchronized (formatLock) {
+            if (formatChange.isDone()) {
+                formatChange = administer(() -> administration.raiseFormat(Topology.JSON_FORMAT));
+            }
+            return formatChange;
+        }
     }
 
     @Override

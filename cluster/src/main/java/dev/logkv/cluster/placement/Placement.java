@@ -60,14 +60,14 @@ public record Placement(
                         List.of(new Member(founder.id(), founder.address(), false)),
                         Collections.nCopies(shards, List.of(founder.id())),
                         settings)
-                .inNewestFormat();
+                .forNewCluster();
     }
 
     /**
-     * Returns a copy for a new cluster: version 1, in this release's format, and without the
+     * Returns a copy for a new cluster: version 1, in at least the default format, and without the
      * settings about former members and Raft groups.
      */
-    public Placement inNewestFormat() {
+    public Placement forNewCluster() {
         var kept = new TreeMap<>(settings);
         kept.keySet()
                 .removeIf(
@@ -76,11 +76,11 @@ public record Placement(
                                         || name.startsWith(GENERATION_PREFIX)
                                         || name.startsWith(PARENT_PREFIX)
                                         || name.startsWith(SURVIVOR_PREFIX));
-        kept.put(Topology.FORMAT, Integer.toString(Encoder.FORMAT));
+        kept.put(Topology.FORMAT, Integer.toString(Math.max(format(), Encoder.DEFAULT_FORMAT)));
         return new Placement(cluster, 1, members, replicas, kept);
     }
 
-    /** Returns the newest format that all members support. */
+    /** Returns the newest format that may be written. All members support it. */
     public int format() {
         return Integer.parseInt(settings.getOrDefault(Topology.FORMAT, "1"));
     }

@@ -78,6 +78,7 @@ public final class PeerNetwork implements Closeable {
         SURVEY(10),
         SPLIT(8),
         RECOVER(15),
+        RAISE_FORMAT(15),
         /**
          * Asks for a replica's Raft term and read index. Sent with {@link #stream}, without a
          * timeout.

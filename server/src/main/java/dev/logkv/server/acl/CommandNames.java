@@ -61,7 +61,6 @@ public final class CommandNames {
                     "@bloom",
                     "@cms",
                     "@cuckoo",
-                    "@json",
                     "@search",
                     "@tdigest",
                     "@timeseries",
@@ -89,7 +88,7 @@ public final class CommandNames {
         return NONE.contains(name);
     }
 
-    /** Returns whether a name, such as {@code @json}, is a known category without commands. */
+    /** Returns whether a name, such as {@code @search}, is a known category without commands. */
     static boolean isEmptyCategory(String name) {
         return EMPTY_CATEGORIES.contains(name);
     }

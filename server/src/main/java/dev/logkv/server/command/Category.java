@@ -28,6 +28,7 @@ public enum Category {
     CONNECTION,
     TRANSACTION,
     SCRIPTING,
+    JSON,
     BUCKET;
 
     /** Returns the category with the given name, ignoring case, or null. */
@@ -58,6 +59,7 @@ public enum Category {
             case SORTED_SET -> Set.of(SORTEDSET);
             case GEO -> Set.of(GEO);
             case STREAM -> Set.of(STREAM);
+            case JSON -> Set.of(JSON);
             case TRANSACTIONS -> Set.of(TRANSACTION);
             case SCRIPTING -> Set.of(SCRIPTING);
             case PUBSUB -> Set.of(PUBSUB);

@@ -14,6 +14,7 @@ public enum Group {
     SORTED_SET,
     GEO,
     STREAM,
+    JSON,
     TRANSACTIONS,
     SCRIPTING,
     PUBSUB,

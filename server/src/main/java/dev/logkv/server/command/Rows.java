@@ -61,14 +61,14 @@ public final class Rows {
 
     /** Declares a command that has subcommands, and its {@code HELP}, unless they exist. */
     public void container(String name) {
-        if (table.named(name) == null) {
+        if (table.declared(name) == null) {
             new Row(table, group, name, -2, "", Scope.NODE)
                     .runs(
                             _ -> {
                                 throw new IllegalStateException("the arity requires a subcommand");
                             });
         }
-        Command container = Objects.requireNonNull(table.named(name));
+        Command container = Objects.requireNonNull(table.declared(name));
         if (container.subcommands().isEmpty()) {
             row(name + "|help", 2, "", Scope.NODE).runs(call -> help(container, call));
         }

@@ -147,8 +147,8 @@ public final class Item {
     }
 
     /**
-     * Returns the length of a string or the number of a collection's elements; 0 if absent. It
-     * includes a hash's expired fields until their deletion.
+     * Returns the length of a string or document, or the number of a collection's elements; 0 if
+     * absent. It includes a hash's expired fields until their deletion.
      */
     public long size() {
         return size;
@@ -217,7 +217,7 @@ public final class Item {
 
     /** Replaces any value with an empty, inline one without a deadline. */
     public void reset(Type newType) {
-        if (id != NO_ID && type == Type.STRING) {
+        if (id != NO_ID && (type == Type.STRING || type == Type.JSON)) {
             elements().clearPages(size);
         } else if (id != NO_ID) {
             elementBuckets().forEach(bucket -> elementsIn(bucket).clear());
@@ -307,7 +307,7 @@ public final class Item {
     public void copyFrom(Item source) {
         int writesPerMember =
                 switch (source.type) {
-                    case NONE, STRING, LIST -> 0;
+                    case NONE, STRING, LIST, JSON -> 0;
                     case HASH, STREAM -> 1;
                     case SET, ZSET -> 2;
                 };

@@ -3,6 +3,7 @@ package dev.logkv.server.keyspace;
 import dev.logkv.server.rank.RankView;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Text;
+import dev.logkv.server.spi.Postponed;
 import dev.logkv.server.spi.Replica;
 import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.spi.Topology;
@@ -207,7 +208,7 @@ public final class Keyspace {
      * node that could receive the data can read that version.
      */
     public boolean mayRaiseLayout() {
-        return round.mayRaiseLayout();
+        return round.layoutMax() >= Layout.SECOND_VERSION;
     }
 
     public RankView ranks() {
@@ -225,7 +226,19 @@ public final class Keyspace {
             throw new CommandException(
                     "ERR this command is available once all nodes of the cluster are upgraded");
         }
-        Layout.raise(overlay);
+        Layout.raise(overlay, Layout.SECOND_VERSION);
+    }
+
+    /**
+     * Marks the store as using {@link Layout#JSON_VERSION}. Call this before writing a document.
+     *
+     * @throws Postponed if the cluster's format must be raised first
+     */
+    public void raiseLayoutForJson() {
+        if (round.layoutMax() < Layout.JSON_VERSION) {
+            throw new Postponed(Postponed.Reason.FORMAT);
+        }
+        Layout.raise(overlay, Layout.JSON_VERSION);
     }
 
     /** Returns whether a bucket is reserved for the server or the cluster. */

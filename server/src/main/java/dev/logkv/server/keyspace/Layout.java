@@ -33,7 +33,12 @@ public final class Layout {
     /** The version of a new keyspace, which every release reads. */
     private static final int FIRST_VERSION = 1;
 
-    private static final int VERSION = 2;
+    /** The version with field expiry, function libraries, undo records and the census. */
+    public static final int SECOND_VERSION = 2;
+
+    /** The version with JSON documents, which is the newest. */
+    public static final int JSON_VERSION = 3;
+
     private static final int SEED_BYTES = 16;
 
     private Layout() {}
@@ -75,8 +80,9 @@ public final class Layout {
         }
         ByteBuffer fields = ByteBuffer.wrap(marker).position(MAGIC.length);
         int version = fields.getInt();
-        if (version < FIRST_VERSION || version > VERSION) {
-            throw new LogKVException.UnsupportedFormat("the bucket " + STATE, version, VERSION);
+        if (version < FIRST_VERSION || version > JSON_VERSION) {
+            throw new LogKVException.UnsupportedFormat(
+                    "the bucket " + STATE, version, JSON_VERSION);
         }
         fields.order(ByteOrder.LITTLE_ENDIAN);
         return new SipHash(fields.getLong(), fields.getLong());
@@ -92,15 +98,25 @@ public final class Layout {
                 : 0;
     }
 
-    /** Sets the marker to the newest version. */
-    public static void raise(Overlay overlay) {
+    /** Returns whether a store has ever held a JSON document. */
+    public static boolean allowsJson(Overlay overlay) {
+        byte[] marker = overlay.bucket(STATE).get(MARKER_KEY);
+        return marker != null && isMarker(marker) && versionOf(marker) >= JSON_VERSION;
+    }
+
+    /** Sets the marker's version, unless it is that high already. */
+    public static void raise(Overlay overlay, int version) {
         BucketView state = overlay.bucket(STATE);
         byte[] marker = Objects.requireNonNull(state.get(MARKER_KEY));
-        if (ByteBuffer.wrap(marker).getInt(MAGIC.length) != VERSION) {
+        if (versionOf(marker) < version) {
             state.put(
                     MARKER_KEY,
-                    ByteBuffer.wrap(marker.clone()).putInt(MAGIC.length, VERSION).array());
+                    ByteBuffer.wrap(marker.clone()).putInt(MAGIC.length, version).array());
         }
+    }
+
+    private static int versionOf(byte[] marker) {
+        return ByteBuffer.wrap(marker).getInt(MAGIC.length);
     }
 
     private static boolean isMarker(byte @Nullable [] value) {

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param slots the hash slots that the keyspace owns
  * @param allowsAllDatabases whether every node of the cluster supports databases other than 0
- * @param mayRaiseLayout whether every node of the cluster can read version 2 of the {@link Layout}
+ * @param layoutMax the highest version of the {@link Layout} that the cluster's format allows
  */
 public record RoundState(
-        SlotRange slots, boolean allowsAllDatabases, boolean mayRaiseLayout, RankView ranks) {
+        SlotRange slots, boolean allowsAllDatabases, int layoutMax, RankView ranks) {
 
     /** The state of a standalone store without rank trees. */
     public static final RoundState STANDALONE = of(null, SlotRange.ALL, RankView.NONE);
@@ -27,11 +27,11 @@ public record RoundState(
         return new RoundState(
                 slots,
                 topology == null || Keyspace.databasesOf(topology) > 1,
-                topology == null || topology.format() >= 2,
+                topology == null ? Layout.JSON_VERSION : topology.format(),
                 ranks);
     }
 
     public RoundState with(RankView other) {
-        return new RoundState(slots, allowsAllDatabases, mayRaiseLayout, other);
+        return new RoundState(slots, allowsAllDatabases, layoutMax, other);
     }
 }

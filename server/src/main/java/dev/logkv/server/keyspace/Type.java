@@ -9,7 +9,8 @@ public enum Type {
     LIST(3, "list", 'l'),
     SET(4, "set", 's'),
     ZSET(5, "zset", 'z'),
-    STREAM(6, "stream", 't');
+    STREAM(6, "stream", 't'),
+    JSON(7, "ReJSON-RL", 'd');
 
     private final int code;
     private final String label;

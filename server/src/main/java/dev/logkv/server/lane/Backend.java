@@ -98,6 +98,11 @@ public interface Backend {
         return null;
     }
 
+    /** See {@link dev.logkv.server.spi.Cluster#allowJson}. Any thread may call this. */
+    default CompletableFuture<@Nullable Void> allowJson() {
+        return CompletableFuture.completedFuture(null);
+    }
+
     /** Returns the number of the cluster's shards; 0 on a standalone server. */
     default int shardCount() {
         Topology topology = topology();

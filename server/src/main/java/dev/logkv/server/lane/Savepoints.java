@@ -78,7 +78,12 @@ final class Savepoints {
                         : attempt(execution, call, seed, false);
         if (undone != null && Parking.parksFor(undone.reason()) && !execution.mayPark()) {
             work.statistics().addInlineRead();
-            return attemptInline(execution, call, seed, false);
+            undone = attemptInline(execution, call, seed, false);
+        }
+        if (undone != null && undone.reason() == Reason.FORMAT && !execution.mayPark()) {
+            var _ = work.backend().allowJson(); // for the client's next attempt
+            throw CommandException.abort(
+                    "ERR the cluster stores its first JSON document only while all nodes are upgraded and reachable; nothing was changed. If they are, try again");
         }
         return undone;
     }

@@ -166,7 +166,7 @@ final class UndoLog implements Spill {
         // Commit a large undo record separately, before its writes, to limit each commit's memory.
         boolean isLarge = record.length > backend.committer().bytesMax() / 2;
         Overlay state = newState();
-        Layout.raise(state);
+        Layout.raise(state, Layout.SECOND_VERSION);
         state.bucket(Layout.STATE).put(key(recordCount), record);
         recordBytes += record.length;
         commitNew(effects(state, bucket, isLarge ? List.of() : writes, true));

@@ -48,6 +48,7 @@ record Waits(Workspace work) {
                             retry,
                             (Division.Pending) Objects.requireNonNull(why.getCause()));
             case LARGE_COMMAND -> parking.awaitWriter((EarlierState) work.backend(), client);
+            case FORMAT -> awaitFormat(client, retry);
             case LATE_REPLY -> work.lane().interruptTurn(client);
             case REPLY_MEMORY -> {
                 work.lane().interruptTurn(client);
@@ -92,6 +93,24 @@ record Waits(Workspace work) {
                 later,
                 work.loop(),
                 failure -> client.submit(target -> endWait(client, target, later, failure)));
+    }
+
+    /**
+     * Makes a client wait while the cluster raises its format. After a refusal, the retry fails.
+     */
+    private void awaitFormat(Client client, Retry retry) {
+        retry.park(0);
+        work.lane().interruptTurn(client);
+        client.beginWait(new Waiting(Reason.RESULT, 0, () -> {}));
+        Futures.await(
+                work.backend().allowJson(),
+                work.loop(),
+                failure -> {
+                    if (failure != null) {
+                        retry.giveUp();
+                    }
+                    client.resume();
+                });
     }
 
     private void move(Client client, Run request, Place place) {

@@ -59,6 +59,7 @@
  * <tr><td>an operation on another thread, as {@code SAVE} does<td>{@code Execution}<td>no
  * <tr><td>the end of {@code CLIENT PAUSE}<td>{@code node.Pause}<td>no
  * <tr><td>a leader<td>{@code routing.Leaders}<td>no
+ * <tr><td>the cluster's format, before its first JSON document<td>{@code Waits}<td>no
  * <tr><td>a follower to catch up<td>{@code routing.FollowerReads}<td>a follower has no turns
  * <tr><td>the end of a large command that it has overtaken<td>{@code EarlierState}<td>it is a single read
  * </table>

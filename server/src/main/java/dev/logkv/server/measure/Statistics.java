@@ -213,9 +213,10 @@ public final class Statistics {
     }
 
     public void start(CommandTable table) {
-        writeCommands = table.all().stream().filter(command -> command.has(Flag.WRITE)).toList();
-        durations = new Histogram[table.all().size()];
-        commands = new AtomicLongArray(table.all().size() * COMMAND_COUNTERS);
+        writeCommands =
+                table.declared().stream().filter(command -> command.has(Flag.WRITE)).toList();
+        durations = new Histogram[table.declared().size()];
+        commands = new AtomicLongArray(table.declared().size() * COMMAND_COUNTERS);
     }
 
     public void add(Counter counter, long amount) {

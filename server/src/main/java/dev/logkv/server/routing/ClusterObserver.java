@@ -1,6 +1,7 @@
 package dev.logkv.server.routing;
 
 import dev.logkv.server.connection.Outbox;
+import dev.logkv.server.node.StoredJson;
 import dev.logkv.server.node.Stores;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Replica;
@@ -18,6 +19,7 @@ public final class ClusterObserver implements Cluster.Observer {
     private final Executor loop;
     private final Lanes lanes;
     private final Stores stores;
+    private final StoredJson json;
     private final long inboxBytesMax;
     private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
@@ -26,7 +28,9 @@ public final class ClusterObserver implements Cluster.Observer {
 
     private final AtomicBoolean hasDropped = new AtomicBoolean();
 
-    public ClusterObserver(Executor loop, Lanes lanes, Stores stores, long inboxBytesMax) {
+    public ClusterObserver(
+            Executor loop, Lanes lanes, Stores stores, StoredJson json, long inboxBytesMax) {
+        this.json = json;
         this.loop = loop;
         this.lanes = lanes;
         this.stores = stores;
@@ -39,6 +43,7 @@ public final class ClusterObserver implements Cluster.Observer {
 
     @Override
     public void attach(Replica replica) {
+        json.inspect(replica.store());
         stores.attach(replica);
         onLoop(() -> lanes.attach(replica));
     }
@@ -59,6 +64,7 @@ public final class ClusterObserver implements Cluster.Observer {
 
     @Override
     public void topologyChanged() {
+        json.inspectFormat();
         onLoop(lanes::topologyChanged);
     }
 

@@ -49,6 +49,11 @@ final class ReplicaBackend implements Backend {
     }
 
     @Override
+    public CompletableFuture<@Nullable Void> allowJson() {
+        return cluster.allowJson();
+    }
+
+    @Override
     public Committer committer() {
         return replica;
     }

@@ -31,6 +31,14 @@ public interface Cluster extends AutoCloseable {
     CompletableFuture<@Nullable Void> configure(String name, String value);
 
     /**
+     * Raises the format to {@link Topology#JSON_FORMAT}, after which no node of an earlier release
+     * can join. The result fails unless every member is reachable and supports that format.
+     */
+    default CompletableFuture<@Nullable Void> allowJson() {
+        return configure(Topology.FORMAT, Integer.toString(Topology.JSON_FORMAT));
+    }
+
+    /**
      * Reassigns a member's replicas. They then move in the background, after which the member
      * leaves the topology.
      */

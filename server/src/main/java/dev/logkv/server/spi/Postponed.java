@@ -20,6 +20,8 @@ public final class Postponed extends RuntimeException {
         RANK_TREE,
         /** It needs a rank tree that cannot be built until a large command has ended. */
         LARGE_COMMAND,
+        /** It stores the cluster's first JSON document, for which the format must be raised. */
+        FORMAT,
         /** Its reply exceeds the free output memory. */
         REPLY_MEMORY,
         /**

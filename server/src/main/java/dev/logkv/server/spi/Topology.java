@@ -27,6 +27,9 @@ public record Topology(
     /** The name of the setting that holds the {@link #format}. It is stored, so never change it. */
     public static final String FORMAT = "format";
 
+    /** The format of a cluster that may store JSON documents. */
+    public static final int JSON_FORMAT = 3;
+
     /**
      * Returns the first slot of a new cluster's shard; for {@code shard == shards}, the number of
      * slots.

@@ -27,6 +27,7 @@ final class CountedServer implements AutoCloseable {
         var backend = new LocalBackend(reads.viewOf(store.store()), store);
         server = new PortlessServer(backend, loop, memoryBytes);
         SeededCommands.declare(server.commands());
+        server.commands().enableJson();
         server.start();
         client = new RespClient(new LateReader(loop, server::connect));
     }

@@ -62,6 +62,7 @@ final class Families {
                 places(),
                 streams(),
                 deletedConsumers(),
+                documents(),
                 keys(),
                 buckets(),
                 largeReplies(),
@@ -188,6 +189,26 @@ final class Families {
         shapes.addFirst(stream(SMALL, 8));
         shapes.addLast(stream(LARGE, 8));
         return new Family("deleted consumers", MEMORY_BYTES, shapes, List.of());
+    }
+
+    /** A document is an array of a number, a boolean, a string, an array, an object and a text. */
+    private static Family documents() {
+        String fill = "JSON.SET key $ [100,true,\"s\",[1,2],{\"a\":1},\"value\"]";
+        // The digits vary, so that a shift changes each of its pages.
+        IntFunction<Shape> document =
+                bytes -> {
+                    String text = "0123456789".repeat(bytes / 10 + 1).substring(0, bytes);
+                    return new Shape(
+                            count(bytes, "bytes") + " of text", 1, "", text, fill, List.of());
+                };
+        return new Family(
+                "documents",
+                MEMORY_BYTES,
+                List.of(
+                        document.apply(SMALL),
+                        document.apply(PAGE_BYTES),
+                        document.apply(1_000_000)),
+                List.of(new Pipelined(document.apply(SMALL), LONG, false)));
     }
 
     /** The members are keys, and so is {@code key}. */

@@ -51,6 +51,7 @@ class ServerCostTest {
                     "sorted sets", List.of("ZINCRBY key 5 member"),
                     "places", List.of("GEOADD key 1 1 member"),
                     "streams", List.of("XCLAIM key busy alice 0 member"),
+                    "documents", List.of("JSON.NUMINCRBY key $[0] 1"),
                     "buckets", List.of("KV.PUT key member value"));
 
     /** It would log each {@code FLUSHDB} and {@code FLUSHALL} of a pipeline. */

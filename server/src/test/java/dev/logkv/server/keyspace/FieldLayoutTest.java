@@ -67,7 +67,7 @@ class FieldLayoutTest {
         }
     }
 
-    private static int version(LogKVServer server) {
+    static int version(LogKVServer server) {
         return ByteBuffer.wrap(server.store().bucket(Layout.STATE).get(Text.bytes("layout")))
                 .getInt(8);
     }

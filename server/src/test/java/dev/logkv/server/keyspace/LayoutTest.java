@@ -119,12 +119,12 @@ class LayoutTest {
             Bucket state = server.store().bucket(Layout.STATE);
             state.put(
                     Text.bytes("layout"),
-                    ByteBuffer.wrap(state.get(Text.bytes("layout"))).putInt(8, 3).array());
+                    ByteBuffer.wrap(state.get(Text.bytes("layout"))).putInt(8, 4).array());
         }
 
         assertThatThrownBy(() -> start(directory, NOW))
                 .isInstanceOf(LogKVException.UnsupportedFormat.class)
-                .hasMessageContaining("version 3");
+                .hasMessageContaining("version 4");
     }
 
     private static void fill(RespClient client) {

@@ -15,6 +15,7 @@ public final class ServerProgram {
                         .port(0)
                         .ioThreads(TestServer.IO_THREADS)
                         .password(arguments[1])
+                        .jsonType(true)
                         .build();
         serve(LogKVServer.start(Path.of(arguments[0]), options));
     }

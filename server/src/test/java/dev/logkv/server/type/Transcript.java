@@ -63,6 +63,6 @@ public final class Transcript {
     }
 
     private static String next(RespClient subscriber) {
-        return subscriber.read().replaceFirst(".*:(\\w+), (\\w+)]", "$1 $2");
+        return subscriber.read().replaceFirst(".*:([\\w.]+), (\\w+)]", "$1 $2");
     }
 }

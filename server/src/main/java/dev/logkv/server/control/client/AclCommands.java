@@ -28,7 +28,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** {@code ACL} and its subcommands. A change applies only to this node. */
 public final class AclCommands {
@@ -119,12 +118,12 @@ public final class AclCommands {
 
     private void categories(Call call) {
         if (!hasOption(call)) {
-            writeAll(call.reply(), Stream.of(Category.values()).map(Category::label).toList());
+            writeAll(call.reply(), commands.categories().stream().map(Category::label).toList());
             return;
         }
         String name = Text.excerpt(call.argument(2));
         Category category = Category.named(name);
-        if (category == null) {
+        if (category == null || !commands.categories().contains(category)) {
             throw new CommandException("ERR Unknown category '" + name + "'");
         }
         writeAll(

@@ -24,6 +24,7 @@ import dev.logkv.server.command.Rows;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.Clients;
 import dev.logkv.server.control.Deployment;
+import dev.logkv.server.control.Modules;
 import dev.logkv.server.control.Replication;
 import dev.logkv.server.node.Acl;
 import dev.logkv.server.resp.CommandException;
@@ -44,8 +45,10 @@ public final class ConnectionCommands {
     private final Clients clients;
     private final Acl acl;
     private final Deployment deployment;
+    private final Modules modules;
 
-    public ConnectionCommands(Clients clients, Acl acl, Deployment deployment) {
+    public ConnectionCommands(Clients clients, Acl acl, Deployment deployment, Modules modules) {
+        this.modules = modules;
         this.clients = clients;
         this.acl = acl;
         this.deployment = deployment;
@@ -127,7 +130,7 @@ public final class ConnectionCommands {
         reply.integer(client.id());
         String role = Replication.of(deployment).master() == null ? "master" : "replica";
         List.of("mode", Replication.mode(deployment), "role", role, "modules").forEach(reply::bulk);
-        reply.array(0);
+        modules.list(reply);
     }
 
     private void auth(Call call) {

@@ -18,6 +18,7 @@ import dev.logkv.server.connection.Clients;
 import dev.logkv.server.control.CompactionCommands;
 import dev.logkv.server.control.CompactionStatus;
 import dev.logkv.server.control.Deployment;
+import dev.logkv.server.control.Modules;
 import dev.logkv.server.control.Replication;
 import dev.logkv.server.control.Report;
 import dev.logkv.server.control.client.ConnectionCommands;
@@ -55,6 +56,8 @@ public final class InfoCommand {
     private record Section(String title, boolean isDefault, BiConsumer<Call, Report> writer) {}
 
     private static final int RUN_ID_BYTES = 20;
+    private static final Section MODULES =
+            new Section("Modules", true, (_, report) -> Modules.describe(report));
 
     private final Clients clients;
     private final Tracking tracking;
@@ -76,6 +79,7 @@ public final class InfoCommand {
                     new Section("Stats", true, (_, report) -> stats(report)),
                     new Section("Replication", true, (_, report) -> replication(report)),
                     new Section("CPU", true, (_, report) -> ProcessUsage.cpu(report)),
+                    MODULES,
                     new Section("Commandstats", false, (_, report) -> commands(report)),
                     new Section("Errorstats", true, (_, report) -> errors(report)),
                     new Section("Latencystats", false, (_, report) -> latencies(report)),
@@ -122,6 +126,9 @@ public final class InfoCommand {
         boolean defaults = wanted.isEmpty() || wanted.contains("DEFAULT");
         var text = new StringBuilder();
         for (Section section : sections) {
+            if (section.equals(MODULES) && !commands.hasJson()) {
+                continue;
+            }
             if (all
                     || (defaults && section.isDefault())
                     || wanted.contains(section.title().toUpperCase(Locale.ROOT))) {

@@ -17,6 +17,7 @@ import dev.logkv.server.command.Receiver;
 import dev.logkv.server.command.Rows;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.control.Deployment;
+import dev.logkv.server.control.Modules;
 import dev.logkv.server.control.Replication;
 import dev.logkv.server.control.client.ClientCommands;
 import dev.logkv.server.control.client.ConnectionCommands;
@@ -61,7 +62,10 @@ public final class ServerCommands {
                 .admin(Flag.NETWORK_ONLY)
                 .inDatabases(NamedDatabases.ALL)
                 .runs(self, ServerCommands::monitor);
-        group.node("module|list", 2, "").noKeys().admin().runs(call -> call.reply().array(0));
+        group.node("module|list", 2, "")
+                .noKeys()
+                .admin()
+                .runs(call -> new Modules(table).list(call.reply()));
         group.node("lolwut", -1, "[VERSION version]")
                 .noKeys()
                 .ordinary(FAST, IN_SCRIPTS)

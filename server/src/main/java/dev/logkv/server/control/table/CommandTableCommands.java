@@ -8,6 +8,7 @@ import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
 import dev.logkv.server.command.Rows;
+import dev.logkv.server.control.Modules;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Glob;
 import dev.logkv.server.resp.ReplyBuffer;
@@ -103,7 +104,10 @@ public final class CommandTableCommands {
         Category category = Category.named(text);
         byte[] pattern = Text.bytes(text);
         return switch (kind) {
-            case "MODULE" -> _ -> false;
+            case "MODULE" ->
+                    command ->
+                            command.group() == Group.JSON
+                                    && text.equalsIgnoreCase(Modules.JSON_NAME);
             case "ACLCAT" -> command -> command.categories().contains(category);
             case "PATTERN" -> command -> Glob.matches(pattern, Text.bytes(command.name()));
             default -> throw CommandException.syntax();

@@ -87,7 +87,7 @@ final class DatabaseCommands {
                                 options.count(),
                                 options::matches,
                                 item -> {
-                                    if (type.equals(item.type().name())) {
+                                    if (type.equalsIgnoreCase(item.type().label())) {
                                         page.accept(item.name());
                                     }
                                 });

@@ -186,6 +186,7 @@ public final class KeyCommands {
                             item.isInline() || FieldOrder.exists(item) ? "listpack" : "hashtable";
                     case ZSET -> item.isInline() ? "listpack" : "skiplist";
                     case STREAM -> "stream";
+                    case JSON -> "raw";
                 };
         call.reply().bulk(encoding == null ? null : Text.bytes(encoding));
     }

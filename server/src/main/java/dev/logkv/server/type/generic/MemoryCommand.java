@@ -61,7 +61,7 @@ final class MemoryCommand {
 
     private static double contentBytes(Item item, long samples) {
         return switch (item.type()) {
-            case NONE, STRING -> (double) item.size();
+            case NONE, STRING, JSON -> (double) item.size();
             case LIST -> bytes(new ListValue(item), samples);
             case HASH -> item.size() * meanBytes(new HashValue(item), samples, true);
             case SET -> item.size() * meanBytes(new SetValue(item), samples, false);

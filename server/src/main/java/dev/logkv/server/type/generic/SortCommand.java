@@ -221,7 +221,7 @@ final class SortCommand {
                 var set = new SortedSetValue(item);
                 set.forEachMember(span.from(), span.count(), reversed, visitor);
             }
-            case STRING, HASH, STREAM -> throw CommandException.wrongType();
+            case STRING, HASH, STREAM, JSON -> throw CommandException.wrongType();
         }
     }
 

@@ -8,6 +8,7 @@ import dev.logkv.server.rdb.RdbElements;
 import dev.logkv.server.rdb.RdbElements.Element;
 import dev.logkv.server.rdb.RdbElements.Shape;
 import dev.logkv.server.rdb.RdbValue;
+import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.type.hash.HashValue;
 import dev.logkv.server.type.list.ListEnd;
 import dev.logkv.server.type.list.ListValue;
@@ -52,6 +53,7 @@ public final class ValuePayloads {
             }
             case HASH -> dumpHash(new HashValue(item), out);
             case STREAM -> StreamPayloads.dump(item, out);
+            case JSON -> throw new CommandException("ERR a JSON document cannot be dumped");
         }
     }
 

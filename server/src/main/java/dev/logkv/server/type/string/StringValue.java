@@ -19,7 +19,7 @@ import java.util.Objects;
 public final class StringValue {
 
     /** The maximum length of a string, as in Redis. */
-    static final int BYTES_MAX = 512 << 20;
+    public static final int BYTES_MAX = 512 << 20;
 
     public static final int PAGE_BYTES = Elements.PAGE_BYTES;
 
@@ -35,7 +35,12 @@ public final class StringValue {
 
     /** Replaces a key's value of any type, and removes its deadline. The caller saves the key. */
     static void set(Item item, byte[] value) {
-        item.reset(Type.STRING);
+        set(item, Type.STRING, value);
+    }
+
+    /** Like {@link #set(Item, byte[])}, for any type that is stored as a string is. */
+    public static void set(Item item, Type type, byte[] value) {
+        item.reset(type);
         item.setSize(value.length);
         if (value.length <= PAGE_BYTES) {
             item.setBody(value);

@@ -200,7 +200,7 @@ final class SortedSetAlgebra {
                     switch (item.type()) {
                         case SET -> new SetValue(item);
                         case ZSET, NONE -> new SortedSetValue(item);
-                        case STRING, HASH, LIST, STREAM -> throw CommandException.wrongType();
+                        case STRING, HASH, LIST, STREAM, JSON -> throw CommandException.wrongType();
                     };
             inputs.add(new Input(table, 1));
         }

@@ -93,6 +93,7 @@ public final class NodeMain {
             case "recover" -> options.clusterRecover(value);
             case "password" -> options.password(value);
             case "scripts" -> options.scripts(Boolean.parseBoolean(value));
+            case "jsonType" -> options.jsonType(Boolean.parseBoolean(value));
             case "sentinelName" -> options.sentinelName(value);
             case "notify" -> options.notifyKeyspaceEvents(value);
             case "localKeyspaceEvents" -> options.localKeyspaceEvents(Boolean.parseBoolean(value));

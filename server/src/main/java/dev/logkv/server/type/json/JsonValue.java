@@ -1,0 +1,84 @@
+package dev.logkv.server.type.json;
+
+import dev.logkv.server.keyspace.Elements;
+import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.keyspace.Type;
+import dev.logkv.server.keyspace.Varints;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.type.string.StringValue;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+
+/**
+ * A stored document. Its text is inline or in pages, like a {@link StringValue}. With pages, the
+ * body has the number of the root's children, so that an append to a root array scans nothing.
+ */
+public final class JsonValue {
+
+    private JsonValue() {}
+
+    /**
+     * Replaces a key's value with a JSON text, and keeps its deadline. The caller saves the key.
+     *
+     * @throws CommandException if the text is not valid
+     */
+    public static void set(Item item, byte[] json) {
+        var work = new Work(item.keyspace());
+        work.briefly(() -> set(item, new JsonInput(json, work).bytes(), work));
+    }
+
+    /** Like {@link #set(Item, byte[])}, for a compact text. */
+    static void set(Item item, byte[] compact, Work work) {
+        checkLength(compact.length);
+        if (item.type() != Type.JSON) {
+            item.keyspace().raiseLayoutForJson();
+        }
+        long deadline = item.deadline();
+        StringValue.set(item, Type.JSON, compact);
+        item.setDeadline(deadline);
+        if (!item.isInline()) {
+            item.setBody(Varints.encode(new JsonText(compact, work).count(Place.ROOT)));
+        }
+    }
+
+    /** Opens the text of an existing document. It is valid until the document changes. */
+    static JsonText open(Item item, Work work) {
+        if (item.isInline()) {
+            return new JsonText(item.body(), work);
+        }
+        Elements pages = item.elements();
+        int rootCount = (int) Varints.get(ByteBuffer.wrap(item.body()));
+        return new JsonText((int) item.size(), rootCount, index -> page(pages, index), work);
+    }
+
+    /** Applies changes, of which there must be some, to a document. The caller saves the key. */
+    static void edit(Item item, Edits edits, Work work) {
+        long length = edits.length();
+        checkLength(length);
+        if (length <= Elements.PAGE_BYTES || edits.splices().getFirst().from() == 0) {
+            work.reserve(length);
+            byte[] text = new byte[(int) length];
+            edits.applyTo(text, 0);
+            set(item, text, work);
+            return;
+        }
+        int rootCount = edits.rootCount();
+        if (item.isInline()) {
+            item.elements().put(Elements.pageKey(0), item.body());
+        }
+        new PageRewriter(item.elements(), (int) item.size(), work).apply(edits.splices());
+        item.setSize(length);
+        item.setBody(Varints.encode(rootCount));
+    }
+
+    static byte[] page(Elements pages, int index) {
+        return Objects.requireNonNull(
+                pages.get(Elements.pageKey(index)), "a document lacks a page");
+    }
+
+    private static void checkLength(long length) {
+        if (length > StringValue.BYTES_MAX) {
+            throw new CommandException("ERR a document can have at most 512 MiB");
+        }
+    }
+}

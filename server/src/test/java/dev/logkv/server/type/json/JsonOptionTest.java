@@ -1,0 +1,62 @@
+package dev.logkv.server.type.json;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.server.testing.TestServer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests when the JSON commands exist. */
+class JsonOptionTest {
+    @RegisterExtension final TestServer server = new TestServer();
+
+    @Test
+    void commands_withoutTheOption_areUnknownAndUnlisted() {
+        assertThat(server.run("JSON.GET k"))
+                .startsWith("-ERR unknown command 'JSON.GET'")
+                .contains("--json-type");
+        assertThat(server.run("JSON.DEBUG MEMORY k")).startsWith("-ERR unknown command");
+        server.expect("COMMAND INFO json.get", "[nil]");
+        server.expect("ACL CAT json", "-ERR Unknown category 'json'");
+        assertThat(listings())
+                .allSatisfy(reply -> assertThat(reply).doesNotContainIgnoringCase("json"));
+    }
+
+    @Test
+    void commands_withTheOption_areListed() {
+        server.restart(options -> options.jsonType(true));
+        assertThat(listings()).allSatisfy(reply -> assertThat(reply).containsIgnoringCase("json"));
+        server.expect("MODULE LIST", "[[name, ReJSON, ver, :80000, path, , args, []]]");
+        server.expect("COMMAND GETKEYS JSON.MSET a $ 1 b $ 2", "[a, b]");
+        server.expect("COMMAND GETKEYS JSON.MGET a b $", "[a, b]");
+    }
+
+    @Test
+    void commands_afterTheFirstDocument_stayWithoutTheOption() {
+        server.restart(options -> options.jsonType(true));
+        assertThat(server.run("JSON.SET k $ {")).startsWith("-ERR invalid JSON");
+        server.restart(_ -> {});
+        assertThat(server.run("JSON.GET k")).startsWith("-ERR unknown command");
+
+        server.restart(options -> options.jsonType(true));
+        server.expect("JSON.SET k $ [1]", "+OK");
+        server.restart(_ -> {});
+        server.expect("JSON.GET k", "[1]");
+    }
+
+    private Stream<String> listings() {
+        return Stream.of(
+                        "COMMAND",
+                        "COMMAND LIST",
+                        "COMMAND LIST FILTERBY MODULE ReJSON",
+                        "COMMAND DOCS",
+                        "ACL CAT",
+                        "ACL CAT read",
+                        "MODULE LIST",
+                        "HELLO",
+                        "INFO",
+                        "INFO modules")
+                .map(server::run);
+    }
+}
