@@ -30,6 +30,20 @@ class ShardFunctionsTest {
     }
 
     @Test
+    void call_thatStoresTheClustersFirstDocument_takesEffectOnce() {
+        node.restart(3, options -> options.scripts(true).jsonType(true));
+        node.cluster().configure(Topology.FORMAT, "2").join();
+        load(
+                "redis.call('INCR', '{a}n') redis.pcall('JSON.SET', 'a', '$', '[1]') return redis.call('JSON.GET', 'a')");
+
+        node.cluster().setFormatMax(2);
+        assertThat(node.run("FCALL f 1 a")).contains("only while all nodes are upgraded");
+        node.cluster().setFormatMax(3);
+        node.expect("FCALL f 1 a", "[1]");
+        node.expect("GET {a}n", "1");
+    }
+
+    @Test
     void call_withoutKeys_runsOnAnyShardThatTheNodeLeads() {
         assertThat(load("return 1")).isEqualTo("f");
         node.cluster().setLeader(0, OTHER);

@@ -237,6 +237,17 @@ final class Parts {
 Strings of 4 to 200 KB, and replies with 20 to 500 elements of a collection. There are
 300 keys of each kind, and all elements of each collection have been replaced twice."""),
                     new Part(
+                            "server-json",
+                            "Server: JSON",
+                            120,
+                            List.of(LAUNCHER, KVROCKS),
+                            "server json",
+                            "--seconds 0.1 --rounds 1 --warm-up-rounds 0",
+                            """
+                            One connection works on 10,000 documents of 1 KB, or four of 1 MB,
+                            and checks every reply. The CPU time includes the background work
+                            after each run. Neither server syncs before a reply."""),
+                    new Part(
                             "server-latency",
                             "Server: latency",
                             200,

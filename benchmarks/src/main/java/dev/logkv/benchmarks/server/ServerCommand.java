@@ -24,6 +24,7 @@ public final class ServerCommand {
                 "pages",
                 Rates.pages(),
                 "Larger values and pages of collections, beside Valkey.");
+        add(server, "json", new Documents(), "JSON documents of 1 KB and 1 MB, beside Kvrocks.");
         add(server, "latency", new ServerLatency(), "Latency at a fixed rate, from the start on.");
         add(server, "synced", Rates.synced(), "SET with an fsync before each reply.");
         add(

@@ -78,12 +78,7 @@ final class Savepoints {
                         : attempt(execution, call, seed, false);
         if (undone != null && Parking.parksFor(undone.reason()) && !execution.mayPark()) {
             work.statistics().addInlineRead();
-            undone = attemptInline(execution, call, seed, false);
-        }
-        if (undone != null && undone.reason() == Reason.FORMAT && !execution.mayPark()) {
-            var _ = work.backend().allowJson(); // for the client's next attempt
-            throw CommandException.abort(
-                    "ERR the cluster stores its first JSON document only while all nodes are upgraded and reachable; nothing was changed. If they are, try again");
+            return attemptInline(execution, call, seed, false);
         }
         return undone;
     }
@@ -194,8 +189,9 @@ final class Savepoints {
             var _ = keyspace.switchTo(outer);
             overlay.rollBack();
             execution.undoTo(undoCount);
+            Throwable cause = refuseIfCannotWait(execution, e);
             Postponed undone =
-                    switch (e) {
+                    switch (cause) {
                         case Postponed postponed -> postponed;
                         case Division.Pending pending -> new Postponed(Reason.RANK_TREE, pending);
                         case CacheMiss miss -> {
@@ -207,7 +203,7 @@ final class Savepoints {
                             execution.record(() -> statistics.add(command, FAILED_CALLS, 1));
                             trace.events().clear();
                             count(execution, call, trace, startNanos);
-                            throw work.failures().ofCommand(e);
+                            throw work.failures().ofCommand(cause);
                         }
                     };
             call.reply().truncate(from);
@@ -220,6 +216,21 @@ final class Savepoints {
         var _ = keyspace.switchTo(outer);
         count(execution, call, trace, startNanos);
         return null;
+    }
+
+    /**
+     * Replaces a wait for the cluster's format with an error, if the request cannot run again.
+     * Returns any other failure as it is.
+     */
+    private Throwable refuseIfCannotWait(Execution execution, Throwable failure) {
+        if (!(failure instanceof Postponed postponed)
+                || postponed.reason() != Reason.FORMAT
+                || execution.mayPark()) {
+            return failure;
+        }
+        var _ = work.backend().allowJson(); // for the client's next attempt
+        return CommandException.abort(
+                "ERR the cluster stores its first JSON document only while all nodes are upgraded and reachable; nothing was changed. If they are, try again");
     }
 
     /** Like {@link #attempt}, but a read of data on disk blocks the thread. */

@@ -35,7 +35,7 @@ public interface Cluster extends AutoCloseable {
      * can join. The result fails unless every member is reachable and supports that format.
      */
     default CompletableFuture<@Nullable Void> allowJson() {
-        return configure(Topology.FORMAT, Integer.toString(Topology.JSON_FORMAT));
+        return CompletableFuture.failedFuture(new IllegalStateException("not supported"));
     }
 
     /**

@@ -31,6 +31,7 @@ public class FakeCluster implements Cluster {
     private final Map<String, String> settings = new ConcurrentHashMap<>();
     private final List<Publication> published = new CopyOnWriteArrayList<>();
     private volatile Topology topology;
+    private int formatMax = Topology.JSON_FORMAT;
     private volatile Observer observer;
     private volatile boolean closed;
 
@@ -99,6 +100,18 @@ public class FakeCluster implements Cluster {
         settings.put(name, value);
         setTopology(describe(topology.version() + 1));
         return CompletableFuture.completedFuture(null);
+    }
+
+    /** Sets the newest format that all members support. */
+    public synchronized void setFormatMax(int format) {
+        formatMax = format;
+    }
+
+    @Override
+    public synchronized CompletableFuture<Void> allowJson() {
+        return formatMax < Topology.JSON_FORMAT
+                ? CompletableFuture.failedFuture(new IllegalStateException("not upgraded"))
+                : configure(Topology.FORMAT, Integer.toString(Topology.JSON_FORMAT));
     }
 
     @Override

@@ -32,6 +32,10 @@ final class JsonText {
     private int rootCount;
     private @Nullable ContainerEnds ends;
 
+    // The value whose end was found last. Commands often ask for it again.
+    private int lastValue;
+    private int lastEnd;
+
     // The page that was read last, or the whole text.
     private byte[] window;
     private int windowStart;
@@ -81,8 +85,12 @@ final class JsonText {
         if (place.isRoot()) {
             return length;
         }
-        int known = ends == null || !kind(place).isContainer() ? 0 : ends.find(place.value());
-        return known > 0 ? known : skip(place.value());
+        if (place.value() != lastValue) {
+            int known = ends == null || !kind(place).isContainer() ? 0 : ends.find(place.value());
+            lastEnd = known > 0 ? known : skip(place.value());
+            lastValue = place.value();
+        }
+        return lastEnd;
     }
 
     /** Returns a value's first child, or null if it is empty or not a container. */
@@ -131,6 +139,10 @@ final class JsonText {
         int count = 0;
         for (Place child = first(parent); child != null; child = next(child)) {
             count++;
+        }
+        if (count > 0) { // the container ends right after its last child
+            lastValue = parent.value();
+            lastEnd++;
         }
         rootCount = parent.isRoot() ? count : rootCount;
         return count;

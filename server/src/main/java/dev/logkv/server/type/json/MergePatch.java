@@ -39,13 +39,11 @@ record MergePatch(JsonText text, JsonText patch, Edits edits) {
         changes.values().removeIf(added -> patch.kind(added) == Kind.NULL);
         if (!changes.isEmpty()) {
             var parts = new ArrayList<byte[]>();
-            changes.forEach(
-                    (name, added) -> {
-                        parts.add(Edits.COMMA);
-                        parts.add(name.array());
-                        parts.add(Edits.COLON);
-                        parts.add(withoutNulls(added));
-                    });
+            for (Place added : changes.values()) {
+                parts.add(Edits.COMMA);
+                parts.add(patch.bytes(added.entry(), added.value()));
+                parts.add(withoutNulls(added));
+            }
             edits.append(target, parts, changes.size(), !keepsAny);
         }
     }

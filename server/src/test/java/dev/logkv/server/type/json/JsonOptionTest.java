@@ -2,12 +2,16 @@ package dev.logkv.server.type.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.server.testing.AclFiles;
 import dev.logkv.server.testing.TestServer;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Tests when the JSON commands exist. */
+/** Tests for whom the JSON commands exist. */
 class JsonOptionTest {
     @RegisterExtension final TestServer server = new TestServer();
 
@@ -43,6 +47,25 @@ class JsonOptionTest {
         server.expect("JSON.SET k $ [1]", "+OK");
         server.restart(_ -> {});
         server.expect("JSON.GET k", "[1]");
+    }
+
+    @Test
+    void acl_withTheCategory_grantsTheCommandsOnMatchingKeys(@TempDir Path directory) {
+        Path file =
+                AclFiles.write(
+                        directory, "user default on nopass ~doc:* %R~shared:* +@json -json.del");
+        server.restart(options -> options.jsonType(true).aclFile(file));
+        server.expect("JSON.SET doc:1 $ 1", "+OK");
+        server.expect("JSON.MGET doc:1 shared:1 .", "[1, nil]");
+        for (String denied :
+                List.of(
+                        "GET doc:1",
+                        "JSON.DEL doc:1",
+                        "JSON.MSET doc:1 $ 2 shared:1 $ 2",
+                        "JSON.MGET doc:1 other .",
+                        "JSON.DEBUG MEMORY other")) {
+            assertThat(server.run(denied)).as(denied).startsWith("-NOPERM");
+        }
     }
 
     private Stream<String> listings() {

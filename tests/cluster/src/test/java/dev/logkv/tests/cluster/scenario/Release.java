@@ -88,6 +88,12 @@ final class Release {
         return Files.isDirectory(launcher.resolveSibling("zstd"));
     }
 
+    /** Returns whether this release can store JSON documents. */
+    boolean hasJson() {
+        return Files.isDirectory(
+                launcher.resolveSibling("server/src/main/java/dev/logkv/server/type/json"));
+    }
+
     /** Returns whether a node's process runs the current build rather than the release. */
     static boolean isUpgraded(TestNode node) {
         try {

@@ -2,6 +2,7 @@ package dev.logkv.tests.cluster.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.logkv.Compression;
 import dev.logkv.LogKV;
@@ -142,6 +143,42 @@ class UpgradeTest {
         upgrade(last);
         assertThat(LogKV.compressionOf(last.store(0))).isEqualTo(Compression.ZSTD);
         check("the upgraded node has copied tables with Zstandard");
+    }
+
+    @Test
+    void jsonType_enabledDuringTheUpgrade_bindsTheClusterOnlyWithItsFirstDocument()
+            throws IOException {
+        assumeFalse(release.hasJson());
+        List<TestNode> nodes = found(1);
+        nodes.forEach(node -> node.set("jsonType", true));
+        nodes.subList(0, 2).forEach(this::upgrade);
+        failOverTo(true);
+        assertThat(cluster.leader(0).run("JSON.SET document $ [1]"))
+                .contains("only while all nodes are upgraded");
+
+        upgrade(nodes.get(2));
+        assertThat(cluster.leader(0).run("HSETEX layout2 EX 9000 FIELDS 1 a 1")).isEqualTo(":1");
+        nodes.get(2).wipe();
+        release.start(nodes.get(2), "--join " + address(nodes.get(0)));
+        awaitService();
+        check("an old node has joined nodes with the JSON type, but without documents");
+
+        upgrade(nodes.get(2));
+        assertThat(cluster.leader(0).run("JSON.SET document $ [1]")).isEqualTo("+OK");
+        TestNode late = cluster.newNode();
+        assertThatThrownBy(() -> release.start(late, "--join " + address(nodes.get(0))))
+                .hasMessageContaining("admits no node of an earlier release");
+        cluster.discard(late);
+        check("the first document has been stored");
+
+        TestNode follower = cluster.followers(0).getFirst();
+        follower.terminate();
+        try (RespClient connection = release.start(follower, "").connect()) {
+            connection.run("READONLY");
+            Await.until(() -> assertThat(connection.run("TYPE document")).contains("version 3"));
+        }
+        upgrade(follower);
+        assertThat(cluster.leader(0).run("JSON.GET document")).isEqualTo("[1]");
     }
 
     private List<TestNode> found(int shardCount) throws IOException {
