@@ -44,4 +44,15 @@ echo "passed: Spring Boot 3 with that line"
 
 application 4.0.0 '' || fail "Spring Boot 4 fails"
 echo "passed: Spring Boot 4, with the oldest libraries that it has"
-echo "3 passed, 0 failed"
+
+sed -i 's|>4.0.0</version>|>4.2.0</version>|' pom.xml
+mkdir -p src/test/java/example
+{
+    echo 'package example; import static org.junit.jupiter.api.Assertions.*;'
+    printf 'import %s.*;\n' dev.logkv dev.logkv.server java.time org.junit.jupiter.api \
+        org.springframework.{beans.factory.annotation,boot.test.context,context.annotation,data.redis.core,test.context}
+    awk '/^```/ { isCode = !isCode; next } isCode' "$root/docs/guides/redis-in-tests.md"
+} >src/test/java/example/CartTest.java
+maven -Dlogkv.version="$version" -Pmanual -DfailIfNoTests test
+echo "passed: the manual's test with the server as its Redis, on Spring Boot 4.2"
+echo "4 passed, 0 failed"

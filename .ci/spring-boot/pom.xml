@@ -33,6 +33,24 @@
         </dependency>
     </dependencies>
 
+    <profiles>
+        <!-- The test of docs/guides/redis-in-tests.md. -->
+        <profile>
+            <id>manual</id>
+            <dependencies>
+                <dependency>
+                    <groupId>org.springframework.boot</groupId>
+                    <artifactId>spring-boot-starter-data-redis</artifactId>
+                </dependency>
+                <dependency>
+                    <groupId>org.springframework.boot</groupId>
+                    <artifactId>spring-boot-starter-test</artifactId>
+                    <scope>test</scope>
+                </dependency>
+            </dependencies>
+        </profile>
+    </profiles>
+
     <build>
         <finalName>application</finalName>
         <plugins>

@@ -36,7 +36,9 @@ public class Application {
     }
 
     private static void use(Path directory, ServerOptions.Builder options) throws IOException {
-        try (var server = LogKVServer.start(directory, options.httpPort(0).build())) {
+        try (var server = LogKVServer.start(directory, options.httpPort(0).jsonType(true).build())) {
+            server.execute("JSON.SET", "document", "$", "{ \"a\": [1] }");
+            expect(server.address(), "JSON.GET document\r\nQUIT\r\n", "{\"a\":[1]}");
             server.execute("SET", "key", "stored");
             expect(server.address(), "GET key\r\nQUIT\r\n", "stored");
             InetSocketAddress http = server.httpAddress().orElseThrow();

@@ -18,9 +18,9 @@ public interface ContinuousBackup extends AutoCloseable {
     Status status();
 
     /**
-     * Copies the remaining writes and stops. If a backup of the tables was due at the start and has
-     * not completed, this also copies the new tables and prunes, so that the repository of a
-     * program that runs only briefly stays bounded.
+     * Copies the remaining writes and stops. If a base backup was due at the start and has not
+     * completed, this also copies the new tables and prunes, so that the repository of a program
+     * that runs only briefly stays bounded.
      *
      * <p>This waits for at most ten seconds. If the repository then lacks writes, a warning is
      * logged and {@link Status#problem} is present. The next backup of the store continues an
@@ -104,9 +104,9 @@ public interface ContinuousBackup extends AutoCloseable {
      *
      * @param retention how long a state stays restorable after it was last current. The two newest
      *     backups are kept regardless
-     * @param every the interval between backups of the tables, which shorten the log that a restore
-     *     replays. They are more frequent under heavy writes, and an unchanged store gets only one
-     *     after each start
+     * @param every the interval between base backups, which shorten the log that a restore replays.
+     *     They are more frequent under heavy writes, and an unchanged store gets only one after
+     *     each start
      * @param logBytesMax the disk space for log that has yet to be copied. If the log exceeds this
      *     during an outage, the backup resumes from the tables, and the points in time in between
      *     cannot be restored

@@ -145,8 +145,8 @@ public sealed interface Event {
      * @param what {@code cursor}, {@code snapshot} or {@code transaction}
      * @param ageMillis the time since it was opened, in milliseconds
      * @param place the stack trace of the call that opened it, or null if none was recorded. An
-     *     open store records one for the first 1,000 such objects, then for one in 1,024. Until it
-     *     has reported a place, each leak makes it record more of the following ones
+     *     open store records one for the first 1,000 such objects, then for one in 1,024. Until a
+     *     leak with a stack trace has been reported, each leak raises that sampling rate
      */
     record Leaked(String what, long ageMillis, @Nullable Throwable place) implements Event {
         @Override

@@ -3,10 +3,10 @@
  * to exit codes.
  *
  * <p>The subcommands are in the packages {@code data}, {@code transfer}, {@code feed}, {@code
- * backup}, {@code admin}, {@code shell} and {@code demo}. They share {@code command}, {@code
- * option}, {@code record} and {@code console}, and never refer to this package. Arguments are
- * parsed by picocli. The engine is used through its public API and one internal facade, {@code
- * dev.logkv.engine.tool}.
+ * backup}, {@code admin}, {@code shell}, {@code demo}, {@code serve}, {@code cluster} and {@code
+ * migrate}. They share {@code command}, {@code config}, {@code option}, {@code record} and {@code
+ * console}, and never refer to this package. Arguments are parsed by picocli. The engine is used
+ * through its public API and one internal facade, {@code dev.logkv.engine.tool}.
  */
 @NullMarked
 package dev.logkv.cli;

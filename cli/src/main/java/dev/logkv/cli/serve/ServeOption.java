@@ -112,8 +112,7 @@ enum ServeOption {
     BACKUP_RETENTION(
             time("TIME").needs(BACKUP),
             "How long each point in time stays restorable. Default: 7d."),
-    BACKUP_EVERY(
-            time("TIME").needs(BACKUP), "Interval between backups of the tables. Default: 1h."),
+    BACKUP_EVERY(time("TIME").needs(BACKUP), "Interval between base backups. Default: 1h."),
     BACKUP_INTERVAL(
             time("TIME").needs(BACKUP),
             "Interval between copies of the log, up to 1m. A longer interval needs fewer storage requests. Default: 1s."),

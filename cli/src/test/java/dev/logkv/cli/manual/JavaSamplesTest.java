@@ -27,7 +27,8 @@ class JavaSamplesTest {
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 
     /** The server needs Java 25, and this module lacks the libraries of the other two pages. */
-    private static final Set<String> OMITTED = Set.of("server.md", "jcache.md", "kafka-streams.md");
+    private static final Set<String> OMITTED =
+            Set.of("server.md", "redis-in-tests.md", "jcache.md", "kafka-streams.md");
 
     private static final String IMPORTS =
             """

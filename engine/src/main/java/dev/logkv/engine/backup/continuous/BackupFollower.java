@@ -147,7 +147,7 @@ public final class BackupFollower implements AutoCloseable {
     /** The number of the first log segment that the hold retains, as of its last update. */
     private long heldSegment;
 
-    /** When the next round is due within this cycle, by the scheduler's clock. */
+    /** When the next log copy is due within this cycle, by the scheduler's clock. */
     private long copyMillis;
 
     /**
@@ -242,7 +242,7 @@ public final class BackupFollower implements AutoCloseable {
             bases.failed(clock.millis());
         }
         Cleanup.after(failure, this::closeWork);
-        if (round() != null) {
+        if (logCopy() != null) {
             // The tail's reader has advanced past records that were not copied.
             Cleanup.after(failure, this::closeTail);
         }
@@ -253,7 +253,7 @@ public final class BackupFollower implements AutoCloseable {
 
     /** Syncs and copies the remaining writes, and records the current time as restorable. */
     public void copyLast() throws IOException {
-        for (beginCopy(true); round() != null; ) {
+        for (beginCopy(true); logCopy() != null; ) {
             copy();
         }
     }
@@ -265,7 +265,7 @@ public final class BackupFollower implements AutoCloseable {
                     case STOP -> isCovered ? Stop.COVERED : Stop.PENDING;
                     case ABANDON -> Stop.EXPIRED;
                 };
-        Log log = tail == null ? Log.GAP : round() == null ? Log.TAILED : Log.COPYING;
+        Log log = tail == null ? Log.GAP : logCopy() == null ? Log.TAILED : Log.COPYING;
         boolean isIdle = work == Work.NONE && log == Log.TAILED && reach != null;
         return new Facts(
                 log,
@@ -313,7 +313,7 @@ public final class BackupFollower implements AutoCloseable {
             // record the time of every cycle, so that the store can be restored to each of those
             // times.
             boolean recordsTime = isLast || (schedule.retention == null && isLocal());
-            tail.begin(new LogTail.Round(isLast, recordsTime));
+            tail.begin(new LogTail.LogCopy(isLast, recordsTime));
         } else if (base != null
                 && Math.abs(clock.millis() - beatMillis) >= LogTail.HEARTBEAT_MILLIS) {
             beatMillis = clock.millis();
@@ -323,7 +323,7 @@ public final class BackupFollower implements AutoCloseable {
 
     private void copy() throws IOException {
         LogTail present = Objects.requireNonNull(tail);
-        boolean isLast = Objects.requireNonNull(present.round()).isLast();
+        boolean isLast = Objects.requireNonNull(present.logCopy()).isLast();
         checkCurrent();
         long before = present.newBytes();
         long offset = offsetMillis();
@@ -342,7 +342,7 @@ public final class BackupFollower implements AutoCloseable {
         if (hasCommitted) {
             advanceTo(present.backup(), present.completeMillis() + offset);
         }
-        if (present.round() == null) {
+        if (present.logCopy() == null) {
             copyMillis = places.scheduler().millis() + schedule.copyMillis;
             isCovered = isLast && !present.isBeforeLoad();
             if (present.isBeforeLoad()) {
@@ -480,8 +480,8 @@ public final class BackupFollower implements AutoCloseable {
         return Objects.requireNonNull(base);
     }
 
-    private LogTail.@Nullable Round round() {
-        return tail == null ? null : tail.round();
+    private LogTail.@Nullable LogCopy logCopy() {
+        return tail == null ? null : tail.logCopy();
     }
 
     private RetentionRule rule() {

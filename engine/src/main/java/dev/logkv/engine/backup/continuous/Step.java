@@ -6,9 +6,9 @@ package dev.logkv.engine.backup.continuous;
  * chunk, or the metadata. Only one that repairs a log segment uploads more.
  */
 enum Step {
-    /** Starts a round, which copies the log that exists by now. With a gap, it only heartbeats. */
+    /** Starts a copy of the log that exists by now. With a gap, it only heartbeats. */
     BEGIN_COPY,
-    /** Continues the round, which commits as it goes. */
+    /** Continues the log copy, which commits as it goes. */
     COPY,
     /** Captures the store's state, unless an unchanged store needs no base. */
     BEGIN_BASE,
@@ -27,7 +27,7 @@ enum Step {
 
     /** The state of the copy of the log. */
     enum Log {
-        /** The latest backup can be extended, and no round is running. */
+        /** The latest backup can be extended, and no log copy is running. */
         TAILED,
         COPYING,
         /** No backup can be extended, so only a base can save new writes. */
@@ -55,7 +55,7 @@ enum Step {
         EXPIRED
     }
 
-    /** How the last step has failed. After a failure, no base, prune or round is in progress. */
+    /** How the last step has failed. After a failure, no base, prune or log copy is in progress. */
     enum Failure {
         NONE,
         /** The repository had no room, and this cycle has not yet tried to make some. */
@@ -66,7 +66,7 @@ enum Step {
     /**
      * What the choice depends on.
      *
-     * @param isCopyDue whether a cycle has begun, or an interval has passed since the last round
+     * @param isCopyDue whether a cycle has begun, or an interval has passed since the last log copy
      * @param isBaseDue whether the schedule or a long log calls for a base
      * @param isBaseOwed whether a stop must wait for the base and its prune. Otherwise a program
      *     that only runs briefly would never get them
@@ -84,7 +84,7 @@ enum Step {
 
     /**
      * Picks the next step. The newest writes come first. A base still finishes whenever the link is
-     * faster than the writer, because it gets a whole interval between two rounds.
+     * faster than the writer, because it gets a whole interval between two log copies.
      */
     static Step next(Facts facts) {
         boolean isPending = facts.stop == Stop.PENDING;

@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes the objects that no backup refers to; a failure is a warning. It must not run while a
- * backup is unreadable or in progress, but the newest backup may be extended between its steps.
+ * backup is unreadable or in progress, but the newest backup may be extended between its tasks.
  * Engine threads only; not thread-safe.
  */
 public final class Deletion implements Job.Task {
     /**
-     * The maximum number of objects deleted in one pass. It limits the heap that their names take
-     * if deletions keep failing and garbage accumulates.
+     * The maximum number of objects deleted after one listing. It limits the heap that their names
+     * take if deletions keep failing and garbage accumulates.
      */
     private static final int DELETIONS_MAX = 100_000;
 
@@ -28,18 +28,18 @@ public final class Deletion implements Job.Task {
     private final Set<String> storeFiles;
     private long bytes;
 
-    /** The number of the head at the start of the current pass. Earlier heads are obsolete. */
+    /** The number of the head at the start of the current listing. Earlier heads are obsolete. */
     private long head;
 
-    /** The obsolete objects that the pass has found, including those beyond the limit. */
+    /** The obsolete objects that the listing has found, including those beyond the limit. */
     private final AtomicInteger count = new AtomicInteger();
 
-    /** Whether the pass has found a chunk that the next backup can resume with. */
+    /** Whether the listing has found a chunk that the next backup can resume with. */
     private volatile boolean hasSpared;
 
     private boolean hasFailed;
 
-    /** Whether the pass has left the current generation and the old heads, for lack of room. */
+    /** Whether this task has left the current generation and the old heads, for lack of room. */
     private boolean isPartial;
 
     /**
@@ -59,7 +59,7 @@ public final class Deletion implements Job.Task {
         return bytes;
     }
 
-    /** Begins a pass with a listing. */
+    /** Lists the obsolete objects. */
     @Override
     public Job.Task run(Transfers transfers) throws IOException {
         long obsoleteBefore = repository.catalog().chain().number();
@@ -110,7 +110,7 @@ public final class Deletion implements Job.Task {
                 transfers.submit(() -> objects.tryDelete(unused), outcome);
             }
         }
-        return Job.afterRequests(ignored -> endPass());
+        return Job.afterRequests(ignored -> finishOrListAgain());
     }
 
     /** Returns false if the object store is too full for the commit. */
@@ -142,7 +142,7 @@ public final class Deletion implements Job.Task {
         return isSpared;
     }
 
-    private Job.@Nullable Task endPass() {
+    private Job.@Nullable Task finishOrListAgain() {
         if (hasFailed || isPartial) {
             return null;
         } else if (count.get() > DELETIONS_MAX) {

@@ -15,7 +15,7 @@ public final class Job implements AutoCloseable {
     /** A step that submits at most one request, and reads at most one local file. */
     @FunctionalInterface
     public interface Task {
-        /** Runs the step, and returns the task that takes its place, or null. */
+        /** Runs this task, and returns the task that takes its place, or null. */
         @Nullable Task run(Transfers transfers) throws IOException;
 
         /** Returns false if requests must finish first. Called only while requests are running. */

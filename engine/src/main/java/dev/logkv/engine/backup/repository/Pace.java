@@ -10,10 +10,10 @@ import dev.logkv.engine.backup.format.Chunk;
  *
  * @param chunkBytes the size of a new chunk, a power of two
  * @param windowBytes the size of the chunks that may be in flight; at least one chunk
- * @param stretchBytes how much log to upload between two commits: two requests' time, or more if
+ * @param incrementBytes how much log to upload between two commits: two requests' time, or more if
  *     the latency is high
  */
-public record Pace(int chunkBytes, long windowBytes, long stretchBytes) {
+public record Pace(int chunkBytes, long windowBytes, long incrementBytes) {
     /** The smallest size to which a file is cut. It takes two seconds at 1 Mbit/s. */
     public static final int CHUNK_BYTES_MIN = 256 << 10;
 
@@ -24,19 +24,21 @@ public record Pace(int chunkBytes, long windowBytes, long stretchBytes) {
     private static final int GROWTH_MAX = 4;
 
     /**
-     * The largest such factor for {@code stretchBytes}. It is higher, because too large a value
+     * The largest such factor for {@code incrementBytes}. It is higher, because too large a value
      * only delays a commit.
      */
-    private static final int STRETCH_GROWTH_MAX = 32;
+    private static final int INCREMENT_GROWTH_MAX = 32;
 
     /** A request may send for this many latencies, so that a distant link is not mostly idle. */
     private static final int REQUEST_LATENCIES = 2;
 
-    /** A stretch may send for this many latencies. The link is idle for four while it commits. */
-    private static final int STRETCH_LATENCIES = 16;
+    /**
+     * An increment may send for this many latencies. The link is idle for four while it commits.
+     */
+    private static final int INCREMENT_LATENCIES = 16;
 
     private static final long WINDOW_BYTES_MAX = (long) Transfers.PARALLEL_MAX * Chunk.BYTES_MAX;
-    private static final long STRETCH_BYTES_MAX = 256 << 20;
+    private static final long INCREMENT_BYTES_MAX = 256 << 20;
 
     /** The smallest chunk, and the duration of a request up to which the pace rises. */
     enum Medium {
@@ -76,9 +78,9 @@ public record Pace(int chunkBytes, long windowBytes, long stretchBytes) {
             return spare(medium) < 2.0 / 3;
         }
 
-        /** Returns the number of target times that a stretch should take. */
-        double stretchFactor(Medium medium) {
-            return Math.max(2, (double) STRETCH_LATENCIES * latencyMillis / targetMillis(medium));
+        /** Returns the number of target times that an increment should take. */
+        double incrementFactor(Medium medium) {
+            return Math.max(2, (double) INCREMENT_LATENCIES * latencyMillis / targetMillis(medium));
         }
 
         private long targetMillis(Medium medium) {
@@ -89,7 +91,7 @@ public record Pace(int chunkBytes, long windowBytes, long stretchBytes) {
     /** Returns the pace after an upload. */
     Pace after(Sample sample, Medium medium) {
         double spare = sample.spare(medium);
-        double stretchFactor = sample.stretchFactor(medium);
+        double incrementFactor = sample.incrementFactor(medium);
         if (sample.isSlow(medium)) {
             long window =
                     Math.clamp(
@@ -97,7 +99,7 @@ public record Pace(int chunkBytes, long windowBytes, long stretchBytes) {
             return new Pace(
                     (int) Math.min(chunkBytes, Long.highestOneBit(window)),
                     window,
-                    (long) (stretchFactor * window));
+                    (long) (incrementFactor * window));
         } else if (spare < 1) {
             return this;
         }
@@ -107,10 +109,10 @@ public record Pace(int chunkBytes, long windowBytes, long stretchBytes) {
         long chunk = Long.highestOneBit((long) (sample.bytes * growth));
         // Try one more request in any case, because the limit may be that of each connection.
         long window = Math.max((long) (proven * growth), proven + sample.bytes);
-        long stretch = (long) (proven * Math.min(stretchFactor * spare, STRETCH_GROWTH_MAX));
+        long increment = (long) (proven * Math.min(incrementFactor * spare, INCREMENT_GROWTH_MAX));
         return new Pace(
                 Math.clamp(chunk, chunkBytes, Chunk.BYTES_MAX),
                 Math.clamp(window, windowBytes, WINDOW_BYTES_MAX),
-                Math.clamp(stretch, stretchBytes, STRETCH_BYTES_MAX));
+                Math.clamp(increment, incrementBytes, INCREMENT_BYTES_MAX));
     }
 }

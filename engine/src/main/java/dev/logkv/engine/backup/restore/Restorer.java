@@ -54,7 +54,7 @@ public record Restorer(
      * The arguments of one restore. {@code losses} collects warnings about lost writes, which are
      * later delivered on the caller's thread.
      */
-    private record Job(
+    private record Request(
             RepositoryPaths places,
             Path target,
             RestorePoint point,
@@ -103,7 +103,8 @@ public record Restorer(
         long began = System.nanoTime();
         List<String> losses = new ArrayList<>();
         Reading<Backup.Restored> work =
-                (from, told) -> attempt(new Job(from, target, point, line, told, began, losses));
+                (from, told) ->
+                        attempt(new Request(from, target, point, line, told, began, losses));
         Backup.Restored restored = read(places, "restore from", listener, work);
         if (lossLimit != null) {
             losses.forEach(lossLimit.warnings);
@@ -118,16 +119,16 @@ public record Restorer(
                                 storage, places.scheduler(), hasAnswered, progress::isAborted));
     }
 
-    private Backup.Restored attempt(Job job) throws IOException {
-        checkTarget(job.places, job.target);
-        try (Repository repository = job.places.openShared()) {
+    private Backup.Restored attempt(Request request) throws IOException {
+        checkTarget(request.places, request.target);
+        try (Repository repository = request.places.openShared()) {
             for (int attempt = 1; ; attempt++) {
                 Map<String, LogKVException.Corruption> lost = new LinkedHashMap<>();
-                List<RestorePlan> plans = plans(job, repository, lost);
+                List<RestorePlan> plans = plans(request, repository, lost);
                 for (RestorePlan plan : plans) {
                     try {
                         if (!plan.needsAny(lost.keySet())) {
-                            return run(job, repository, plan);
+                            return run(request, repository, plan);
                         }
                     } catch (LogKVException.Corruption problem) {
                         lost.put(problem.file(), problem);
@@ -137,26 +138,31 @@ public record Restorer(
                 long generation = repository.generation();
                 repository.reload();
                 if (attempt == ATTEMPTS_MAX || repository.generation() == generation) {
-                    return runShorter(job, repository, plans, lost);
+                    return runShorter(request, repository, plans, lost);
                 }
             }
         }
     }
 
     private List<RestorePlan> plans(
-            Job job, Repository repository, Map<String, LogKVException.Corruption> lost)
+            Request request, Repository repository, Map<String, LogKVException.Corruption> lost)
             throws IOException {
         RepositoryListing contents = repository.contents();
         try {
             List<RestorePlan> plans =
                     RestorePlan.all(
-                            repository, contents, job.point, job.line, clock.millis(), lost);
-            if (job.line == RestorePoint.ANY_LINE
-                    && !(job.point instanceof RestorePoint.OfBackup)) {
+                            repository,
+                            contents,
+                            request.point,
+                            request.line,
+                            clock.millis(),
+                            lost);
+            if (request.line == RestorePoint.ANY_LINE
+                    && !(request.point instanceof RestorePoint.OfBackup)) {
                 StoredBackup chosen = plans.getFirst().backup();
                 Location own = Series.of(chosen, contents.backups()).location();
                 Ownership.checkDefault(
-                        contents, chosen, Takeover.others(job.places, contents, own));
+                        contents, chosen, Takeover.others(request.places, contents, own));
             }
             return plans;
         } catch (LogKVException.Corruption problem) {
@@ -178,7 +184,7 @@ public record Restorer(
      * one.
      */
     private Backup.Restored runShorter(
-            Job job,
+            Request request,
             Repository repository,
             List<RestorePlan> plans,
             Map<String, LogKVException.Corruption> lost)
@@ -190,7 +196,7 @@ public record Restorer(
                     "verify the backups to see which ones are intact");
         }
         long wantedMillis =
-                switch (job.point) {
+                switch (request.point) {
                     case RestorePoint.AtTime(long millis) ->
                             Math.min(millis, plans.getFirst().log().getLast().lastMillis());
                     case RestorePoint.Newest() -> plans.getFirst().log().getLast().lastMillis();
@@ -209,11 +215,11 @@ public record Restorer(
                                     contents.timeline(shorter.plan.backup()).line()));
         }
         try {
-            Backup.Restored restored = run(job, repository, shorter.plan);
-            job.losses.add(
+            Backup.Restored restored = run(request, repository, shorter.plan);
+            request.losses.add(
                     "the restore from %s ends early, at %s, and lacks any writes from then until %s: %s"
                             .formatted(
-                                    job.places.site().text(),
+                                    request.places.site().text(),
                                     time,
                                     Instant.ofEpochMilli(wantedMillis),
                                     shorter.loss.getMessage()));
@@ -267,37 +273,37 @@ public record Restorer(
                 problem.problem() + ". Nothing was restored; " + advice);
     }
 
-    private Backup.Restored run(Job job, Repository repository, RestorePlan plan)
+    private Backup.Restored run(Request request, Repository repository, RestorePlan plan)
             throws IOException {
         long nowMillis = clock.millis();
         LogEnd end =
                 new StoreRestore(
-                                job.places.fileSystem(),
+                                request.places.fileSystem(),
                                 repository,
                                 plan,
                                 repository.contents().feedsFrom(plan.backup()),
                                 nowMillis,
-                                job.listener)
+                                request.listener)
                         .run(
-                                job.target,
+                                request.target,
                                 StoreIds.restoredBranch(nowMillis, random),
-                                () -> holdAgain(job, plan));
+                                () -> holdAgain(request, plan));
         return new Backup.Restored(
-                job.target,
+                request.target,
                 plan.backup().number(),
                 end.nextSequence() - 1,
                 Instant.ofEpochMilli(Math.max(end.millis(), plan.log().getLast().createdMillis())),
                 StoreRestore.bytes(plan),
-                Duration.ofNanos(System.nanoTime() - job.beganNanos));
+                Duration.ofNanos(System.nanoTime() - request.beganNanos));
     }
 
     /**
      * Gives the restored store a hold on its log, so that later backups have no gap after the
      * restore.
      */
-    private void holdAgain(Job job, RestorePlan plan) throws IOException {
+    private void holdAgain(Request request, RestorePlan plan) throws IOException {
         if (plan.backup().heldBytes() > 0) {
-            job.places.hold(job.target).begin(plan.backup().heldBytes(), clock.millis());
+            request.places.hold(request.target).begin(plan.backup().heldBytes(), clock.millis());
         }
     }
 

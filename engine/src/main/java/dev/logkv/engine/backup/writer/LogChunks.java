@@ -170,7 +170,8 @@ final class LogChunks {
             long merged = end - chunks.get(i).offset();
             // The new bytes come last, so they wait for the ones that are uploaded again.
             boolean isSlow =
-                    chunks.getLast().end() - chunks.get(i).offset() > objects.pace().stretchBytes();
+                    chunks.getLast().end() - chunks.get(i).offset()
+                            > objects.pace().incrementBytes();
             if (largest >= LARGE_BYTES || merged > Chunk.BYTES_MAX || isSlow) {
                 break;
             }

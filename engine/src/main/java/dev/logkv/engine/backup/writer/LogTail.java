@@ -37,9 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tails a store's log and appends the new records to an existing backup, whose tables stay the
- * same. It copies the log in <i>rounds</i>, and commits after each <i>stretch</i> of a round, which
- * takes a few seconds of the link. Engine threads only, with the repository locked; not
- * thread-safe.
+ * same. A <i>log copy</i> commits after each <i>increment</i>, which takes a few seconds of the
+ * link. Engine threads only, with the repository locked; not thread-safe.
  */
 public final class LogTail implements AutoCloseable {
 
@@ -75,7 +74,7 @@ public final class LogTail implements AutoCloseable {
      * @param recordsTime whether to commit the current time as restorable even if no {@linkplain
      *     #heartbeatMillis heartbeat} is due
      */
-    public record Round(boolean isLast, boolean recordsTime) {}
+    public record LogCopy(boolean isLast, boolean recordsTime) {}
 
     /**
      * The batches that are read and not yet committed.
@@ -83,7 +82,7 @@ public final class LogTail implements AutoCloseable {
      * @param parts the backup's log with these batches, once the job is done
      * @param knownMillis the time up to which that log has all writes
      */
-    private record Stretch(Job job, List<StoredPart> parts, long knownMillis, boolean isForced) {}
+    private record Increment(Job job, List<StoredPart> parts, long knownMillis, boolean isForced) {}
 
     private final Repository repository;
     private final FileSystem fileSystem;
@@ -94,19 +93,19 @@ public final class LogTail implements AutoCloseable {
     private final BatchReader batches;
     private final ProgressCounter progress = ProgressCounter.none();
     private StoredBackup backup;
-    private @Nullable Round round;
-    private @Nullable Stretch stretch;
+    private @Nullable LogCopy logCopy;
+    private @Nullable Increment increment;
 
-    /** Whether the last stretch has ended because of its size. */
+    /** Whether the last increment has ended because of its size. */
     private boolean isCut;
 
     /**
-     * The newest segment when the round's first stretch was cut, or 0. The round ends after that
-     * segment, even if the writer is faster than the link.
+     * The newest segment when the log copy's first increment was cut, or 0. The log copy ends after
+     * that segment, even if the writer is faster than the link.
      */
     private long lastSegment;
 
-    /** The segments that the stretch is reading. */
+    /** The segments that the increment is reading. */
     private final Set<StoreFile> files = new HashSet<>();
 
     /**
@@ -172,43 +171,43 @@ public final class LogTail implements AutoCloseable {
         }
     }
 
-    /** Begins a round, which {@link #advance} then runs. */
-    public void begin(Round next) {
-        assert round == null;
-        round = next;
+    /** Begins a log copy, which {@link #advance} then runs. */
+    public void begin(LogCopy next) {
+        assert logCopy == null;
+        logCopy = next;
         lastSegment = 0;
     }
 
-    /** Returns the running round, or null. */
-    public @Nullable Round round() {
-        return round;
+    /** Returns the running log copy, or null. */
+    public @Nullable LogCopy logCopy() {
+        return logCopy;
     }
 
     /**
-     * Runs one step of the round, and returns whether it has ended a stretch.
+     * Runs one step of the log copy, and returns whether it has ended an increment.
      *
      * @throws LogGap if the store has not retained all records since the end of the backup
      */
     public boolean advance(long nowMillis) throws IOException {
-        Round present = Objects.requireNonNull(round);
-        if (stretch == null) {
+        LogCopy present = Objects.requireNonNull(logCopy);
+        if (increment == null) {
             checkPath();
             boolean isLonger = readOn(nowMillis, present.isLast);
             if (!isLonger && batches.isBeforeLoad()) {
-                round = null;
+                logCopy = null;
                 return false;
             }
             boolean isBeatDue =
                     Math.abs(nowMillis - backup.madeMillis()) >= heartbeatMillis(nowMillis);
-            stretch = plan(isLonger, nowMillis, present.recordsTime || isBeatDue);
+            increment = plan(isLonger, nowMillis, present.recordsTime || isBeatDue);
         }
-        if (!stretch.job.isDone()) {
-            stretch.job.advance();
+        if (!increment.job.isDone()) {
+            increment.job.advance();
             return false;
         }
-        commit(stretch);
+        commit(increment);
         if (!isCut || batches.position().segment() > lastSegment) {
-            round = null;
+            logCopy = null;
         }
         return true;
     }
@@ -218,14 +217,14 @@ public final class LogTail implements AutoCloseable {
         return batches.isBeforeLoad();
     }
 
-    /** Returns the backup as of the last stretch. */
+    /** Returns the backup as of the last increment. */
     public StoredBackup backup() {
         return backup;
     }
 
     /** Continues with another form of the backup, from which a prune has removed leading parts. */
     public void rebase(StoredBackup pruned) {
-        assert round == null && pruned.number() == backup.number();
+        assert logCopy == null && pruned.number() == backup.number();
         assert pruned.end().equals(backup.end());
         backup = pruned;
     }
@@ -254,13 +253,13 @@ public final class LogTail implements AutoCloseable {
         } while (isCut);
         if (batches.isBeforeLoad()
                 && (isLonger || batches.loadedMillis() - backup.madeMillis() > IDLE_MILLIS)) {
-            stretch = plan(isLonger, nowMillis, true);
-            stretch.job.finish();
-            commit(stretch);
+            increment = plan(isLonger, nowMillis, true);
+            increment.job.finish();
+            commit(increment);
         }
     }
 
-    /** Returns the time up to which the backup contains all writes, as of the last stretch. */
+    /** Returns the time up to which the backup contains all writes, as of the last increment. */
     public long completeMillis() {
         return completeMillis;
     }
@@ -294,11 +293,13 @@ public final class LogTail implements AutoCloseable {
         }
     }
 
-    /** Reads a stretch of the batches that are durable by now; returns whether there were any. */
+    /**
+     * Reads an increment of the batches that are durable by now; returns whether there were any.
+     */
     private boolean readOn(long nowMillis, boolean isLast) throws IOException {
         refresh();
         long before = batches.position().nextSequence();
-        long bytesLeft = read(repository.objects().pace().stretchBytes());
+        long bytesLeft = read(repository.objects().pace().incrementBytes());
         // Look for batches to sync only at the end, because that search reads all of a backlog.
         if (!isCut) {
             if (isLast) {
@@ -329,8 +330,8 @@ public final class LogTail implements AutoCloseable {
     }
 
     /**
-     * Returns whether an interrupted upload has stored bytes after the last batch read. A stretch
-     * that ended here would cut the file differently, and could not use them.
+     * Returns whether an interrupted upload has stored bytes after the last batch read. An
+     * increment that ended here would cut the file differently, and could not use them.
      */
     private boolean isWithinLeftovers() throws IOException {
         LogPosition end = batches.position();
@@ -351,7 +352,8 @@ public final class LogTail implements AutoCloseable {
      * @param recordsTime whether to record the time even if the log has not grown, because a
      *     restore to that time needs it
      */
-    private Stretch plan(boolean isLonger, long nowMillis, boolean recordsTime) throws IOException {
+    private Increment plan(boolean isLonger, long nowMillis, boolean recordsTime)
+            throws IOException {
         // The backup lacks any batch that is written but not yet durable, so it is complete only
         // until just before the timestamp of the first such batch. That cannot move the end back: a
         // replica's own records repeat an old timestamp.
@@ -365,11 +367,11 @@ public final class LogTail implements AutoCloseable {
                     .forEach(number -> job.add(transfers -> take(transfers, number, parts)));
         }
         boolean isForced = isLonger || (recordsTime && knownMillis != backup.madeMillis());
-        return new Stretch(job, parts, knownMillis, isForced);
+        return new Increment(job, parts, knownMillis, isForced);
     }
 
-    private void commit(Stretch uploaded) throws IOException {
-        stretch = null;
+    private void commit(Increment uploaded) throws IOException {
+        increment = null;
         uploaded.job.close();
         List<String> feeds = LostFeeds.namesIn(store);
         if (uploaded.isForced
@@ -444,8 +446,8 @@ public final class LogTail implements AutoCloseable {
     @Override
     public void close() throws IOException {
         Cleanup cleanup = new Cleanup();
-        if (stretch != null) {
-            cleanup.run(stretch.job::close);
+        if (increment != null) {
+            cleanup.run(increment.job::close);
         }
         files.forEach(file -> cleanup.run(file::close));
         cleanup.run(batches::close);

@@ -11,7 +11,7 @@ class PaceTest {
     @CsvSource(
             textBlock =
                     """
-                    # case,                       chunk, window, upload, ms, requests, load, latency, chunk, window, stretch
+                    # case,                       chunk, window, upload, ms, requests, load, latency, chunk, window, increment
                     a fast link,                  256,  256,   256,  50,    1, 256,   0,    1024, 1024,  8192
                     the upper limit,              4096, 32768, 4096, 50,    8, 32768, 0,    4096, 32768, 262144
                     1 Mbit/s,                     256,  256,   256,  2100,  1, 256,   0,    256,  256,   512
@@ -37,7 +37,7 @@ class PaceTest {
             long latency,
             int nextChunk,
             long nextWindow,
-            long nextStretch) {
+            long nextIncrement) {
         var sample = new Pace.Sample(upload << 10, millis, requests, load << 10, latency);
 
         Pace next =
@@ -46,6 +46,6 @@ class PaceTest {
 
         assertThat(next)
                 .as(name)
-                .isEqualTo(new Pace(nextChunk << 10, nextWindow << 10, nextStretch << 10));
+                .isEqualTo(new Pace(nextChunk << 10, nextWindow << 10, nextIncrement << 10));
     }
 }
