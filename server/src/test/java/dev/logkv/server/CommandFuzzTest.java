@@ -210,15 +210,15 @@ class CommandFuzzTest {
     /** Replaces what earlier commands have left with fresh keys. */
     private static void restoreKeys(RespClient client, List<String> keys) {
         client.send("FLUSHALL").send("MSET", "string", "1", "STRING", "1".repeat(9_000));
-        String document = "[1,[true,2.5],{\"a\":\"%s\"}]";
+        String document = "[1,[true,2.5],{\"a\":\"x\"}]";
         client.send(
                 "JSON.MSET",
                 "json",
                 "$",
-                document.formatted(""),
+                document,
                 "JSON",
                 "$",
-                document.formatted("x".repeat(9_000)));
+                document.replace("x", "x".repeat(9_000)));
         var creations =
                 new ArrayList<>(List.of("RPUSH list", "SADD set", "HSET hash", "ZADD zset"));
         Stream.of("RPUSH LIST", "SADD SET", "HSET HASH", "ZADD ZSET")

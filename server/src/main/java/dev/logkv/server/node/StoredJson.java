@@ -11,28 +11,36 @@ import org.jspecify.annotations.Nullable;
 /**
  * Enables the JSON commands on a server whose data may include documents, so that documents stay
  * readable without {@code --json-type}. Thread-safe.
- *
- * @param cluster null on a standalone server
  */
-public record StoredJson(CommandTable commands, @Nullable Cluster cluster) {
+public final class StoredJson {
+    private final CommandTable commands;
+    private final @Nullable Cluster cluster;
+    private volatile boolean isInStore;
 
-    /**
-     * Checks the layout of a store that is about to be served. A cluster that was founded from a
-     * store with documents gets their format here.
-     */
+    /** Creates the instance of a node, or with null that of a standalone server. */
+    public StoredJson(CommandTable commands, @Nullable Cluster cluster) {
+        this.commands = commands;
+        this.cluster = cluster;
+    }
+
+    /** Checks the layout of a store that is about to be served. */
     public void inspect(LogKV store) {
         if (Layout.allowsJson(new Overlay(store, Long.MAX_VALUE))) {
+            isInStore = true;
             commands.enableJson();
-            if (cluster != null && cluster.topology().format() < Topology.JSON_FORMAT) {
-                var _ = cluster.allowJson(); // after a failure, the next new document asks again
-            }
         }
     }
 
-    /** Checks the cluster's format, which another node may have raised. */
+    /**
+     * Checks the cluster's format, which another node may have raised. A cluster that was founded
+     * from a store with documents gets their format here, at the first change of the topology that
+     * allows it.
+     */
     public void inspectFormat() {
         if (cluster != null && cluster.topology().format() >= Topology.JSON_FORMAT) {
             commands.enableJson();
+        } else if (cluster != null && isInStore) {
+            var _ = cluster.allowJson();
         }
     }
 }

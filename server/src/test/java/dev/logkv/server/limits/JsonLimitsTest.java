@@ -8,6 +8,8 @@ import dev.logkv.testkit.RespClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -88,6 +90,29 @@ class JsonLimitsTest {
         assertThat(client.run("JSON.GET k $[?" + "(".repeat(64))).contains("at most 64 filters");
         assertThat(client.run("JSON.GET k $" + ".a".repeat(32_768)))
                 .contains("at most 65536 bytes");
+    }
+
+    @Test
+    void work_thatIsRepeatedForEachMatchOrLevel_countsAsScanning() {
+        String digits = "0".repeat(100_000);
+        String path = "$" + ("[" + "0,".repeat(499) + "0]").repeat(2);
+        client.call("JSON.SET", "k", "$", "[[\"" + digits + "\"]]");
+        assertThat(client.run("JSON.STRLEN k " + path)).startsWith(TOO_MANY);
+        client.run("JSON.SET k $ [[1]]");
+        assertThat(client.run("JSON.NUMINCRBY k " + path + " 1." + digits)).startsWith(TOO_MANY);
+        String repeats = "{\"a\":0,\"a\":".repeat(127) + "1" + digits.repeat(10) + "}".repeat(127);
+        assertThat(client.call("JSON.SET", "k", "$", repeats)).startsWith(TOO_MANY);
+    }
+
+    @Test
+    void get_manyPathsInALargeDocument_isNotRefused() {
+        client.call(
+                "JSON.SET", "k", "$", "[\"" + "x".repeat(MEBIBYTE) + "\"" + ",7".repeat(100) + "]");
+        String paths =
+                IntStream.rangeClosed(1, 100)
+                        .mapToObj(i -> " [" + i + "]")
+                        .collect(Collectors.joining());
+        assertThat(client.run("JSON.GET k" + paths)).endsWith("\"[100]\":7}");
     }
 
     @Test

@@ -141,7 +141,7 @@ final class DocumentWrites {
 
     private static boolean changeOrAdd(
             Target target, JsonInput value, Condition condition, Consumer<Place> change) {
-        List<Place> matches = target.path().outermost(target.text());
+        List<Place> matches = target.path().distinct(target.text());
         if (condition == (matches.isEmpty() ? Condition.XX : Condition.NX)
                 || (matches.isEmpty() && !addMember(target, value))) {
             return false;

@@ -9,8 +9,8 @@ import dev.logkv.server.resp.Text;
 import dev.logkv.server.storage.Bytes;
 import dev.logkv.server.type.string.StringValue;
 import java.nio.ByteBuffer;
-import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -25,7 +25,7 @@ final class GetCommands {
 
     static void get(Call call) {
         var work = new Work(call.keyspace());
-        var paths = new LinkedHashMap<ByteBuffer, Path>();
+        var paths = new ArrayList<Path>();
         byte[] indent = Bytes.EMPTY;
         byte[] newline = Bytes.EMPTY;
         byte[] space = Bytes.EMPTY;
@@ -36,16 +36,13 @@ final class GetCommands {
                 case "SPACE" -> space = call.argument(++i);
                 case "NOESCAPE" -> {}
                 case "FORMAT" -> throw new CommandException("ERR FORMAT is not supported");
-                default ->
-                        paths.put(
-                                ByteBuffer.wrap(call.argument(i)),
-                                PathParser.parse(call.argument(i), work));
+                default -> paths.add(PathParser.parse(call.argument(i), work));
             }
         }
         Item item = call.item(1, Type.JSON);
         var style = new Formatter.Style(indent, newline, space);
-        Collection<Path> wanted = paths.isEmpty() ? List.of(Path.OMITTED) : paths.values();
-        Path first = wanted.iterator().next();
+        List<Path> wanted = paths.isEmpty() ? List.of(Path.OMITTED) : paths;
+        Path first = wanted.getFirst();
         if (!item.exists()) {
             call.reply().nil();
         } else if (wanted.size() == 1 && first.isRoot() && first.isLegacy() && style.isCompact()) {
@@ -123,9 +120,14 @@ final class GetCommands {
     }
 
     private static void writeByPath(
-            JsonText text, Collection<Path> paths, boolean isLegacy, Consumer<byte[]> sink) {
+            JsonText text, List<Path> paths, boolean isLegacy, Consumer<byte[]> sink) {
         byte[] separator = BEGIN_OBJECT;
+        var names = new HashSet<ByteBuffer>();
         for (Path path : paths) {
+            if (!names.add(ByteBuffer.wrap(path.source()))) {
+                continue;
+            }
+            text.work().open(text.length()); // each path has its own scans
             byte[] name = Text.bytes(Text.of(path.source()).replace("\\", "\\\\"));
             sink.accept(separator);
             sink.accept(Strings.quote(name, 0, name.length));

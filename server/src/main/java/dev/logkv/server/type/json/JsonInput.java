@@ -1,7 +1,10 @@
 package dev.logkv.server.type.json;
 
 import dev.logkv.server.resp.CommandException;
+import java.io.ByteArrayInputStream;
+import java.io.InputStreamReader;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -26,7 +29,6 @@ final class JsonInput {
     /** The parsers share no names or buffers, which would retain memory between requests. */
     private static final JsonFactory JSON =
             JsonFactory.builder()
-                    .disable(TokenStreamFactory.Feature.CHARSET_DETECTION)
                     .disable(TokenStreamFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
                     .recyclerPool(JsonRecyclerPools.nonRecyclingPool())
                     .streamReadConstraints(
@@ -85,8 +87,14 @@ final class JsonInput {
         }
     }
 
+    /**
+     * Checks the syntax, with one character for each byte. Given bytes, Jackson would accept UTF-16
+     * and a byte order mark, and its version 3.0 fails if that detection is turned off.
+     */
     private static void checkSyntax(byte[] json) {
-        try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), json)) {
+        var characters =
+                new InputStreamReader(new ByteArrayInputStream(json), StandardCharsets.ISO_8859_1);
+        try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), characters)) {
             if (parser.nextToken() == null) {
                 throw new CommandException("ERR invalid JSON: expected a value");
             }
@@ -96,7 +104,7 @@ final class JsonInput {
         } catch (StreamConstraintsException _) {
             throw tooDeep();
         } catch (JacksonException e) {
-            long offset = e.getLocation() == null ? -1 : e.getLocation().getByteOffset();
+            long offset = e.getLocation() == null ? -1 : e.getLocation().getCharOffset();
             throw new CommandException(
                     "ERR invalid JSON" + (offset < 0 ? "" : " near byte " + offset));
         }
@@ -179,6 +187,7 @@ final class JsonInput {
 
     /** Rewrites the last object, so that a repeated name has its first place and its last value. */
     private void dropRepeatedNames(int start, int firstMember) {
+        work.reserve(length - start);
         var object = new JsonText(Arrays.copyOfRange(bytes, start, length), work);
         var edits = new Edits(object);
         for (int from = firstMember, to = from; from < memberCount; from = to) {

@@ -57,7 +57,6 @@ final class JsonText {
         this.work = work;
         cache = new Page[Math.min(CACHED_PAGES, length / PAGE_BYTES + 1)];
         window = Bytes.EMPTY;
-        work.open(length);
     }
 
     int length() {

@@ -43,6 +43,7 @@ public final class JsonValue {
 
     /** Opens the text of an existing document. It is valid until the document changes. */
     static JsonText open(Item item, Work work) {
+        work.open((int) item.size());
         if (item.isInline()) {
             return new JsonText(item.body(), work);
         }

@@ -1,15 +1,28 @@
 package dev.logkv.server.type.json;
 
+import dev.logkv.server.resp.CommandException;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 
-/** Turns a JSON merge patch (RFC 7396) into edits, which touch only the members that it names. */
-record MergePatch(JsonText text, JsonText patch, Edits edits) {
+/**
+ * Turns a JSON merge patch (RFC 7396) into edits, which touch only the members that it names. If
+ * one match is inside another, the outer one must be applied first, and its edits take precedence.
+ *
+ * @param merged the offsets of the values into which an object was merged. The edits of a second
+ *     merge would have to build on those of the first, so it is refused
+ */
+record MergePatch(JsonText text, JsonText patch, Edits edits, Set<Integer> merged) {
     /** The estimated heap size of a member of the patch in a map, apart from its name. */
     private static final int MEMBER_BYTES = 160;
+
+    MergePatch(JsonText text, JsonText patch, Edits edits) {
+        this(text, patch, edits, new HashSet<>());
+    }
 
     /** Merges the whole patch into a value of the text. */
     void apply(Place target) {
@@ -17,6 +30,10 @@ record MergePatch(JsonText text, JsonText patch, Edits edits) {
     }
 
     private void merge(Place target, Place change) {
+        if (patch.kind(change) == Kind.OBJECT && !merged.add(target.value())) {
+            throw new CommandException(
+                    "ERR the patch would be merged twice into one value, because the path's matches are nested");
+        }
         if (patch.kind(change) != Kind.OBJECT || text.kind(target) != Kind.OBJECT) {
             edits.replace(target, withoutNulls(change));
             return;

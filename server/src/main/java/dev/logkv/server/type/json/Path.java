@@ -60,16 +60,23 @@ record Path(
                 : null;
     }
 
-    /** Returns the distinct matches that are not inside another one, in the order of the text. */
-    List<Place> outermost(JsonText text) {
+    /** Returns the distinct matches, in the order of the text. */
+    List<Place> distinct(JsonText text) {
         List<Place> matches = new Search(text, rootOperands).collect(steps);
-        matches.sort(Comparator.comparingInt(Place::value));
+        return matches.size() < 2
+                ? matches
+                : matches.stream()
+                        .sorted(Comparator.comparingInt(Place::value))
+                        .distinct()
+                        .toList();
+    }
+
+    /** Like {@link #distinct}, without the matches that are inside another one. */
+    List<Place> outermost(JsonText text) {
         var outermost = new ArrayList<Place>();
-        int end = 0;
-        for (Place match : matches) {
-            if (match.value() >= end) {
+        for (Place match : distinct(text)) {
+            if (outermost.isEmpty() || match.value() >= text.end(outermost.getLast())) {
                 outermost.add(match);
-                end = matches.size() > 1 ? text.end(match) : end;
             }
         }
         return outermost;

@@ -72,7 +72,8 @@ final class PathParser {
     private List<Selector> steps() {
         var steps = new ArrayList<Selector>();
         while (peek(0) == '.' || peek(0) == '[') {
-            boolean descends = take(".") && take(".");
+            boolean descends = take("..");
+            position += !descends && peek(0) == '.' ? 1 : 0;
             steps.add(descends ? new Selector.Descendants(afterDot()) : afterDot());
         }
         return steps;

@@ -41,6 +41,7 @@ final class ScalarWrites {
         ReplyBuffer reply = call.reply();
         Function<Place, JsonNumber> change =
                 match -> {
+                    target.work().visit(operand.text().length());
                     JsonNumber result = operation.apply(JsonNumber.at(text, match), operand);
                     target.edits().replace(match, Text.bytes(result.text()));
                     return result;

@@ -67,6 +67,7 @@ final class Strings {
         for (int i = string.value() + 1, end = text.end(string) - 1; i < end; length++) {
             i += text.at(i) != '\\' ? 1 : text.at(i + 1) == 'u' ? LONG_ESCAPE_BYTES : 2;
         }
+        text.work().visit(length);
         return length;
     }
 

@@ -5,14 +5,14 @@ import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.storage.Budget;
 
 /**
- * Limits the memory and the scanning of one command. The scan limit grows with the text that the
- * command opens, so that it stops a path whose matches multiply, but no pass over a large document.
+ * Limits the memory and the scanning of one command. The scan limit grows with each path and its
+ * document, so that it stops a path whose matches multiply, but no pass over a large document.
  */
 final class Work {
     /** The bytes that any command may scan. */
     private static final long BASE_BYTES = 32 << 20;
 
-    /** How many times a command may scan each text that it opens. */
+    /** How many times a path may scan its document, and a command its arguments. */
     private static final int PASSES = 32;
 
     /** The cost of looking at a value, in scanned bytes. */

@@ -124,6 +124,7 @@ class JsonCommandsTest {
                 JSON.GET k .none => -ERR Path '.none' does not exist
                 JSON.GET k b.a a[0] a[0] => {"b.a":"x","a[0]":0}
                 JSON.GET k $["$a"] none NOESCAPE => {"$[\\"$a\\"]":[3],"none":[]}
+                JSON.GET k b.a b.a => {"b.a":"x"}
                 JSON.GET k a none => -ERR Path 'none' does not exist
                 JSON.GET k FORMAT EXPAND $ => -ERR FORMAT is not supported
                 JSON.GET none $ => nil
@@ -190,6 +191,19 @@ class JsonCommandsTest {
                 JSON.MSET k $.e 8 new $.x.y 9 => -ERR Path '$.x.y' does not exist
                 JSON.MSET k $.e 8 new => -ERR wrong number of arguments for 'json.mset' command
                 JSON.MGET k new . => [{"l":[],"a":{"c":[null]},"e":6}, {"f":7}]
+                """);
+    }
+
+    @Test
+    void merge_nestedMatches_changesEachUnlessTheyCollide() {
+        Transcript.expect(
+                server,
+                """
+                JSON.SET k $ {"a":{"a":{}}} => +OK
+                JSON.MERGE k $..a {"x":1} => +OK
+                JSON.MERGE k $..a {"a":{"y":1}} => -ERR the patch would be merged twice into one value, because the path's matches are nested
+                JSON.MERGE k $ {"a":x} => -ERR invalid JSON near byte 5
+                JSON.GET k => {"a":{"a":{"x":1},"x":1}}
                 """);
     }
 

@@ -9,7 +9,6 @@ import dev.logkv.server.type.ModelRun;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -65,8 +64,8 @@ class JsonModelTest {
                 "k",
                 path);
         switch (random.nextInt(14)) {
-            case 0 -> set("JSON.SET", Node::become);
-            case 1 -> set("JSON.MERGE", Node::merge);
+            case 0 -> set();
+            case 1 -> merge();
             case 2 -> addMember();
             case 3 -> delete();
             case 4 -> clear();
@@ -107,12 +106,34 @@ class JsonModelTest {
         run.expect("+OK", "JSON.SET", "k", "$", root.toString());
     }
 
-    private void set(String command, BiConsumer<Node, Node> change) {
+    private void set() {
         Node value = json.value(2);
         if (!matches.isEmpty()) {
-            run.expect("+OK", command, "k", path, value.toString());
-            outermost().forEach(node -> change.accept(node, value));
+            run.expect("+OK", "JSON.SET", "k", path, value.toString());
+            outermost().forEach(node -> node.become(value));
         }
+    }
+
+    /** Merges into the innermost matches first. */
+    private void merge() {
+        Node patch = json.value(2);
+        List<Node> targets = root.descend().filter(matches::contains).toList().reversed();
+        List<Node> reached = targets.stream().flatMap(node -> reachedBy(patch, node)).toList();
+        if (!targets.isEmpty() && reached.stream().distinct().count() == reached.size()) {
+            run.expect("+OK", "JSON.MERGE", "k", path, patch.toString());
+            targets.forEach(node -> node.merge(patch));
+        }
+    }
+
+    /** Returns the nodes into which a patch merges an object. */
+    private static Stream<Node> reachedBy(Node patch, Node node) {
+        Stream<Node> below =
+                patch.children.stream()
+                        .flatMap(
+                                change ->
+                                        node.member(change.name)
+                                                .flatMap(child -> reachedBy(change, child)));
+        return patch.isObject() ? Stream.concat(Stream.of(node), below) : Stream.empty();
     }
 
     private void addMember() {

@@ -1,5 +1,6 @@
 package dev.logkv.tests.cluster.scenario;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKV;
@@ -8,6 +9,7 @@ import dev.logkv.tests.cluster.harness.Await;
 import dev.logkv.tests.cluster.harness.TestCluster;
 import dev.logkv.tests.cluster.harness.TestNode;
 import dev.logkv.tests.cluster.workload.Keys;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,6 +57,8 @@ class DocumentsTest {
             }
         }
         restored.found(0);
+        Path placement = restored.directory().resolve("node/placement");
+        Await.until(() -> assertThat(placement).content(ISO_8859_1).contains("format\0\0\0\1" + 3));
         for (String key : KEYS) {
             Await.until(
                     () ->
