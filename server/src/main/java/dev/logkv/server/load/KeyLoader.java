@@ -6,6 +6,7 @@ import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.keyspace.Layout;
+import dev.logkv.server.rdb.RdbDocument;
 import dev.logkv.server.rdb.RdbElements;
 import dev.logkv.server.rdb.RdbException;
 import dev.logkv.server.rdb.RdbFile;
@@ -17,6 +18,7 @@ import dev.logkv.server.spi.Write;
 import dev.logkv.server.storage.Overlay;
 import dev.logkv.server.storage.Spill;
 import dev.logkv.server.type.generic.ValuePayloads;
+import dev.logkv.server.type.json.JsonValue;
 import dev.logkv.server.type.stream.StreamNodeLimits;
 import dev.logkv.server.type.stream.StreamPayloads;
 import java.util.List;
@@ -50,7 +52,8 @@ public final class KeyLoader {
     }
 
     /**
-     * Adds a key. Like Redis, it skips an empty collection.
+     * Adds a key. Like Redis, it skips an empty collection. A JSON document raises the store's
+     * layout.
      *
      * @throws CommandException with the reason, if a server cannot store the key without losing
      *     information
@@ -99,6 +102,7 @@ public final class KeyLoader {
                     throw RdbException.unsupported(
                             "the ids by which XADD IDMP detects duplicates are not supported");
             case RdbStream stream -> StreamPayloads.restore(item, stream, streamLimits);
+            case RdbDocument document -> JsonValue.set(item, document.text());
             case RdbValue.Foreign(String type) ->
                     throw RdbException.unsupported("the type " + type + " is not supported");
         }

@@ -46,6 +46,14 @@ final class Codes {
     static final int DATABASE = 254;
     static final int END = 255;
 
+    // The tags of the fields that a module saves.
+    static final int FIELDS_END = 0;
+    static final int FIELD_SIGNED = 1;
+    static final int FIELD_UNSIGNED = 2;
+    static final int FIELD_FLOAT = 3;
+    static final int FIELD_DOUBLE = 4;
+    static final int FIELD_STRING = 5;
+
     // Versions of the format.
     static final int REDIS_5_0 = 9;
     static final int REDIS_7_0 = 10;

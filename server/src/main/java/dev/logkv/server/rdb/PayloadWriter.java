@@ -53,6 +53,18 @@ public final class PayloadWriter {
         length(size);
     }
 
+    /** Starts a JSON document, which continues with {@link #raw} parts and {@link #endDocument}. */
+    public void beginDocument(long textBytes) {
+        begin(Codes.MODULE, Codes.REDIS_5_0);
+        length(RdbDocument.MODULE_ID | RdbDocument.TEXT);
+        length(Codes.FIELD_STRING);
+        length(textBytes);
+    }
+
+    public void endDocument() {
+        length(Codes.FIELDS_END);
+    }
+
     public void raw(byte[] bytes) {
         checksum = Crc64.update(checksum, bytes);
         out.accept(bytes);

@@ -149,7 +149,8 @@ public final class RdbFile {
             case Codes.PROPERTY -> new Property(Text.of(input.string()), Text.of(input.string()));
             case Codes.MODULE_STATE ->
                     new ModuleState(
-                            ValueReader.moduleType(input), ValueReader.skipModuleFields(input));
+                            ValueReader.moduleType(input.length()),
+                            ValueReader.skipModuleFields(input));
             case Codes.METADATA_OR_IMPORT ->
                     throw RdbException.unsupported(
                             version >= Codes.VALKEY_9_0

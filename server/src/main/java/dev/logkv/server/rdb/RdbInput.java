@@ -166,7 +166,7 @@ final class RdbInput {
         require(bytes <= ARRAY_BYTES_MAX, "an element is larger than 1 GiB");
     }
 
-    private byte[] allocate(long bytes) {
+    byte[] allocate(long bytes) {
         hold(bytes);
         return new byte[(int) bytes];
     }

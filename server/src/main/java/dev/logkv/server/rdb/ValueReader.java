@@ -4,6 +4,7 @@ package dev.logkv.server.rdb;
 final class ValueReader {
     private static final String MODULE_ALPHABET =
             "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+    private static final long MODULE_VERSION_MASK = 0x3ff;
 
     private ValueReader() {}
 
@@ -35,9 +36,12 @@ final class ValueReader {
                     Codes.STREAM_RELEASED ->
                     new RdbStream(input, code);
             case Codes.MODULE -> {
-                String type = moduleType(input);
+                long id = input.length();
+                RdbInput fields = input.fork();
                 skipModuleFields(input);
-                yield new RdbValue.Foreign(type);
+                yield (id & ~MODULE_VERSION_MASK) == RdbDocument.MODULE_ID
+                        ? new RdbDocument(fields, (int) (id & MODULE_VERSION_MASK))
+                        : new RdbValue.Foreign(moduleType(id));
             }
             case Codes.ARRAY -> {
                 skipArray(input);
@@ -48,11 +52,10 @@ final class ValueReader {
     }
 
     /**
-     * Reads a module's 64-bit type id, and returns the type name. The id consists of nine six-bit
+     * Returns the type name in a module's 64-bit type id. The id consists of nine six-bit
      * characters and a ten-bit version.
      */
-    static String moduleType(RdbInput input) {
-        long id = input.length();
+    static String moduleType(long id) {
         var name = new StringBuilder();
         for (int shift = Long.SIZE - 6; shift >= 10; shift -= 6) {
             name.append(MODULE_ALPHABET.charAt((int) (id >>> shift) & 0x3f));
@@ -63,12 +66,12 @@ final class ValueReader {
     /** Skips tagged fields, and returns whether any is a string. */
     static boolean skipModuleFields(RdbInput input) {
         boolean hasStrings = false;
-        for (int tag = input.next(); tag != 0; tag = input.next()) {
+        for (int tag = input.next(); tag != Codes.FIELDS_END; tag = input.next()) {
             switch (tag) {
-                case 1, 2 -> input.length();
-                case 3 -> input.skip(Float.BYTES);
-                case 4 -> input.skip(Double.BYTES);
-                case 5 -> {
+                case Codes.FIELD_SIGNED, Codes.FIELD_UNSIGNED -> input.length();
+                case Codes.FIELD_FLOAT -> input.skip(Float.BYTES);
+                case Codes.FIELD_DOUBLE -> input.skip(Double.BYTES);
+                case Codes.FIELD_STRING -> {
                     skipString(input);
                     hasStrings = true;
                 }
@@ -91,7 +94,7 @@ final class ValueReader {
         }
     }
 
-    private static void skipString(RdbInput input) {
+    static void skipString(RdbInput input) {
         input.string(RdbElements.PART_BYTES, _ -> {});
     }
 }

@@ -36,7 +36,7 @@ public final class RdbFuzz {
         attempt(input, () -> read(content, key -> values.add(key.value())));
         attempt(input, () -> values.add(Payloads.value(content, _ -> {})));
         attempt(input, () -> Payloads.libraries(content, _ -> {}, _ -> {}));
-        values.forEach(RdbFuzz::decode);
+        values.forEach(value -> decode(input, value));
     }
 
     static byte[] golden(String name) {
@@ -57,9 +57,12 @@ public final class RdbFuzz {
         file.checkEnd();
     }
 
-    /** Returns a file for each record of the golden files. */
+    /** Returns some payloads, and a file for each record of the golden files. */
     private static List<byte[]> seeds() {
         List<byte[]> seeds = new ArrayList<>(List.of(Payloads.ofLibraries(List.of(new byte[3]))));
+        seeds.add(DocumentPayloads.of(2, new byte[] {'1'}, "0201 050169 050124"));
+        seeds.add(DocumentPayloads.of(3, new byte[] {'[', ']'}, ""));
+        seeds.add(DocumentPayloads.of(4, CborFuzz.TARGET.seeds().getFirst(), ""));
         for (String name : GOLDEN) {
             byte[] whole = golden(name);
             var file = new RdbFile(MemorySegment.ofArray(whole), _ -> {});
@@ -76,7 +79,7 @@ public final class RdbFuzz {
         return seeds;
     }
 
-    private static void attempt(byte[] input, Runnable parser) {
+    static void attempt(byte[] input, Runnable parser) {
         FuzzOracle.reads(
                 input.length,
                 () -> {
@@ -88,7 +91,7 @@ public final class RdbFuzz {
                 });
     }
 
-    private static void decode(RdbValue value) {
+    private static void decode(byte[] input, RdbValue value) {
         switch (value) {
             case RdbElements elements ->
                     elements.forEach(
@@ -100,6 +103,7 @@ public final class RdbFuzz {
                 stream.groups()
                         .forEach(group -> requireCount(group.pending(), group.pendingCount()));
             }
+            case RdbDocument document -> attempt(input, document::text);
             case RdbValue.Foreign _ -> {}
         }
     }

@@ -10,12 +10,14 @@ import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.rdb.PayloadWriter;
 import dev.logkv.server.rdb.Payloads;
+import dev.logkv.server.rdb.RdbDocument;
 import dev.logkv.server.rdb.RdbElements;
 import dev.logkv.server.rdb.RdbException;
 import dev.logkv.server.rdb.RdbStream;
 import dev.logkv.server.rdb.RdbValue;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.type.TimeForm;
+import dev.logkv.server.type.json.JsonValue;
 import dev.logkv.server.type.stream.StreamNodeLimits;
 import dev.logkv.server.type.stream.StreamPayloads;
 import java.lang.foreign.MemorySegment;
@@ -24,6 +26,9 @@ import java.util.function.LongConsumer;
 /** {@code DUMP} and {@code RESTORE}, in Redis's format. */
 public final class DumpCommands {
     private static final int FREQUENCY_MAX = 255;
+
+    /** Redis's error. Clients recognize it, so an explanation can only follow it. */
+    private static final String BAD_FORMAT = "ERR Bad data format";
 
     private DumpCommands() {}
 
@@ -36,7 +41,7 @@ public final class DumpCommands {
                         "key ttl serialized-value [REPLACE] [ABSTTL] [IDLETIME seconds] [FREQ frequency]")
                 .key(WRITE)
                 .dangerous()
-                .runs(call -> restore(call, limits));
+                .runs(call -> restore(call, limits, table.hasJson()));
     }
 
     private static void dump(Call call) {
@@ -54,7 +59,7 @@ public final class DumpCommands {
                         });
     }
 
-    private static void restore(Call call, StreamNodeLimits limits) {
+    private static void restore(Call call, StreamNodeLimits limits, boolean hasJson) {
         Options options = Options.parse(call);
         Item item = call.header(1);
         if (item.exists() && !options.replaces()) {
@@ -62,7 +67,7 @@ public final class DumpCommands {
         }
         long deadline = deadline(call, options.isAbsolute());
         boolean existed = item.delete();
-        fill(call, item, limits);
+        fill(call, item, limits, hasJson);
         if (item.exists() && (deadline == Item.NO_DEADLINE || deadline > call.now())) {
             item.setDeadline(deadline);
             item.save();
@@ -88,7 +93,7 @@ public final class DumpCommands {
         return ttl == 0 ? Item.NO_DEADLINE : base + ttl;
     }
 
-    private static void fill(Call call, Item item, StreamNodeLimits limits) {
+    private static void fill(Call call, Item item, StreamNodeLimits limits, boolean hasJson) {
         MemorySegment payload = MemorySegment.ofArray(call.argument(3));
         if (!Payloads.isIntact(payload)) {
             throw new CommandException("ERR DUMP payload version or checksum are wrong");
@@ -107,16 +112,23 @@ public final class DumpCommands {
             switch (Payloads.value(payload, guard)) {
                 case RdbElements elements -> ValuePayloads.restore(item, elements);
                 case RdbStream stream -> StreamPayloads.restore(item, stream, limits);
+                case RdbDocument document when hasJson -> JsonValue.set(item, document.text());
+                case RdbDocument _ ->
+                        throw new CommandException(
+                                "%s: the type %s is not supported; %s"
+                                        .formatted(
+                                                BAD_FORMAT,
+                                                RdbDocument.TYPE,
+                                                CommandTable.JSON_ADVICE));
                 case RdbValue.Foreign(String type) ->
                         throw RdbException.unsupported("the type " + type + " is not supported");
             }
         } catch (RdbException e) {
-            // Clients recognize Redis's text, so an explanation can only follow it.
             String reason =
                     e.isUnsupported()
                             ? ": " + e.getMessage() + "; " + RdbException.NEWER_FEATURE
                             : "";
-            throw new CommandException("ERR Bad data format" + reason);
+            throw new CommandException(BAD_FORMAT + reason);
         }
     }
 

@@ -8,7 +8,6 @@ import dev.logkv.server.rdb.RdbElements;
 import dev.logkv.server.rdb.RdbElements.Element;
 import dev.logkv.server.rdb.RdbElements.Shape;
 import dev.logkv.server.rdb.RdbValue;
-import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.type.hash.HashValue;
 import dev.logkv.server.type.list.ListEnd;
 import dev.logkv.server.type.list.ListValue;
@@ -30,7 +29,10 @@ public final class ValuePayloads {
     static void dump(Item item, PayloadWriter out) {
         switch (item.type()) {
             case NONE -> throw new IllegalArgumentException("the key is absent");
-            case STRING -> dumpString(new StringValue(item), out);
+            case STRING -> {
+                out.begin(Shape.STRING, item.size());
+                dumpText(new StringValue(item), out);
+            }
             case LIST -> {
                 out.begin(Shape.LIST, item.size());
                 new ListValue(item)
@@ -53,7 +55,11 @@ public final class ValuePayloads {
             }
             case HASH -> dumpHash(new HashValue(item), out);
             case STREAM -> StreamPayloads.dump(item, out);
-            case JSON -> throw new CommandException("ERR a JSON document cannot be dumped");
+            case JSON -> {
+                out.beginDocument(item.size());
+                dumpText(new StringValue(item), out);
+                out.endDocument();
+            }
         }
     }
 
@@ -66,8 +72,7 @@ public final class ValuePayloads {
         value.forEach(adder(item, value.shape()));
     }
 
-    private static void dumpString(StringValue string, PayloadWriter out) {
-        out.begin(Shape.STRING, string.length());
+    private static void dumpText(StringValue string, PayloadWriter out) {
         for (int from = 0; from < string.length(); from += StringValue.PAGE_BYTES) {
             out.raw(string.read(from, Math.min(StringValue.PAGE_BYTES, string.length() - from)));
         }

@@ -2,6 +2,7 @@ package dev.logkv.server.type.generic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.server.rdb.DocumentPayloads;
 import dev.logkv.server.rdb.PayloadWriter;
 import dev.logkv.server.rdb.RdbElements;
 import dev.logkv.server.resp.Text;
@@ -116,6 +117,50 @@ class DumpCommandsTest {
         payload[1]++;
         assertThat(restore(0, Text.of(payload)))
                 .isEqualTo("-ERR DUMP payload version or checksum are wrong");
+    }
+
+    @Test
+    void dump_ofADocument_hasItsTextInVersion3_atAnySize() {
+        server.restart(options -> options.jsonType(true));
+        server.run("JSON.SET k $ [1]");
+
+        assertThat(HexFormat.of().formatHex(Text.bytes(server.run("DUMP k"))))
+                .startsWith("07" + "8145e25238df912c03" + "05" + "035b315d" + "00" + "0900");
+        assertSurvives("JSON.GET k");
+        server.run("JSON.ARRAPPEND k $" + " 123456789".repeat(3000));
+        assertSurvives("JSON.GET k");
+        server.expect("JSON.ARRLEN k", ":3001");
+    }
+
+    @Test
+    void restore_ofADocument_needsTheJsonType() {
+        String cbor =
+                Text.of(DocumentPayloads.of(4, DocumentPayloads.hex("a1 6161 d840 4107"), ""));
+
+        assertThat(restore(0, cbor))
+                .startsWith("-ERR Bad data format: the type ReJSON-RL is not supported")
+                .contains("--json-type");
+        server.restart(options -> options.jsonType(true));
+        assertThat(restore(70, cbor)).isEqualTo("+OK");
+
+        server.expect("JSON.GET k", "{\"a\":[7]}");
+        server.expect("PTTL k", ":70");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3, 5b31, ERR invalid JSON",
+        "4, 61ff, ERR invalid UTF-8",
+        "4, 8201, ERR Bad data format",
+        "5, 31, ERR Bad data format: version 5 of the type ReJSON-RL is not supported"
+    })
+    void restore_ofAnUnreadableDocument_keepsTheOldValue(int version, String hex, String error) {
+        server.restart(options -> options.jsonType(true));
+        server.run("SET k old");
+        byte[] payload = DocumentPayloads.of(version, DocumentPayloads.hex(hex), "");
+
+        assertThat(restore(0, Text.of(payload), "REPLACE")).startsWith("-" + error);
+        server.expect("GET k", "old");
     }
 
     private void assertSurvives(String read) {
