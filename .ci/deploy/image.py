@@ -90,6 +90,7 @@ def zstd_without_a_temporary_directory():
 
 def logkv_commands_keep_their_defaults():
     expect("logkv", run(*ONCE, "logkv", "--version"))
+    expect("json-type yes", run(*ONCE, f"--env=LOGKV_PASSWORD={PASSWORD}", "--env=LOGKV_JSON_TYPE=true", "logkv", "serve", "--check"))
     expect("# scripts: no", run(*ONCE, f"--env=LOGKV_PASSWORD={PASSWORD}", "logkv", "serve", "--check"))
 
 

@@ -38,9 +38,15 @@ final class RedisDirectives {
                             + "|backupdirname|backup-sealed-ttl|key-memory-histograms|availability-zone|mptcp"
                             + "|lua-replicate-commands|events-per-io-thread");
 
-    /** The file names of the modules that Redis 8 includes. Its stock files load all of them. */
+    /**
+     * The file names of the modules that Redis 8 includes besides JSON. Its stock files load all.
+     */
     private static final Pattern BUNDLED_MODULE =
-            Pattern.compile("(lib)?(redisbloom|redisearch|rejson|redistimeseries)\\.(so|dylib)");
+            Pattern.compile("(lib)?(redisbloom|redisearch|redistimeseries)\\.(so|dylib)");
+
+    /** The file names of the JSON modules of Redis and Valkey. */
+    private static final Pattern JSON_MODULE =
+            Pattern.compile("((lib)?rejson|libjson)\\.(so|dylib)");
 
     /**
      * The settings of the bundled modules. They need no {@code loadmodule}, because Redis's image
@@ -112,6 +118,10 @@ final class RedisDirectives {
 
     static boolean isBundledModule(String fileName) {
         return BUNDLED_MODULE.matcher(fileName).matches();
+    }
+
+    static boolean isJsonModule(String fileName) {
+        return JSON_MODULE.matcher(fileName).matches();
     }
 
     /**

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.TypeConversionException;
 
 /**
@@ -25,6 +26,7 @@ import picocli.CommandLine.TypeConversionException;
 public final class RedisSettings {
 
     private static final String MAX_DISK = "max-disk";
+    private static final String JSON_TYPE = "json-type";
     private static final String STORE = "store";
     private static final String POLICY = "maxmemory-policy";
     private static final long MAX_DISK_MIB_MIN = 32;
@@ -42,6 +44,9 @@ public final class RedisSettings {
     private final List<String> unnecessary = new ArrayList<>();
     private final List<String> modules = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
+
+    /** The directive that loads a JSON module, if any. */
+    private @Nullable Directive jsonModule;
 
     RedisSettings(List<String> arguments, Schema schema, Streams streams) throws IOException {
         this.schema = schema;
@@ -163,6 +168,13 @@ public final class RedisSettings {
                 parameters.putIfAbsent("busy-reply-threshold", "5000");
             }
         }
+        if (jsonModule != null) {
+            all.putIfAbsent(JSON_TYPE, setting(JSON_TYPE, Schema.YES, jsonModule.origin()));
+            if (Objects.requireNonNull(all.get(JSON_TYPE)).values().contains(Schema.YES)) {
+                modules.removeIf(RedisDirectives::isJsonModule);
+                notes.add("the JSON module is applied as 'json-type yes'");
+            }
+        }
         all.putIfAbsent("dir", setting("dir", STORE, "redis-server"));
         Directive memory = directives.get("maxmemory");
         Setting policy = all.get(POLICY);
@@ -262,15 +274,18 @@ public final class RedisSettings {
     }
 
     /**
-     * Skips a module that Redis bundles, because a stock file loads it even if no application uses
-     * it. Any other module was chosen by the user, and may be what authenticates the clients.
+     * Notes a JSON module, and skips the others that Redis bundles, because a stock file loads them
+     * even if no application uses them. Any other module was chosen by the user, and may be what
+     * authenticates the clients.
      */
     private void addModule(Directive directive) {
         if (directive.values().isEmpty()) {
             throw new IllegalArgumentException("'loadmodule' needs a value");
         }
         String file = directive.values().getFirst().replaceFirst(".*/", "");
-        if (!RedisDirectives.isBundledModule(file)) {
+        if (RedisDirectives.isJsonModule(file)) {
+            jsonModule = directive;
+        } else if (!RedisDirectives.isBundledModule(file)) {
             throw new IllegalArgumentException(
                     "LogKV cannot apply 'loadmodule " + file + "'; LogKV has no modules");
         }

@@ -56,6 +56,10 @@ class RedisSettingsTest {
                 "--maxmemory 1g --max-disk 9G                    | max-disk 9G",
                 "--protected-mode no                             | # allow-no-password: no",
                 "--cluster-enabled no --tls-port 0               | scripts yes",
+                "--loadmodule /usr/lib/redis/modules/rejson.so   | json-type yes",
+                "--loadmodule /usr/lib/valkey/libjson.so         | json-type yes",
+                "--loadmodule rejson.so --json-type no           | json-type no",
+                "--loadmodule redisbloom.so                      | # json-type: no",
                 "--scripts no                                    | scripts no"
             })
     void argument_givesItsSetting(String arguments, String line) throws IOException {
@@ -183,10 +187,19 @@ class RedisSettingsTest {
         assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(result.err())
                 .contains(
-                        "data of redisbloom.so, redisearch.so, rejson.so, redistimeseries.so\n",
+                        "data of redisbloom.so, redisearch.so, redistimeseries.so\n",
                         "no effect: backupdirname, backup-sealed-ttl,",
                         "cf-bucket-size")
                 .doesNotContain("hunter2");
+    }
+
+    @Test
+    void jsonModule_yieldsToTheVariable_andIsThenReported() throws IOException {
+        Configuration configuration =
+                apply(Map.of("LOGKV_JSON_TYPE", "false"), "--loadmodule", "rejson.so");
+
+        assertThat(Objects.requireNonNull(configuration.redis()).moduleWarning())
+                .hasValueSatisfying(warning -> assertThat(warning).endsWith("rejson.so"));
     }
 
     @Test
