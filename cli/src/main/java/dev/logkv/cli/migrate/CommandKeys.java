@@ -20,10 +20,12 @@ final class CommandKeys {
 
     /**
      * The cached key positions by command name. {@code XGROUP} is preset to avoid a query for each
-     * of its frequent calls: {@code COMMAND INFO} gives positions only for its subcommands.
+     * of its frequent calls: {@code COMMAND INFO} gives positions only for its subcommands. {@code
+     * JSON.MSET} is preset so that a module that declares too few keys hides no change.
      */
     private final Map<String, Positions> known =
-            new HashMap<>(Map.of("XGROUP", new Positions(2, 2, 1)));
+            new HashMap<>(
+                    Map.of("XGROUP", new Positions(2, 2, 1), "JSON.MSET", new Positions(1, -1, 3)));
 
     CommandKeys(Deployment source, ProgressReporter progress) {
         this.source = source;

@@ -1,9 +1,11 @@
 package dev.logkv.cli.migrate;
 
 import dev.logkv.cli.migrate.Report.Kind;
+import dev.logkv.server.rdb.RdbDocument;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 
 /** The target of a migration, with its capabilities and the helpers for writing and verifying. */
 final class Destination {
@@ -17,6 +19,7 @@ final class Destination {
     final Report report;
     final boolean hasFieldDeadlines;
     final boolean hasHyperLogLog;
+    final boolean hasJson;
     final KeyReader reader;
     final long requestBytesMax;
 
@@ -36,6 +39,7 @@ final class Destination {
         var inventory = new Inventory(deployment);
         hasFieldDeadlines = inventory.hasFieldDeadlines();
         hasHyperLogLog = inventory.knows(Request.of("PFCOUNT", new byte[0]));
+        hasJson = inventory.hasJson();
         reader = new KeyReader(deployment, hasFieldDeadlines);
         requestBytesMax = inventory.argumentBytesMax();
     }
@@ -53,6 +57,25 @@ final class Destination {
 
     Writes writes(BiConsumer<byte[], Refusal> refused) {
         return new Writes(deployment, requestBytesMax, refused);
+    }
+
+    /** Returns a document's text, or throws a {@link Refusal} if the target cannot store it. */
+    byte[] textOf(KeyState.Document document) {
+        if (!hasJson) {
+            throw KeyState.Unreadable.ofType(RdbDocument.TYPE).refusal();
+        }
+        return document.text().get();
+    }
+
+    /** Warns if the source has JSON documents that the target cannot store. */
+    void checkJson(BooleanSupplier hasSourceDocuments) {
+        if (!hasJson && hasSourceDocuments.getAsBoolean()) {
+            progress.warn(
+                    "the source has JSON documents, which the target will not get; to copy them, start the target with "
+                            + (progress.retry(new Inventory(deployment)::isLogKV)
+                                    ? "--json-type"
+                                    : "its JSON module"));
+        }
     }
 
     /** Returns the time of the node that has a key. */

@@ -37,6 +37,7 @@ final class FileCopy {
         migration.databases.checkOmitted(snapshot.filledDatabases(), migration.progress);
         boolean isOccupied = migration.checkContent(() -> snapshot.keyCount() == 0, List.of());
         Destination target = migration.destination(null);
+        target.checkJson(snapshot::hasDocuments);
         migration.progress.say("copying " + Report.count(snapshot.keyCount(), "key", "keys"));
         migration.progress.say(
                 "a file does not show the application's commands, so any that the target lacks are not named");

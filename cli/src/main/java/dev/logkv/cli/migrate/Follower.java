@@ -169,6 +169,7 @@ final class Follower {
                             migration.databases,
                             progress);
             request.checkPossible();
+            target.checkJson(snapshot::hasDocuments);
             progress.say(
                     "copying a snapshot of " + Report.count(snapshot.keyCount(), "key", "keys"));
             migration.beginWriting(isOccupied, List.of());

@@ -2,6 +2,7 @@ package dev.logkv.cli.migrate;
 
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.server.client.Endpoint;
+import dev.logkv.server.rdb.RdbDocument;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -9,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -31,6 +33,9 @@ final class Inventory {
      * probably ignores {@code SELECT}.
      */
     private static final int PROBED_DATABASES_MAX = 1024;
+
+    /** The number of keys that one {@code SCAN} examines in the search for a JSON document. */
+    private static final int SEARCHED_KEYS = 2000;
 
     private final Deployment deployment;
 
@@ -78,6 +83,14 @@ final class Inventory {
 
     boolean hasFieldDeadlines() {
         return knows(Request.of("HPEXPIRETIME", new byte[0], "FIELDS", 1, ""));
+    }
+
+    /** Returns whether the server has the JSON type. LogKV would log an unknown command. */
+    boolean hasJson() {
+        Reply rows = deployment.call(Request.keyless("COMMAND", "INFO", "JSON.GET"));
+        return rows.value() instanceof List<?> list
+                ? list.stream().anyMatch(Objects::nonNull)
+                : knows(Request.of("JSON.TYPE", new byte[0]));
     }
 
     /** Runs a harmless command, and returns whether the server has it. */
@@ -233,6 +246,54 @@ final class Inventory {
                 .filter(part -> part.startsWith(name + "="))
                 .mapToLong(part -> Long.parseLong(part.substring(name.length() + 1)))
                 .sum();
+    }
+
+    /**
+     * Returns whether some databases have a JSON document. Without one, this scans all their keys,
+     * unless the server lacks the type. Selects database 0.
+     *
+     * @param pattern selects the keys; null for all
+     */
+    boolean hasDocuments(Collection<Integer> indexes, byte @Nullable [] pattern) {
+        if (!hasJson()) {
+            return false;
+        }
+        try {
+            for (int index : indexes) {
+                deployment.select(index);
+                for (Endpoint master : deployment.topology().masters()) {
+                    if (hasDocument(master, pattern == null ? "*" : pattern)) {
+                        return true;
+                    }
+                }
+            }
+            return false;
+        } catch (Refusal _) {
+            return false; // the copy reports each document that it finds
+        } finally {
+            deployment.select(0);
+        }
+    }
+
+    private boolean hasDocument(Endpoint master, Object pattern) {
+        Object[] scan = {
+            "SCAN",
+            ValueType.START,
+            "MATCH",
+            pattern,
+            "COUNT",
+            SEARCHED_KEYS,
+            "TYPE",
+            RdbDocument.TYPE
+        };
+        do {
+            Reply page = deployment.call(master, scan);
+            if (!page.at(1).list().isEmpty()) {
+                return true;
+            }
+            scan[1] = page.at(0).text();
+        } while (!scan[1].equals(ValueType.START));
+        return false;
     }
 
     /** Returns the names of the ordinary buckets. Redis has none. */

@@ -1,7 +1,10 @@
 package dev.logkv.cli.migrate;
 
+import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.migrate.ValueType.Page;
+import dev.logkv.server.rdb.RdbDocument;
 import dev.logkv.server.rdb.RdbElements;
+import dev.logkv.server.rdb.RdbException;
 import dev.logkv.server.rdb.RdbStream;
 import dev.logkv.server.rdb.RdbValue;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +58,13 @@ record KeyState(
             Consumer<Consumer<Page>> pages)
             implements Value {}
 
+    /**
+     * A JSON document.
+     *
+     * @param isOnePage whether the text is already in memory
+     */
+    record Document(boolean isOnePage, Supplier<byte[]> text) implements Value {}
+
     /** A value that cannot be copied, because reading it failed or its type is unsupported. */
     record Unreadable(Refusal refusal) implements Value {
         static Unreadable ofType(String type) {
@@ -73,6 +84,7 @@ record KeyState(
                     case null -> null;
                     case RdbElements elements -> elements.isVoid() ? null : elements(elements);
                     case RdbStream stream -> new Stream(new SavedStream(stream, progress));
+                    case RdbDocument document -> new Document(false, () -> textOf(document));
                     case RdbValue.Foreign(String type) -> Unreadable.ofType(type);
                 };
         return new KeyState(name, deadline, value, null);
@@ -83,7 +95,8 @@ record KeyState(
     }
 
     boolean isOnePage() {
-        return value instanceof Elements elements && elements.isOnePage();
+        return (value instanceof Elements elements && elements.isOnePage())
+                || (value instanceof Document document && document.isOnePage());
     }
 
     /**
@@ -100,6 +113,14 @@ record KeyState(
     /** Returns how much earlier the key may expire in the source than in the target. */
     long marginMillis() {
         return server == null ? 0 : Clocks.TOLERANCE_MILLIS;
+    }
+
+    private static byte[] textOf(RdbDocument document) {
+        try {
+            return document.text();
+        } catch (RdbException | CommandFailure e) { // the latter from the ElementLimit
+            throw new Refusal(String.valueOf(e.getMessage()));
+        }
     }
 
     /** Splits an RDB value into pages. Each page's cursor is its start index in the value. */

@@ -72,6 +72,8 @@ final class KeyVerifier {
                     case Elements elements -> compareElements(key, elements);
                     case KeyState.Stream(StreamView stream) ->
                             compareAlone(key, _ -> compareStream(key, stream));
+                    case KeyState.Document document ->
+                            compareDocument(key, target.textOf(document));
                     case Unreadable(Refusal refusal) -> throw refusal;
                 }
             } catch (Refusal e) {
@@ -116,6 +118,16 @@ final class KeyVerifier {
     private @Nullable String compareStream(KeyState key, StreamView stream) {
         return new StreamReader(target.deployment, key.name(), target.progress)
                 .difference(stream, target.clocks);
+    }
+
+    private void compareDocument(KeyState key, byte[] text) {
+        bytes += text.length;
+        expect(
+                key,
+                List.of(Documents.read(key.name())),
+                replies ->
+                        !replies.getFirst().isNull()
+                                && Documents.areEqual(text, replies.getFirst().bytes()));
     }
 
     private void compareElements(KeyState key, Elements elements) {

@@ -108,6 +108,13 @@ final class KeyWriter {
             case Elements elements ->
                     forEachPage(key, elements, page -> append(key, elements.type(), page, writes));
             case KeyState.Stream(StreamView stream) -> copier(key, stream, writes).run();
+            case KeyState.Document document ->
+                    new DocumentWriter(
+                                    key.name(),
+                                    target.textOf(document),
+                                    target.requestBytesMax,
+                                    writes)
+                            .run();
             case Unreadable(Refusal refusal) -> throw refusal;
         }
         reportLoss(key);

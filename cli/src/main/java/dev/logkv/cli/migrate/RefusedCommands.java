@@ -32,7 +32,9 @@ final class RefusedCommands {
     private static final Pattern ABOUT_CONTENT =
             Pattern.compile(
                     "replies: (WRONGTYPE|NOGROUP|BUSYGROUP|BUSYKEY|INVALIDOBJ|ERR (no such key"
-                            + "|index out of range|(hash )?value is not an? |increment |resulting score"
+                            + "|(hash )?value is not an? |increment |resulting score"
+                            + "|Path '|(array )?index out of (range|bounds)|new objects must be"
+                            + "|could not perform this operation on a key|the result (is not|or an operand)"
                             + "|The XGROUP subcommand requires|The stream has exhausted"
                             + "|The \\w+ specified in X(ADD|SETID) is (equal or )?smaller))");
 

@@ -33,20 +33,27 @@ final class SavedCommands {
 
     private final Destination target;
     private final Writes writes;
+    private final LoggedJson json;
     private final AtomicLong clock;
     private long commands;
 
-    private SavedCommands(Migration migration, AtomicLong clock) {
+    private SavedCommands(Migration migration, AtomicLong clock, boolean isFromRedis8) {
         this.clock = clock;
         target = migration.destination(null);
         writes =
                 target.writes(
                         (start, refusal) -> {
-                            throw CommandFailure.badInput(
-                                    "cannot replay the command %s: %s. Start Redis on these files, run BGREWRITEAOF, and stop it when that has finished"
-                                            .formatted(Subject.quote(start), refusal.reason()));
+                            throw failure(start, refusal);
                         });
+        json = new LoggedJson(target, isFromRedis8);
     }
+
+    /**
+     * What the snapshot says about the server that wrote the files.
+     *
+     * @param savedMillis a time just before the snapshot was taken, in epoch milliseconds
+     */
+    record Origin(long savedMillis, boolean isRedis8) {}
 
     /** A file of commands. They start at {@code offset}, after any snapshot in the same file. */
     record Part(Path file, long offset) {}
@@ -54,18 +61,16 @@ final class SavedCommands {
     /**
      * Loads the libraries, replays all commands, and returns the number of commands. Throws if a
      * command fails.
-     *
-     * @param savedMillis the time of the snapshot that was loaded into the store
      */
     static long run(
             LogKV store,
             ServerOptions.Builder template,
-            long savedMillis,
+            Origin origin,
             List<byte[]> libraries,
             List<Part> parts,
             Streams streams) {
         String password = UUID.randomUUID().toString();
-        var clock = new AtomicLong(savedMillis);
+        var clock = new AtomicLong(origin.savedMillis());
         template.port(0).password(password).clock(() -> Instant.ofEpochMilli(clock.get()));
         var all = new Databases(null, null, List.of());
         OneLineLoggers.setThreadMuted(true); // the server would warn about its frozen clock
@@ -73,7 +78,7 @@ final class SavedCommands {
                 var migration =
                         new Migration(
                                 login(server, password), all, TIMEOUT, false, streams, false)) {
-            var saved = new SavedCommands(migration, clock);
+            var saved = new SavedCommands(migration, clock, origin.isRedis8());
             migration.run(() -> saved.load(libraries, parts));
             return saved.commands;
         } finally {
@@ -161,10 +166,32 @@ final class SavedCommands {
             clock.set(command.deliveryMillis());
         }
         byte[] argument = command.word(Math.min(1, command.wordCount() - 1));
-        writes.add(
-                Text.bytes(command.name() + " " + Text.excerpt(argument)),
-                command.request(argument));
+        byte[] start = Text.bytes(command.name() + " " + Text.excerpt(argument));
+        if (command.name().startsWith(LoggedJson.PREFIX)) {
+            applyJson(start, command);
+        } else {
+            writes.add(start, command.request(argument));
+        }
         commands++;
         target.progress.advance(0);
+    }
+
+    private void applyJson(byte[] start, Replicated command) {
+        writes.flush();
+        if (!target.hasJson) {
+            throw CommandFailure.badInput(
+                    "cannot replay the command " + Subject.quote(start) + SavedData.JSON_ADVICE);
+        }
+        try {
+            json.replay(command);
+        } catch (Refusal e) {
+            throw failure(start, e);
+        }
+    }
+
+    private static CommandFailure failure(byte[] start, Refusal refusal) {
+        return CommandFailure.badInput(
+                "cannot replay the command %s: %s. Start Redis on these files, run BGREWRITEAOF, and stop it when that has finished"
+                        .formatted(Subject.quote(start), refusal.reason()));
     }
 }

@@ -7,6 +7,7 @@ import dev.logkv.cli.console.ProgressBar;
 import dev.logkv.cli.console.Streams;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.load.KeyLoader;
+import dev.logkv.server.rdb.RdbDocument;
 import dev.logkv.server.rdb.RdbException;
 import dev.logkv.server.rdb.RdbFile;
 import dev.logkv.server.resp.CommandException;
@@ -28,10 +29,14 @@ import java.util.regex.Pattern;
  * functions and the commands that follow need a server, which {@link SavedCommands} runs.
  */
 public final class SavedData {
+    /** The end of the error for a document or JSON command that the server cannot take. */
+    static final String JSON_ADVICE = "; add --json-type to load JSON documents";
+
     private static final Pattern SNAPSHOT = Pattern.compile("(?s)(REDIS|VALKEY).*");
     private static final int MAGIC_BYTES = 6;
 
     private final Streams streams;
+    private final boolean hasJson;
     private final List<byte[]> libraries = new ArrayList<>();
     private long libraryBytes;
     private long keyCount;
@@ -39,7 +44,10 @@ public final class SavedData {
     /** A time just before the snapshot was taken, in epoch milliseconds. */
     private long savedMillis = 1;
 
-    private SavedData(Streams streams) {
+    private boolean isFromRedis8;
+
+    private SavedData(Streams streams, boolean hasJson) {
+        this.hasJson = hasJson;
         this.streams = streams;
     }
 
@@ -47,11 +55,17 @@ public final class SavedData {
      * Loads all files, or throws. Returns a summary.
      *
      * @param template the options for the store and for the temporary server that replays commands
+     * @param hasJson whether JSON documents may be loaded
      */
     public static String load(
-            List<Path> files, Path directory, ServerOptions.Builder template, Streams streams)
+            List<Path> files,
+            Path directory,
+            ServerOptions.Builder template,
+            boolean hasJson,
+            Streams streams)
             throws IOException {
-        var data = new SavedData(streams);
+        var data = new SavedData(streams, hasJson);
+        template.jsonType(hasJson);
         // Skip checksum verification on reads, since this process has just written all the data.
         Options options =
                 template.build()
@@ -73,7 +87,7 @@ public final class SavedData {
                             ? SavedCommands.run(
                                     store,
                                     template,
-                                    data.savedMillis,
+                                    new SavedCommands.Origin(data.savedMillis, data.isFromRedis8),
                                     data.libraries,
                                     parts,
                                     streams)
@@ -145,15 +159,24 @@ public final class SavedData {
             case RdbFile.ModuleState module ->
                     progress.warn(
                             "the counters of the module " + module.type() + " are not loaded");
-            case RdbFile.Property(String name, String seconds) -> {
-                if (name.equals("ctime") && seconds.matches("\\d{1,12}")) {
-                    savedMillis = (Long.parseLong(seconds) - 1) * 1000;
+            case RdbFile.Property(String name, String value) -> {
+                if (name.equals("ctime") && value.matches("\\d{1,12}")) {
+                    savedMillis = (Long.parseLong(value) - 1) * 1000;
                 }
+                isFromRedis8 |= name.equals("redis-ver") && value.matches("([89]|\\d\\d)\\..*");
             }
         }
     }
 
-    private static void add(RdbFile.Key key, KeyLoader keys) {
+    private void add(RdbFile.Key key, KeyLoader keys) {
+        if (key.value() instanceof RdbDocument && !hasJson) {
+            throw CommandFailure.badInput(
+                    "cannot load %s, which has the type %s%s"
+                            .formatted(
+                                    Subject.key(key.database(), key.name()),
+                                    RdbDocument.TYPE,
+                                    JSON_ADVICE));
+        }
         try {
             keys.add(key);
         } catch (CommandException | RdbException e) {

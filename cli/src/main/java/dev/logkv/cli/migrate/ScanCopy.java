@@ -72,6 +72,7 @@ final class ScanCopy {
         missing.check();
         var link = new MasterLink(source, progress, report);
         Destination copy = migration.destination(source);
+        copy.checkJson(() -> hasDocuments(null));
         List<byte[]> libraries = libraries();
         if (!from.isLogKV() && databases.includes(0)) {
             reportIndexes();
@@ -87,7 +88,9 @@ final class ScanCopy {
 
         progress.begin("copying", keyCount);
         report.copiedKeys =
-                eachDatabase(index -> keys(index).forEach(null, new KeyWriter(copy, index)::write));
+                eachDatabase(
+                        index ->
+                                keys(copy, index).forEach(null, new KeyWriter(copy, index)::write));
         progress.begin("copying buckets", ProgressBar.UNKNOWN);
         report.copiedEntries =
                 eachBucket(
@@ -112,12 +115,14 @@ final class ScanCopy {
         var link = new MasterLink(source, progress, report);
         Destination copy = migration.destination(source);
         if (!match.onlyCompares()) {
+            copy.checkJson(() -> hasDocuments(match.glob()));
             migration.beginMerging();
         }
         progress.begin(match.onlyCompares() ? "comparing" : "copying", ProgressBar.UNKNOWN);
         IntToLongFunction merge =
                 index ->
-                        keys(index).forEach(match.glob(), new KeyMerger(copy, index, match)::merge);
+                        keys(copy, index)
+                                .forEach(match.glob(), new KeyMerger(copy, index, match)::merge);
         if (eachDatabase(merge) == 0) {
             report.add(Kind.NOT_COPIED, Subject.SOURCE, "none of its keys matches the pattern");
         }
@@ -174,8 +179,13 @@ final class ScanCopy {
                 .forEach(index -> report.add(Kind.NOT_COPIED, Subject.SOURCE, index));
     }
 
-    private ScannedKeys keys(int database) {
-        return progress.retry(() -> new ScannedKeys(source, database, progress));
+    /** Returns whether a selected database of the source has a document whose name matches. */
+    private boolean hasDocuments(byte @Nullable [] pattern) {
+        return progress.retry(() -> from.hasDocuments(databases.of(from, from), pattern));
+    }
+
+    private ScannedKeys keys(Destination copy, int database) {
+        return progress.retry(() -> new ScannedKeys(source, database, copy.hasJson, progress));
     }
 
     /**
@@ -187,7 +197,7 @@ final class ScanCopy {
      * key.
      */
     private long verify(Destination copy, int database) {
-        ScannedKeys keys = keys(database);
+        ScannedKeys keys = keys(copy, database);
         ToLongFunction<List<KeyState>> verifier =
                 batch -> KeyVerifier.verify(copy, database, withoutCounter(database, batch)).size();
         var sums = new NameSums();

@@ -3,6 +3,7 @@ package dev.logkv.cli.migrate;
 import dev.logkv.cli.migrate.KeyState.Elements;
 import dev.logkv.cli.migrate.KeyState.Unreadable;
 import dev.logkv.cli.migrate.ValueType.Page;
+import dev.logkv.server.rdb.RdbDocument;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -43,9 +44,12 @@ final class ScannedKeys {
     private final Deployment source;
     private final ProgressReporter progress;
     private final KeyReader reader;
+    private final boolean readsDocuments;
     private final Pager pager = new Pager();
 
-    ScannedKeys(Deployment source, int database, ProgressReporter progress) {
+    ScannedKeys(
+            Deployment source, int database, boolean readsDocuments, ProgressReporter progress) {
+        this.readsDocuments = readsDocuments;
         this.source = source;
         this.progress = progress;
         reader = new KeyReader(source, new Inventory(source).mayHaveExpiringFields(database));
@@ -119,6 +123,8 @@ final class ScannedKeys {
             ValueType type = key.valueType();
             if (type != null && withValues) {
                 requests.add(type.read(key.name(), ValueType.START, PREVIEW_COUNT));
+            } else if (isDocument(key) && withValues) {
+                requests.add(Documents.read(key.name()));
             }
             requests.addAll(reader.askDeadline(key.name()));
         }
@@ -126,7 +132,8 @@ final class ScannedKeys {
         List<Preview> previews = new ArrayList<>();
         for (TypedKey key : keys) {
             ValueType type = key.valueType();
-            Page whole = type != null && withValues ? whole(type, replies.next()) : null;
+            boolean isRead = withValues && (type != null || isDocument(key));
+            Page whole = isRead ? whole(type, replies.next()) : null;
             previews.add(new Preview(key, whole, reader.readDeadline(replies)));
         }
         addFieldDeadlines(previews);
@@ -136,8 +143,15 @@ final class ScannedKeys {
     /**
      * Returns the page if the reply holds the complete value, or else null. An error also yields
      * null, so that the value is read again later, in smaller pages if necessary.
+     *
+     * @param type null for a document, whose text is the page's only item
      */
-    private static @Nullable Page whole(ValueType type, Reply reply) {
+    private static @Nullable Page whole(@Nullable ValueType type, Reply reply) {
+        if (type == null) {
+            return reply.value() instanceof byte[] text
+                    ? new Page(ValueType.START, List.of(text), null)
+                    : null;
+        }
         Page page =
                 reply.refusal() == null ? type.page(reply, ValueType.START, PREVIEW_COUNT) : null;
         return page != null && page.next() == null ? page : null;
@@ -167,6 +181,10 @@ final class ScannedKeys {
                 });
     }
 
+    private boolean isDocument(TypedKey key) {
+        return readsDocuments && key.is(RdbDocument.TYPE);
+    }
+
     private KeyState state(Preview preview) {
         byte[] name = preview.key().name();
         try {
@@ -180,13 +198,18 @@ final class ScannedKeys {
 
     private KeyState.Value value(Preview preview) {
         byte[] name = preview.key().name();
+        Page whole = preview.whole();
+        if (isDocument(preview.key())) {
+            return whole == null
+                    ? new KeyState.Document(false, () -> source.call(Documents.read(name)).bytes())
+                    : new KeyState.Document(true, whole.items()::getFirst);
+        }
         ValueType type = preview.key().valueType();
         if (type == null) {
             return preview.key().is("stream")
                     ? new KeyState.Stream(new StreamReader(source, name, progress))
                     : Unreadable.ofType(preview.key().type().text());
         }
-        Page whole = preview.whole();
         boolean mayExpire = reader.readsFieldDeadlines(type);
         if (whole != null) {
             long length = type.extent(whole.items());

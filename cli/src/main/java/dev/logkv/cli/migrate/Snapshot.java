@@ -3,6 +3,7 @@ package dev.logkv.cli.migrate;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.console.ProgressBar;
 import dev.logkv.cli.migrate.Report.Kind;
+import dev.logkv.server.rdb.RdbDocument;
 import dev.logkv.server.rdb.RdbElements;
 import dev.logkv.server.rdb.RdbException;
 import dev.logkv.server.rdb.RdbFile;
@@ -34,6 +35,7 @@ final class Snapshot {
     private long libraryBytes;
     private long position;
     private boolean isBaseOfLog;
+    private boolean hasDocuments;
 
     /**
      * Checks the whole file.
@@ -61,6 +63,11 @@ final class Snapshot {
     /** Returns the number of keys in the selected databases. */
     long keyCount() {
         return keyCount;
+    }
+
+    /** Returns whether the selected databases have JSON documents. */
+    boolean hasDocuments() {
+        return hasDocuments;
     }
 
     /** Returns the databases that have keys, whether they are selected or not. */
@@ -103,7 +110,10 @@ final class Snapshot {
             case RdbFile.Key key -> {
                 ElementLimit.check(64L * filledDatabases.size());
                 filledDatabases.add(key.database());
-                keyCount += databases.includes(key.database()) ? 1 : 0;
+                if (databases.includes(key.database())) {
+                    keyCount++;
+                    hasDocuments |= key.value() instanceof RdbDocument;
+                }
                 progress.advance(1);
             }
             case RdbFile.Library(byte[] code) -> {

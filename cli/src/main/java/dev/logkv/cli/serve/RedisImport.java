@@ -76,12 +76,14 @@ final class RedisImport {
      * Creates the store from the {@link #filesToLoad}.
      *
      * @param options the options of the temporary server that loads the data, and of its store
+     * @param hasJson whether JSON documents may be loaded
      * @throws Interruption if the streams are interrupted; no store is created then
      */
-    void load(List<Path> files, ServerOptions.Builder options, Streams streams) throws IOException {
+    void load(List<Path> files, ServerOptions.Builder options, boolean hasJson, Streams streams)
+            throws IOException {
         ServerLog.info("loading the data of Redis from " + files);
         try {
-            createStore(files, options, streams);
+            createStore(files, options, hasJson, streams);
         } catch (AccessDeniedException | FileNotFoundException e) {
             streams.say(
                     "the user %s must be able to read Redis's files, and to write to their directory"
@@ -109,12 +111,13 @@ final class RedisImport {
                         .formatted(files));
     }
 
-    private void createStore(List<Path> files, ServerOptions.Builder options, Streams streams)
+    private void createStore(
+            List<Path> files, ServerOptions.Builder options, boolean hasJson, Streams streams)
             throws IOException {
         List<String> identities = identities(RedisFiles.all(redis));
         start.begin();
         try {
-            String summary = SavedData.load(files, start.scratch(), options, streams);
+            String summary = SavedData.load(files, start.scratch(), options, hasJson, streams);
             if (!identities.equals(identities(RedisFiles.all(redis)))) {
                 throw CommandFailure.unusable(
                         "Redis's files changed while they were loaded; stop Redis first");

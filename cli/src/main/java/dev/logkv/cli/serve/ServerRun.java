@@ -6,6 +6,7 @@ import static dev.logkv.cli.serve.ServeOption.CLUSTER_INIT;
 import static dev.logkv.cli.serve.ServeOption.COMPRESSION;
 import static dev.logkv.cli.serve.ServeOption.HTTP_PORT;
 import static dev.logkv.cli.serve.ServeOption.IO_THREADS;
+import static dev.logkv.cli.serve.ServeOption.JSON_TYPE;
 import static dev.logkv.cli.serve.ServeOption.PORT;
 import static dev.logkv.cli.serve.ServeOption.RESTORE_IF_EMPTY;
 import static dev.logkv.cli.serve.ServeOption.SCRIPTS;
@@ -177,7 +178,11 @@ final class ServerRun {
             interruptAtTheEnd(server, streams);
             ServerLog.info("clients of " + format(server.address()) + " get LOADING for now");
             try {
-                redis.load(files, scratchOptions().scripts(given.has(SCRIPTS)), streams);
+                redis.load(
+                        files,
+                        scratchOptions().scripts(given.has(SCRIPTS)),
+                        given.has(JSON_TYPE),
+                        streams);
             } catch (Interruption _) {
                 ServerLog.info("the load is abandoned, and the next start repeats it");
                 server.awaitClose(); // throws if the server has failed

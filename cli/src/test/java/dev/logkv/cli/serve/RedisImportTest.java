@@ -26,8 +26,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /** Tests the first start on the files of a Redis. */
@@ -108,9 +111,9 @@ class RedisImportTest {
         assertThatThrownBy(this::start).hasMessageContaining("--dbfilename");
         assertThatThrownBy(() -> start("--dbfilename", "6379.rdb"))
                 .hasMessageContaining("cannot read " + snapshot);
-        Path file = Files.writeString(volume.resolve("appendonly.aof"), log("JSON.SET k . 1"));
+        Path file = Files.writeString(volume.resolve("appendonly.aof"), log("BF.ADD k 1"));
         assertThatThrownBy(() -> start("--appendonly", "yes"))
-                .hasMessageContainingAll("JSON.SET k", "BGREWRITEAOF");
+                .hasMessageContainingAll("BF.ADD k", "BGREWRITEAOF");
         Files.writeString(file, log("SET a 1") + "noise\r\n" + log("SET b 1"));
         assertThatThrownBy(() -> start("--appendonly", "yes"))
                 .hasMessageContaining("corrupt after 1 command");
@@ -142,7 +145,8 @@ class RedisImportTest {
         String[] modules = {"--loadmodule", "rejson.so", "--loadmodule", "redisearch.so"};
         // A module's value is its type id and tagged fields. The tag 2 is a number, and 5 a string.
         writeSnapshot("\7\3doc" + moduleId("ReJSON-RL") + "\5\2{}\0");
-        assertThatThrownBy(() -> start(modules)).hasMessageContainingAll("'doc'", "ReJSON-RL");
+        assertThatThrownBy(() -> start(modules))
+                .hasMessageContainingAll("'doc'", "version 0 of the type ReJSON-RL");
         writeSnapshot("\u00f7" + moduleId("ft_index0") + "\2\2\5\3idx\0");
         assertThatThrownBy(() -> start(modules)).hasMessageContaining("the module ft_index0");
         assertThat(volume).isDirectoryNotContaining("glob:**/store*");
@@ -150,6 +154,63 @@ class RedisImportTest {
         writeSnapshot("\u00f7" + moduleId("ft_index0") + "\2\2\2\0\0" + "\0\1k\1v");
         assertThat(start(modules)).as("an unused module saves only counters").isTrue();
         assertThat(existing("k")).containsExactly("k");
+    }
+
+    @Test
+    void documents_areLoadedOnlyWithTheJsonType() throws IOException {
+        String id = moduleId("ReJSON-RL").substring(0, 8);
+        writeSnapshot(("\u00f7" + id + "\3\2\2\2\0\0") + ("\7\1k" + id + "\4\5\2\u0081\7\0"));
+        assertThatThrownBy(this::start).hasMessageContainingAll("'k'", "add --json-type");
+        Path file = Files.writeString(volume.resolve("appendonly.aof"), log("JSON.SET k . 1"));
+        assertThatThrownBy(() -> start("--appendonly", "yes"))
+                .hasMessageContainingAll("JSON.SET k", "add --json-type");
+        Files.delete(file);
+
+        assertThat(start("--loadmodule", "libjson.so")).isTrue();
+
+        assertThat(document()).isEqualTo("[7]");
+    }
+
+    @ParameterizedTest
+    @Tag("slow")
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "valkey-ver 9.1.0 | JSON.SET k $.a[0] 3; JSON.ARRAPPEND k a 4  | {\"a\":[3,2,4]}",
+                "valkey-ver 9.1.0 | PERSIST k; JSON.SET k . \"x\"; JSON.STRAPPEND k \"y\" | \"xy\"",
+                "valkey-ver 9.1.0 | JSON.DEL k $['a'][-1]                      | {\"a\":[1]}",
+                "valkey-ver 9.1.0 | JSON.SET k $ 1                             |",
+                "valkey-ver 9.1.0 | JSON.CLEAR k $.a                           |",
+                "valkey-ver 9.1.0 | JSON.DEL k $.a                             |",
+                "redis-ver 7.4.0  | JSON.ARRTRIM k $.a 1 1                     |",
+                "redis-ver 8.8.0  | JSON.ARRTRIM k $.a 1 1                     | {\"a\":[2]}",
+                "redis-ver 8.8.0  | JSON.MSET k $ {\"n\":1}; JSON.NUMINCRBY k n 2 | {\"n\":3}",
+                "redis-ver 8.8.0  | JSON.SET k $ 1                             | 1",
+                "redis-ver 8.8.0  | JSON.NUMINCRBY k $.a[0] 1                  |",
+                "redis-ver 8.8.0  | JSON.MSET k $.b.c 1                        |",
+                "redis-ver 8.8.0  | JSON.SET k $.b.c 1                         |",
+                "redis-ver 8.8.0  | JSON.DEL k $.a[-5]                         |",
+                "redis-ver 8.8.0  | JSON.DEL k $.a[?(@>1)]                     |"
+            })
+    void loggedJsonCommands_areReplayedOnlyIfTheirEffectIsKnown(
+            String origin, String commands, String expected) throws IOException {
+        String[] property = origin.split(" ", 2);
+        writeSnapshot("\u00fa" + (char) property[0].length() + property[0] + "\5" + property[1]);
+        Files.writeString(
+                Files.move(volume.resolve("dump.rdb"), volume.resolve("appendonly.aof")),
+                log("JSON.SET k $ {\"a\":[1,2]}", "PEXPIREAT k 9000000000000")
+                        + log(commands.split("; ", -1)),
+                APPEND);
+        String[] arguments = {"--appendonly", "yes", "--json-type", "yes"};
+
+        if (expected == null) {
+            assertThatThrownBy(() -> start(arguments))
+                    .hasMessageContainingAll("may differ", "BGREWRITEAOF");
+            assertThat(volume).isDirectoryNotContaining("glob:**/store*");
+        } else {
+            assertThat(start(arguments)).isTrue();
+            assertThat(document()).isEqualTo(expected);
+        }
     }
 
     @Test
@@ -207,7 +268,7 @@ class RedisImportTest {
             var redis = new RedisImport(start, Objects.requireNonNull(configuration.redis()));
             List<Path> files = redis.filesToLoad();
             if (!files.isEmpty()) {
-                redis.load(files, ServerOptions.builder(), streams);
+                redis.load(files, ServerOptions.builder(), configuration.has("json-type"), streams);
             }
             try (LogKV db = LogKV.open(start.store());
                     var _ = start.watch(db)) {
@@ -223,6 +284,15 @@ class RedisImportTest {
             return Stream.of(keys)
                     .filter(key -> server.execute("EXISTS", key).equals(new Reply.Int(1)))
                     .toList();
+        }
+    }
+
+    /** Returns the document k, from a server without the flag. */
+    private String document() {
+        try (LogKV db = LogKV.open(volume.resolve("store"));
+                var server = LogKVServer.start(db, ServerOptions.builder().port(0).build())) {
+            var text = (Reply.Bulk) server.execute("JSON.GET", "k");
+            return new String(text.bytes(), StandardCharsets.UTF_8);
         }
     }
 

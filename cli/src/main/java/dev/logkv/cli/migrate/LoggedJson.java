@@ -1,0 +1,92 @@
+package dev.logkv.cli.migrate;
+
+import dev.logkv.server.resp.Text;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Replays the JSON commands of an append-only file. The modules of Valkey and of each Redis version
+ * differ in what some commands do, and there is no source from which a key could be copied again.
+ * So a command is refused unless it is known to have the effect that it had when it was logged.
+ */
+final class LoggedJson {
+    static final String PREFIX = "JSON.";
+
+    /** Matches a path of single names and indexes. Servers differ in the other steps. */
+    private static final Pattern PLAIN_PATH =
+            Pattern.compile(
+                    "\\.|(?:\\$|[A-Za-z_]\\w*+)?"
+                            + "(?:\\.[A-Za-z_][\\w-]*+|\\[(?:\\d++|-1|\"[^\"\\\\]*+\"|'[^'\\\\]*+')])*+");
+
+    private final Destination target;
+    private final boolean isFromRedis8;
+
+    /**
+     * Creates a replayer.
+     *
+     * @param isFromRedis8 whether the file is known to be from Redis 8 or later, whose commands
+     *     LogKV follows
+     */
+    LoggedJson(Destination target, boolean isFromRedis8) {
+        this.target = target;
+        this.isFromRedis8 = isFromRedis8;
+    }
+
+    /** Runs a command, or throws a {@link Refusal}, after which the store must be discarded. */
+    void replay(Replicated command) {
+        if (command.requestBytes() > target.requestBytesMax) {
+            throw Writes.tooLarge(command.requestBytes(), target.requestBytesMax);
+        }
+        String name = command.name().substring(PREFIX.length());
+        List<byte[]> words = command.words();
+        byte[] key = words.get(Math.min(1, words.size() - 1));
+        boolean hasPath = words.size() > (name.equals("STRAPPEND") ? 3 : 2);
+        String path = hasPath ? Text.of(words.get(2)) : ".";
+        require(PLAIN_PATH.matcher(path).matches() && isPortable(name, key, path, words));
+        Reply reply = target.deployment.call(command.request(key));
+        reply.check();
+        switch (name) {
+            // A write that was logged has succeeded, possibly by creating the path's parents.
+            case "SET", "MERGE" -> require(!reply.isNull());
+            // Not every server deletes a key together with its last child.
+            case "DEL", "FORGET" -> require(isRoot(path) || ask("EXISTS", key) == 1);
+            default -> {}
+        }
+    }
+
+    private boolean isPortable(String name, byte[] key, String path, List<byte[]> words) {
+        return switch (name) {
+            case "DEL", "FORGET", "ARRAPPEND", "ARRINSERT", "ARRPOP", "STRAPPEND", "TOGGLE" -> true;
+            // Valkey removes the expiry time when the root is replaced.
+            case "SET" -> isFromRedis8 || !isRoot(path) || ask("PTTL", key) < 0;
+            case "MSET" -> isFromRedis8 && setsOnlyRoots(words);
+            case "MERGE", "CLEAR", "ARRTRIM" -> isFromRedis8;
+            // Redis may keep an array's numbers in fewer bits than a double has.
+            case "NUMINCRBY", "NUMMULTBY" -> isFromRedis8 && !path.matches("(?s).*\\d]");
+            default -> false;
+        };
+    }
+
+    private static boolean setsOnlyRoots(List<byte[]> words) {
+        for (int i = 2; i < words.size(); i += 3) {
+            if (!isRoot(Text.of(words.get(i)))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean isRoot(String path) {
+        return path.equals("$") || path.equals(".");
+    }
+
+    private long ask(String command, byte[] key) {
+        return target.deployment.call(Request.of(command, key)).number();
+    }
+
+    private static void require(boolean isSameEffect) {
+        if (!isSameEffect) {
+            throw new Refusal("its effect may differ from that on the server that logged it");
+        }
+    }
+}
