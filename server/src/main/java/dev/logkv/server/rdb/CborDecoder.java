@@ -58,7 +58,8 @@ final class CborDecoder {
     /** Formats a double so that it stays a fraction in JSON, such as {@code 3.0}. */
     static String fraction(double value) {
         require(Double.isFinite(value), "a JSON number is not finite");
-        String digits = Numbers.formatDouble(value);
+        String plain = Double.toString(value);
+        String digits = plain.contains("E") ? Numbers.formatDouble(value) : plain;
         return digits.contains(".") || digits.contains("e") ? digits : digits + ".0";
     }
 

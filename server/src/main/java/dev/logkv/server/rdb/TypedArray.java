@@ -22,6 +22,9 @@ enum TypedArray {
 
     private static final int SIGN_16 = 0x8000;
 
+    /** The exponent of the largest power of ten that a double holds exactly. */
+    private static final int EXACT_EXPONENT_MAX = 22;
+
     final int elementBytes;
     private final int tag;
 
@@ -49,10 +52,16 @@ enum TypedArray {
             case INT_8, INT_16, INT_32, INT_64 -> Long.toString(bits << padding >> padding);
             case FLOAT_16 -> shortest((int) bits, half -> Float.float16ToFloat((short) half));
             case BFLOAT_16 -> shortest((int) bits, half -> Float.intBitsToFloat(half << 16));
-            case FLOAT_32 ->
-                    fraction(Double.parseDouble(Float.toString(Float.intBitsToFloat((int) bits))));
+            case FLOAT_32 -> shortest(Float.intBitsToFloat((int) bits));
             case FLOAT_64 -> fraction(Double.longBitsToDouble(bits));
         };
+    }
+
+    private static String shortest(float value) {
+        String digits = Float.toString(value);
+        return Float.isFinite(value) && !digits.contains("E")
+                ? digits
+                : fraction(Double.parseDouble(digits));
     }
 
     /**
@@ -75,7 +84,10 @@ enum TypedArray {
             long digits = (long) Math.rint(value / unit);
             // At a power of two, the interval reaches twice as far up as down.
             digits += digits * unit <= low ? 1 : 0;
-            double decimal = Double.parseDouble(digits + "e" + exponent);
+            double decimal =
+                    exponent < 0 && exponent >= -EXACT_EXPONENT_MAX
+                            ? digits / Math.pow(10, -exponent)
+                            : Double.parseDouble(digits + "e" + exponent);
             if (low < decimal && decimal < high) {
                 return fraction(bits == magnitude ? decimal : -decimal);
             }
