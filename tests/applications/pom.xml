@@ -24,6 +24,9 @@
         <redisson.version>4.8.0</redisson.version>
         <spring-session.version>4.2.0</spring-session.version>
         <spring.version>7.1.0</spring.version>
+        <langchain4j.version>1.13.0-beta23</langchain4j.version>
+        <!-- The Jedis that this LangChain4j declares. It calls constructors that Jedis 8 lacks. -->
+        <langchain4j.jedis.version>7.2.1</langchain4j.jedis.version>
         <servlet.version>6.1.0</servlet.version>
         <!-- The harness that runs servers as child JVMs. -->
         <test.harness>${maven.multiModuleProjectDirectory}/tests/cluster/src/test/java/dev/logkv/tests/cluster/harness</test.harness>
@@ -98,6 +101,18 @@
             <version>${servlet.version}</version>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>dev.langchain4j</groupId>
+            <artifactId>langchain4j-community-redis</artifactId>
+            <version>${langchain4j.version}</version>
+            <scope>test</scope>
+        </dependency>
+        <!-- The default serializer of Spring Data's JSON template. -->
+        <dependency>
+            <groupId>tools.jackson.core</groupId>
+            <artifactId>jackson-databind</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>
@@ -112,6 +127,31 @@
                             <compileSourceRoots combine.children="append">
                                 <root>${test.harness}</root>
                             </compileSourceRoots>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-dependency-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <!-- LangChain4jTest puts this jar first on a child JVM's class path. -->
+                        <id>copy-jedis-of-langchain4j</id>
+                        <phase>process-test-resources</phase>
+                        <goals>
+                            <goal>copy</goal>
+                        </goals>
+                        <configuration>
+                            <artifactItems>
+                                <artifactItem>
+                                    <groupId>redis.clients</groupId>
+                                    <artifactId>jedis</artifactId>
+                                    <version>${langchain4j.jedis.version}</version>
+                                    <destFileName>jedis.jar</destFileName>
+                                </artifactItem>
+                            </artifactItems>
+                            <outputDirectory>${project.build.testOutputDirectory}/langchain4j</outputDirectory>
                         </configuration>
                     </execution>
                 </executions>

@@ -53,6 +53,14 @@ public final class Project {
         return directory("phpredis");
     }
 
+    /** Returns Debian's source package of redis-py, which has the library's tests. */
+    static Path redisPy() {
+        Program.require("python3-pytest and python3-ujson", PYTHON, "-c", "import pytest, ujson");
+        Path source = Path.of(System.getenv().getOrDefault("TEST_TOOLS", ""), "redis-py");
+        Program.require("redis-py's source", "test", "-f", source.resolve("tests/test_json.py"));
+        return source;
+    }
+
     private static Path withNpmPackages(String name) {
         Path directory = directory(name);
         if (!INSTALLED.contains(name)) {
