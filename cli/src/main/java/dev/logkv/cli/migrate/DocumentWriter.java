@@ -70,7 +70,7 @@ final class DocumentWriter {
             Span element = skipValue(array, parser);
             isLast = parser.nextToken().isStructEnd();
             boolean isLarge = element.length() > partBytes;
-            append.add(isLarge ? "null" : bytes(element));
+            append.add(isLarge ? Text.bytes("null") : bytes(element));
             if (isLast || isLarge || append.bytes() >= partBytes) {
                 writes.add(append);
                 append = request("JSON.ARRAPPEND", path);

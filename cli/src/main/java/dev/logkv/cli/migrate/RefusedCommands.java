@@ -108,6 +108,7 @@ final class RefusedCommands {
                     new Tally(command, old.count() + count, old.reason(), old.isAccepted()));
             return;
         }
+        target.checkJson(() -> command.startsWith(LoggedJson.PREFIX));
         // Cut off the arguments that an "unknown command" error quotes: they are application data.
         String reason = refusal.reason().split(", with args beginning", 2)[0];
         tallies.put(command, new Tally(command, count, reason, accepted.contains(command)));

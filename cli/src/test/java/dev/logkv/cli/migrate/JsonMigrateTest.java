@@ -125,6 +125,21 @@ class JsonMigrateTest {
     }
 
     @Test
+    void follow_firstDocumentAfterTheSnapshot_getsTheAdvice() throws Exception {
+        MockMaster master = servers.keep(new MockMaster(source));
+        Server plain = servers.logkv();
+        master.write("JSON.SET doc $ 1", "SET last v");
+
+        var run = new FollowRun(temp, master.address(), plain);
+        run.await(() -> plain.text("EXISTS last").equals("1"));
+        Cli.Result result = run.cutOver();
+
+        assertThat(result.exitCode()).isOne();
+        assertThat(result.err()).contains(ADVICE, "not copied: key 'doc'");
+        assertThat(master.isPaused()).isFalse();
+    }
+
+    @Test
     void write_documentsLargerThanARequest_areFilledInParts() {
         String members =
                 IntStream.range(0, 300)

@@ -7,6 +7,7 @@ import dev.logkv.LogKV;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.Reply;
 import dev.logkv.server.ServerOptions;
+import dev.logkv.server.rdb.DocumentPayloads;
 import dev.logkv.server.rdb.PayloadWriter;
 import dev.logkv.server.rdb.Payloads;
 import dev.logkv.server.rdb.RdbElements.Shape;
@@ -41,6 +42,20 @@ class KeyLoaderTest {
             assertThat(server.execute("SUNIONSTORE", "copy", "set"))
                     .isEqualTo(new Reply.Int(3_000));
             assertThat(server.execute("DBSIZE")).isEqualTo(new Reply.Int(3));
+        }
+    }
+
+    @Test
+    void add_largeDocument_isReadableWithoutTheFlag() {
+        byte[] text = Text.bytes("[" + "12345,".repeat(500_000) + "0]");
+        MemorySegment payload = MemorySegment.ofArray(DocumentPayloads.of(3, text, ""));
+        RdbValue value = Payloads.value(payload, _ -> {});
+        loader.add(new RdbFile.Key(0, Text.bytes("k"), RdbValue.NO_DEADLINE, value));
+
+        assertThat(loader.finish()).isOne();
+
+        try (var server = LogKVServer.start(store, ServerOptions.builder().port(0).build())) {
+            assertThat(server.execute("JSON.GET", "k")).isEqualTo(new Reply.Bulk(text));
         }
     }
 
