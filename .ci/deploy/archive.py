@@ -98,11 +98,13 @@ def imports_in_other_charsets():
 
 def node_with_scripts_and_migrate_over_tls():
     node = serve("node", *logkv(
-        "serve node --port 7001 --http-port 9121 --scripts --cluster-init --tls-cert /tls/tls.crt --tls-key /tls/tls.key"
+        "serve node --port 7001 --http-port 9121 --scripts --json-type --cluster-init --tls-cert /tls/tls.crt --tls-key /tls/tls.key"
         " --cluster-tls-cert /tls/tls.crt --cluster-tls-key /tls/tls.key --cluster-tls-ca /tls/ca.crt"))
     source = serve("source", *logkv("serve first"))
     run(*logkv("migrate redis://127.0.0.1:6379 rediss://127.0.0.1:7001 --target-tls-ca /tls/ca.crt"))
     assert redis("-p", 7001, "eval", "return redis.call('get', KEYS[1])", 1, "btc", tls=True) == "4411.99"
+    assert redis("-p", 7001, "json.set", "document", "$", '{"a": [1]}', tls=True) == "OK"
+    assert redis("-p", 7001, "json.get", "document", "$.a", tls=True) == "[[1]]"
     expect("jvm_gc_", run("curl", "--cacert", "tls/ca.crt", "https://127.0.0.1:9121/metrics"))
     refused("degraded", *logkv("cluster status --json --server 127.0.0.1:7001 --tls-ca /tls/ca.crt"))
     assert stop(node) == stop(source) == 0
