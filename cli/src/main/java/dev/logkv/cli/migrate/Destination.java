@@ -62,7 +62,10 @@ final class Destination {
     /** Returns a document's text, or throws a {@link Refusal} if the target cannot store it. */
     byte[] textOf(KeyState.Document document) {
         if (!hasJson) {
-            throw KeyState.Unreadable.ofType(RdbDocument.TYPE).refusal();
+            throw new Refusal(
+                    "the type "
+                            + RdbDocument.TYPE
+                            + " is not supported by the target as it was started");
         }
         return document.text().get();
     }
@@ -74,7 +77,8 @@ final class Destination {
                     "the source has JSON documents, which the target will not get; to copy them, start the target with "
                             + (progress.retry(new Inventory(deployment)::isLogKV)
                                     ? "--json-type"
-                                    : "its JSON module"));
+                                    : "its JSON module")
+                            + ", and migrate again with --replace");
         }
     }
 
