@@ -61,6 +61,9 @@ final class BlockCache {
 
     private static final int BYTES_PER_SLOT = 1024;
 
+    /** There is one {@linkplain #nominees nominee} for this many chunks. */
+    private static final int NOMINEE_CHUNKS = 16;
+
     private static final VarHandle I64 =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
     private static final VarHandle I32 =
@@ -89,6 +92,9 @@ final class BlockCache {
     private final AtomicReferenceArray<@Nullable Lane> lanes =
             new AtomicReferenceArray<>(LANES_MAX);
 
+    /** The hashes of some recently nominated keys. Each key has one slot. */
+    private final AtomicLongArray nominees;
+
     /** The hash table; null until the first entry is stored. */
     private volatile @Nullable AtomicLongArray slots;
 
@@ -109,6 +115,7 @@ final class BlockCache {
     BlockCache(long bytesMax, LongAdder hits) {
         this.hits = hits;
         chunks = new byte[Math.clamp(bytesMax >> CHUNK_BITS, 1, 1 << 19)][];
+        nominees = new AtomicLongArray(chunks.length / NOMINEE_CHUNKS + 1);
     }
 
     /** Sets the capacity, and frees the oldest entries above it. */
@@ -135,6 +142,13 @@ final class BlockCache {
     /** Returns whether another entry might evict others. */
     boolean isFull() {
         return chunkCount() >= chunksMax;
+    }
+
+    /** Nominates a key for admission, and returns whether it is among the recent nominees. */
+    boolean isNominatedAgain(long file, long offset) {
+        long hash = hash(file, offset);
+        int index = (int) Math.unsignedMultiplyHigh(hash, nominees.length());
+        return nominees.getAndSet(index, hash) == hash;
     }
 
     /**

@@ -32,10 +32,11 @@ public final class CachedFile {
     private static final int ADMITTED_PART = 16;
 
     /**
-     * A cache that is more than half full admits one {@linkplain #admitsLarge large value} in this
-     * many. Each evicts small blocks, and each of those then misses {@link #ADMITTED_PART} times.
+     * A cache that is more than half full samples one missed {@linkplain #admitsLarge large value}
+     * in this many, and admits it if it was sampled recently too. An admission can start a chain of
+     * evictions around the whole ring, in which each hot block misses {@link #ADMITTED_PART} times.
      */
-    private static final int LARGE_ADMITTED_PART = 64 * ADMITTED_PART;
+    private static final int LARGE_SAMPLED_PART = 32 * ADMITTED_PART;
 
     private static final int PIECE_BYTES = 64 << 10;
     private static final byte[] NO_SCRATCH = new byte[0];
@@ -173,14 +174,14 @@ public final class CachedFile {
      * Like {@link #admits}, for a large value. Values that are seldom read must not displace the
      * hot small blocks.
      */
-    public boolean admitsLarge(int bytes) {
+    public boolean admitsLarge(long offset, int bytes) {
         if (residency == null) {
             return false;
         }
         BlockCache cache = residency.shared().blocks();
         return bytes <= cache.entryBytesMax()
                 && (cache.bytes() + bytes <= cache.capacityBytes() / 2
-                        || isOneIn(LARGE_ADMITTED_PART));
+                        || (isOneIn(LARGE_SAMPLED_PART) && cache.isNominatedAgain(id, offset)));
     }
 
     private static boolean isOneIn(int count) {

@@ -326,7 +326,10 @@ final class Blocks {
         try {
             int bytes = packed.decompressedBytes();
             boolean isLarge = isLargeScanned || bytes > CachedFile.READ_BYTES_MAX;
-            if (usesCache && (isLarge ? cache.admitsLarge(bytes) : isReadAgain || cache.admits())) {
+            if (usesCache
+                    && (isLarge
+                            ? cache.admitsLarge(offset, bytes)
+                            : isReadAgain || cache.admits())) {
                 cache.keep(offset, packed.decompressed());
             }
             return packed;

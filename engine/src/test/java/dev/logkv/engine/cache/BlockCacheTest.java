@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,20 @@ class BlockCacheTest {
 
     private final LongAdder hits = new LongAdder();
     private final BlockCache cache = new BlockCache(CAPACITY, hits);
+
+    @Test
+    void isNominatedAgain_oneOfManyKeys_isRareButOneOfFewIsNot() {
+        var nominating = new BlockCache(8 << 20, new LongAdder());
+        var keys = new SplittableRandom(1);
+        IntToLongFunction repeatsAmong =
+                count ->
+                        keys.ints(1_000, 0, count)
+                                .filter(key -> nominating.isNominatedAgain(1, key))
+                                .count();
+
+        assertThat(repeatsAmong.applyAsLong(300)).isLessThan(40);
+        assertThat(repeatsAmong.applyAsLong(5)).isGreaterThan(300);
+    }
 
     @Test
     void put_moreThanFits_keepsTheNewestWithinTheLimit() {
