@@ -87,22 +87,61 @@ public final class BackupTrial {
 
     public static void main(String[] arguments) throws Exception {
         Path directory = Path.of(arguments[0]);
-        if (arguments[1].equals("full")) {
-            fillRepository(directory);
-            return;
+        switch (arguments[1]) {
+            case "full" -> fillRepository(directory);
+            case "slow" ->
+                    runTogether(
+                            List.of(
+                                    () -> backUp(directory.resolve("wide"), new Link(1_200, 200)),
+                                    () -> backUp(directory.resolve("narrow"), new Link(600, 16))));
+            default ->
+                    runTogether(
+                            List.of(
+                                    () ->
+                                            follow(
+                                                    directory.resolve("trickle"),
+                                                    new Link(20, 100),
+                                                    1),
+                                    () ->
+                                            follow(
+                                                    directory.resolve("near"),
+                                                    new Link(2, 1_000),
+                                                    300),
+                                    () ->
+                                            follow(
+                                                    directory.resolve("distant"),
+                                                    new Link(250, 200),
+                                                    300),
+                                    () ->
+                                            follow(
+                                                    directory.resolve("narrow"),
+                                                    new Link(30, 8),
+                                                    60)));
         }
-        // The links mostly wait, so they run at the same time.
+    }
+
+    /** Runs the links at the same time, since they mostly wait. */
+    private static void runTogether(List<Callable<Void>> runs) throws Exception {
         try (ExecutorService pool = Executors.newCachedThreadPool()) {
-            List<Callable<Void>> runs =
-                    List.of(
-                            () -> follow(directory.resolve("trickle"), new Link(20, 100), 1),
-                            () -> follow(directory.resolve("near"), new Link(2, 1_000), 300),
-                            () -> follow(directory.resolve("distant"), new Link(250, 200), 300),
-                            () -> follow(directory.resolve("narrow"), new Link(30, 8), 60));
             for (Future<Void> run : pool.invokeAll(runs)) {
                 run.get();
             }
         }
+    }
+
+    /** Makes one backup of a store of 20 MB. */
+    private static Void backUp(Path directory, Link link) throws IOException {
+        Path store = Files.createDirectories(directory).resolve("store");
+        try (LogKV db = LogKV.open(store)) {
+            write(db, 0, 20_000);
+        }
+        long began = System.nanoTime();
+        Backup.in(link).create(store);
+        Trials.report(link.name + ": backup of 20 MB, s", (System.nanoTime() - began) / 1e9);
+        Trials.report(link.name + ": requests", link.requests.get());
+        link.isDelaying = false;
+        checkRestore(Backup.in(link), directory.resolve("restored"), 19_999);
+        return null;
     }
 
     /** Writes 60 batches, ten in a second, and then restarts the backup as a brief job would. */

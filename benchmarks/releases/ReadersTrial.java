@@ -83,28 +83,42 @@ public final class ReadersTrial {
         }
     }
 
-    /** Reports the CPU time of a request, summed over all threads, in the fastest round. */
+    /**
+     * Reports the CPU time of a request in the fastest round. Virtual threads have no CPU clock, so
+     * theirs is the time of the process, which includes the JIT compiler.
+     */
     private static void serve(String name, String threads, int requests, Runnable request) {
         boolean isVirtual = threads.equals("virtual");
-        int tasks = isVirtual ? 100 : Integer.parseInt(threads);
-        int requestsPerTask = isVirtual ? 1 : requests / tasks;
-        Runnable task = () -> IntStream.range(0, requestsPerTask).forEach(_ -> request.run());
+        int count = isVirtual ? 100 : Integer.parseInt(threads);
         long best = Long.MAX_VALUE;
         try (ExecutorService pool =
                 isVirtual
                         ? Executors.newVirtualThreadPerTaskExecutor()
-                        : Executors.newFixedThreadPool(tasks)) {
-            for (int round = 0; round < 6; round++) {
-                long began = Trials.processNanos();
-                for (int done = 0; done < requests; done += tasks * requestsPerTask) {
-                    Stream.generate(() -> CompletableFuture.runAsync(task, pool))
-                            .limit(tasks)
-                            .toList()
-                            .forEach(CompletableFuture::join);
+                        : Executors.newFixedThreadPool(count)) {
+            for (int round = 0; round < 8; round++) {
+                var nanos = new AtomicLong();
+                if (isVirtual) {
+                    long began = Trials.processNanos();
+                    for (int done = 0; done < requests; done += count) {
+                        runAll(pool, count, request);
+                    }
+                    nanos.set(Trials.processNanos() - began);
+                } else {
+                    runAll(
+                            pool,
+                            count,
+                            () -> nanos.addAndGet(Trials.nanosOf(requests / count, request)));
                 }
-                best = Math.min(best, Trials.processNanos() - began);
+                best = Math.min(best, nanos.get());
             }
         }
         Trials.report(name + ", CPU us", best / 1e3 / requests);
+    }
+
+    private static void runAll(ExecutorService pool, int count, Runnable task) {
+        Stream.generate(() -> CompletableFuture.runAsync(task, pool))
+                .limit(count)
+                .toList()
+                .forEach(CompletableFuture::join);
     }
 }

@@ -40,15 +40,20 @@ final class Trials {
         return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos();
     }
 
+    /** Repeats a call, and returns the CPU time of this thread for all of them. */
+    static long nanosOf(int calls, Runnable call) {
+        long began = threadNanos();
+        for (int i = 0; i < calls; i++) {
+            call.run();
+        }
+        return threadNanos() - began;
+    }
+
     /** Reports the CPU time of a call on this thread, in the fastest of several rounds. */
     static void reportCall(String name, int calls, Runnable call) {
         long best = Long.MAX_VALUE;
         for (int round = 0; round < ROUNDS; round++) {
-            long began = threadNanos();
-            for (int i = 0; i < calls; i++) {
-                call.run();
-            }
-            best = Math.min(best, threadNanos() - began);
+            best = Math.min(best, nanosOf(calls, call));
         }
         report(name + ", CPU us", best / 1e3 / calls);
     }

@@ -16,6 +16,7 @@ whose names begin with it.
   zstd-alone             writes, reads and sizes with Zstandard
   zstd-shared            the same, while the application also uses zstd-jni
   backup-links           a continuous backup over near, distant and narrow links
+  backup-slow            one backup over links with slow replies
   backup-full            a continuous backup to a directory on a full disk
   files-many             many stores, with feeds, readers and checkpoints
   files-full             a store on a full disk
@@ -34,7 +35,7 @@ END
 }
 
 trials=(cache-zstd cache-lz4 readers-1 readers-4 readers-virtual zstd-alone zstd-shared
-    backup-links backup-full files-many files-full command-import command-serve)
+    backup-links backup-slow backup-full files-many files-full command-import command-serve)
 
 refuse() {
     echo "releases: $1" >&2
