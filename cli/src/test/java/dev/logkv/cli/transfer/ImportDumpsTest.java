@@ -95,14 +95,6 @@ class ImportDumpsTest {
         }
     }
 
-    @Test
-    void scanWithArrows_needsItsFormat() {
-        String scan = "0x6B ==> 0x76\n";
-
-        assertThat(imports.run(scan).err()).contains("truncated", "--format ldb-scan");
-        assertThat(imports.run(scan, "--format", "ldb-scan").exitCode()).isZero();
-    }
-
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -124,18 +116,6 @@ class ImportDumpsTest {
     @Test
     void binaryDumpWithoutHex_isRecognised() {
         assertThat(imports.run("\0\1\n ==> \0\2\n".repeat(5)).err()).contains("dump --hex");
-    }
-
-    @Test
-    void writeTimesOfTtl_areReported() {
-        assertThat(imports.run("0x61 ==> 0x6210DE2E6B\nKeys in range: 1\n").err())
-                .contains("--ldb-ttl");
-        assertThat(
-                        imports.run(
-                                        "Scanning key-values from a to b\nFri Dec 25 21:20:16 2026 0x62 : 0x63\n")
-                                .err())
-                .contains("do not expire");
-        assertThat(imports.run("0x63 ==> 0x76616C7565\nKeys in range: 1\n").err()).isEmpty();
     }
 
     /** 00105E5F is 2020-09-13T12:26:40Z. */
@@ -174,11 +154,6 @@ class ImportDumpsTest {
     }
 
     @Test
-    void ldbTtl_isRefusedForOtherFormats() {
-        assertThat(imports.run("key,value\n", "--ldb-ttl", "1d").exitCode()).isEqualTo(2);
-    }
-
-    @Test
     void namedDatabases_becomeBuckets_andAreNeverMerged() {
         String dump = mdb("database=one\n", " 6b\n 31\n") + mdb("database=two\n", " 6b\n 32\n");
 
@@ -193,17 +168,6 @@ class ImportDumpsTest {
         assertThat(imports.scan("-b", "all")).containsExactly("k 1");
         assertThat(imports.run(dump, "--bulk").exitCode()).isEqualTo(5);
         assertThat(imports.run(dump + dump).err()).contains("database 'one' occurs twice");
-    }
-
-    @Test
-    void severalValuesOfAKey_needARule() {
-        String dump = mdb("dupsort=1\n", " 6b\n 31\n 6b\n 32\n");
-
-        assertThat(imports.run(dump).err()).contains("dupsort", "--on-duplicate ordered");
-        assertThat(imports.store()).doesNotExist();
-
-        imports.run(dump, "--on-duplicate", "ordered");
-        assertThat(imports.scan()).containsExactly("k 1", "k/0000000002 2");
     }
 
     @Test

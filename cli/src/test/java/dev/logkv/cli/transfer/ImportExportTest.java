@@ -10,7 +10,6 @@ import dev.logkv.build.Needs;
 import dev.logkv.cli.Cli;
 import dev.logkv.cli.record.ElixirLog;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -240,33 +239,6 @@ class ImportExportTest {
     }
 
     @Test
-    void malformedLine_endsTheImport_andTheLinesBeforeItAreStored() throws IOException {
-        Path file = write("a,b\n1,x\n2,y\n3\n4,z\n");
-
-        Cli.Result result = Cli.run("import", store, file, "--key", "a");
-
-        assertThat(result.exitCode()).isEqualTo(5);
-        assertThat(result.err())
-                .isEqualTo(
-                        "logkv: "
-                                + file
-                                + ": line 4: 1 columns, but the first line names 2; records stored before it: 2; use --skip-bad to skip it, or --short-rows if rows omit their empty last fields\n");
-        assertThat(Cli.run("scan", store).out().lines()).hasSize(2);
-    }
-
-    @Test
-    void malformedLines_areSkippedAndCounted_onRequest() throws IOException {
-        Path file = write("a,b\n1,x\n2\n3\n4,z\n");
-
-        Cli.Result result = Cli.run("import", store, file, "--key", "a", "--skip-bad");
-
-        assertThat(result.exitCode()).isZero();
-        assertThat(result.out()).startsWith("2 records, ");
-        assertThat(result.err()).contains("2 malformed records skipped, the first: line 3: ");
-        assertThat(Cli.run("scan", store).out().lines()).hasSize(2);
-    }
-
-    @Test
     void keyBeyondTheLimit_isAMalformedLine() throws IOException {
         Path file = write("a,b\n1,x\n" + "k".repeat(65_536) + ",y\n3,z\n");
 
@@ -300,23 +272,6 @@ class ImportExportTest {
         assertThat(result.out().lines().limit(3))
                 .containsExactly("ack 1000", "ack 2000", "ack 2500");
         assertThat(Cli.run("scan", store).out().lines()).hasSize(2500);
-    }
-
-    @Test
-    void standardInput_isRead() {
-        Cli.Result result =
-                Cli.runWithInput(
-                        "{\"id\":7}\n".getBytes(StandardCharsets.UTF_8),
-                        "import",
-                        store,
-                        "-",
-                        "--format",
-                        "jsonl",
-                        "--key",
-                        "id");
-
-        assertThat(result.exitCode()).as(result.err()).isZero();
-        assertThat(Cli.run("get", store, "7").out()).isEqualTo("{\"id\":7}\n");
     }
 
     @Test

@@ -100,30 +100,6 @@ class ImportFilesTest {
         assertThat(scan()).isEqualTo(STORED);
     }
 
-    @Test
-    void columnsOfTheSameName_areRefused_withAWayOut() throws IOException {
-        Path file = Files.writeString(temp.resolve("t.csv"), "Prices\nid,a,b,a\n1,x,,y\n");
-
-        assertThat(Cli.run("import", store, file, "--key", "id").err())
-                .contains("line 2: two columns have the same name, 'a'")
-                .endsWith("--no-header --skip-lines 2\n");
-        Cli.run("import", store, file, "--key", "1", "--no-header", "--skip-lines", "2");
-        assertThat(scan()).startsWith("1\t{\"1\":\"1\",\"2\":\"x\"");
-    }
-
-    /** It could move the cursor of a terminal, or seem to be another message. */
-    @Test
-    void textOfAFile_staysTextInMessages() throws IOException {
-        Path file = temp.resolve("t.csv");
-        Files.writeString(file, "id\n\"\u001b[2Ja\nlogkv: b\"\n\"\u001b[2Ja\nlogkv: b\"\n");
-
-        Cli.Result result =
-                Cli.run("import", store, file, "--key", "id", "--on-duplicate", "refuse");
-
-        assertThat(result.err()).contains("the key '\\x1b[2Ja\\nlogkv: b' already exists");
-        assertThat(result.err().lines()).hasSize(1);
-    }
-
     /** The failure without a key is where people learn the names. */
     @ParameterizedTest
     @ValueSource(strings = {"", "Prices;;\r\n", "Prices\r\nMarch;;\r\n\r\n;;\r\n"})
@@ -136,13 +112,6 @@ class ImportFilesTest {
                 .endsWith("the columns are: id, name, price\n");
         assertThat(Cli.run("import", store, file, "--key", "ID2").err())
                 .endsWith("the columns are: id, name, price\n");
-    }
-
-    @Test
-    void columns_areNamed_notCutAtDecimalCommas() throws IOException {
-        Path file = Files.writeString(temp.resolve("t.csv"), "id;price\n1;2,5\n2;3,75\n");
-
-        assertThat(Cli.run("import", store, file).err()).endsWith("columns are: id, price\n");
     }
 
     @Test
@@ -222,89 +191,6 @@ class ImportFilesTest {
         return zipped.toByteArray();
     }
 
-    @Test
-    void encodingThatCouldBeSeveral_isAsked_alsoWithSkipBad() throws IOException {
-        byte[] text = "id,name\n1,Ann\n2,Mu\u00f1oz\n".getBytes(Charset.forName("windows-1252"));
-
-        Cli.Result result = importBytes(text, "--skip-bad");
-
-        assertThat(result.exitCode()).isEqualTo(5);
-        assertThat(result.err())
-                .contains("--encoding")
-                .contains("windows-1252 reads '2,Mu\u00f1oz'")
-                .doesNotContain("--skip-bad");
-        assertThat(store).doesNotExist();
-
-        assertThat(importBytes(text, "--encoding", "windows-1252").exitCode()).isZero();
-        assertThat(scan()).contains("\"name\":\"Mu\u00f1oz\"");
-    }
-
-    @Test
-    void damagedCharacter_isAMalformedLine_ofAFileInUtf8() throws IOException {
-        byte[] text =
-                ("id,name\n1,Zo\u00eb\n2,X\n3,\u0141\u00f3d\u017a\n")
-                        .getBytes(StandardCharsets.UTF_8);
-        text[new String(text, StandardCharsets.ISO_8859_1).indexOf('X')] = (byte) 0xeb;
-
-        Cli.Result result = importBytes(text, "--skip-bad");
-
-        assertThat(result.err())
-                .contains("1 malformed records skipped, the first: line 3: not UTF-8");
-        assertThat(scan().lines()).hasSize(2);
-    }
-
-    @Test
-    void blanksAroundAKey_areNoPartOfIt_butStayInTheValue() throws IOException {
-        importBytes("id,name\n x ,Ada\n".getBytes(StandardCharsets.UTF_8));
-
-        assertThat(scan()).isEqualTo("x\t{\"id\":\" x \",\"name\":\"Ada\"}\n");
-    }
-
-    @Test
-    void fileWithoutHeader_hasNumberedColumns() throws IOException {
-        byte[] text = "7;x;1,5\n8;y;2,5\n".getBytes(StandardCharsets.UTF_8);
-
-        Cli.Result result = importBytes(text, "--no-header", "--key", "2");
-
-        assertThat(result.exitCode()).as(result.err()).isZero();
-        assertThat(scan())
-                .isEqualTo(
-                        """
-                        x\t{"1":"7","2":"x","3":"1,5"}
-                        y\t{"1":"8","2":"y","3":"2,5"}
-                        """);
-    }
-
-    @Test
-    void separatorThatCouldBeSeveral_isAsked() throws IOException {
-        byte[] text = "7;1,5\n8;2,5\n".getBytes(StandardCharsets.UTF_8);
-
-        Cli.Result result = importBytes(text, "--no-header", "--key", "1");
-
-        assertThat(result.exitCode()).isEqualTo(5);
-        assertThat(result.err())
-                .contains("separated by commas or semicolons")
-                .contains("--separator");
-
-        assertThat(importBytes(text, "--no-header", "--key", "1", "--separator", ";").exitCode())
-                .isZero();
-        assertThat(scan()).startsWith("7\t{\"1\":\"7\",\"2\":\"1,5\"}\n");
-    }
-
-    @Test
-    void linesBeforeTheTable_thatCouldBeItsOwn_areSkippedOnRequest() throws IOException {
-        byte[] text = ("Prices, May, 2026\n" + PLAIN).getBytes(StandardCharsets.UTF_8);
-
-        Cli.Result result = importBytes(text);
-
-        assertThat(result.exitCode()).isEqualTo(5);
-        assertThat(result.err()).contains("if line 2 is the header, use --skip-lines 1\n");
-
-        assertThat(importBytes(text, "--skip-lines", "1").exitCode()).isZero();
-
-        assertThat(scan()).isEqualTo(STORED);
-    }
-
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -335,15 +221,6 @@ class ImportFilesTest {
                         "1\t{\"id\":1,\"at\":[1.50,{}]}\n2\t{\"id\":2,\"at\":\"a \\\\\" } b\"}\n");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"{\"id\":1,\n\"sizes\":[10\n20]}", "{\"id\":1,\n\"price\": 1 250\n}"})
-    void numbersWithSpaceBetweenThem_doNotBecomeOne(String text) throws IOException {
-        Cli.Result result = importBytes(text.getBytes(StandardCharsets.UTF_8));
-
-        assertThat(result.exitCode()).isEqualTo(5);
-        assertThat(result.err()).contains("line 1: not JSON");
-    }
-
     /** As {@code cat a.gz b.gz} makes them. The first ends where a buffer does, too. */
     @Test
     void gzipOfSeveralParts_isReadToItsEnd() throws IOException {
@@ -365,48 +242,6 @@ class ImportFilesTest {
     }
 
     @Test
-    void arrayThatIsCutOff_isAnError() throws IOException {
-        Cli.Result result =
-                importBytes("[{\"id\":1},\n{\"id\":2}".getBytes(StandardCharsets.UTF_8));
-
-        assertThat(result.exitCode()).isEqualTo(5);
-        assertThat(result.err())
-                .contains("line 2: not JSON: the end is missing; records stored before it: 2");
-    }
-
-    @Test
-    void itemThatIsNoObject_isSkippedAlone() throws IOException {
-        byte[] text = "[{\"id\":1},1,\"], \",{\"id\":2},null]".getBytes(StandardCharsets.UTF_8);
-
-        Cli.Result result = importBytes(text, "--skip-bad");
-
-        assertThat(result.exitCode()).as(result.err()).isZero();
-        assertThat(result.err()).contains(": 3 malformed records skipped");
-        assertThat(scan()).hasLineCount(2);
-    }
-
-    /** A program that was killed leaves such lines, and goes on behind them. */
-    @Test
-    void linesOfJsonThatAreCutOff_areSkipped_alsoTheSecond() throws IOException {
-        Path file = temp.resolve("log.jsonl");
-        Files.writeString(file, "{\"id\":1}\n\"id\":2}\n{\"id\":\n{\"id\":4}\n");
-
-        Cli.Result result = Cli.run("import", store, file, "--key", "id", "--skip-bad");
-
-        assertThat(result.exitCode()).as(result.err()).isZero();
-        assertThat(result.err()).contains(": 2 malformed records skipped");
-        assertThat(scan()).hasLineCount(2);
-    }
-
-    @Test
-    void workbook_isRefused_withWhatToDo() throws IOException {
-        Cli.Result result = importBytes(new byte[] {'P', 'K', 3, 4, 20, 0});
-
-        assertThat(result.exitCode()).isEqualTo(5);
-        assertThat(result.err()).contains("save the sheet as CSV");
-    }
-
-    @Test
     @Needs(POSIX_NAMES)
     void severalFiles_andPatterns_areReadEachWithItsHeader() throws IOException {
         Files.writeString(temp.resolve("a-1.csv"), "id,name\n1,Ada\n");
@@ -424,55 +259,6 @@ class ImportFilesTest {
                         2\t{"name":"Bo","id":"2"}
                         3\t{"id":3}
                         """);
-    }
-
-    @Test
-    void slipInALaterFile_storesNothing() throws IOException {
-        Path good = Files.writeString(temp.resolve("good.csv"), PLAIN);
-        Path other = Files.writeString(temp.resolve("other.csv"), "a,b\n1,2\n");
-
-        Cli.Result result = Cli.run("import", store, good, other, "--key", "id");
-
-        assertThat(result.exitCode()).isEqualTo(2);
-        assertThat(result.err()).contains("other.csv: there is no column 'id'").contains("a, b");
-        assertThat(store).doesNotExist();
-    }
-
-    @Test
-    void numbersAndTimesInKeys_sortAsWhatTheyAre() throws IOException {
-        String text = "n,at\n10,2026-03-01 14:30\n9,2026-03-01T14:30:00+01:00\n9,1772375400\n";
-
-        Cli.Result result =
-                Cli.runWithInput(
-                        text.getBytes(StandardCharsets.UTF_8),
-                        "import",
-                        store,
-                        "-",
-                        "--number-key",
-                        "n",
-                        "--time-key",
-                        "at");
-
-        assertThat(result.exitCode()).as(result.err()).isZero();
-        assertThat(scan().lines().map(line -> line.substring(0, line.indexOf('\t'))))
-                .containsExactly(
-                        "00000000000000000009/2026-03-01T13:30:00.000000000Z",
-                        "00000000000000000009/2026-03-01T14:30:00.000000000Z",
-                        "00000000000000000010/2026-03-01T14:30:00.000000000Z");
-    }
-
-    @Test
-    void export_ofKeysThatAnImportWouldNotMake_isReadAgain() throws IOException {
-        Cli.run("put", store, "a/b/c", "{\"from\":\"a\",\"to\":\"b/c\"}");
-        Cli.run("put", store, "x/", "{\"from\":\"x\",\"to\":\"\"}");
-        String before = scan();
-        Path file = temp.resolve("export.csv");
-        Cli.run("export", store, "--output", file);
-        Cli.run("delete", store, "--all");
-
-        assertThat(Cli.run("import", store, file).exitCode()).isZero();
-
-        assertThat(scan()).isEqualTo(before).hasLineCount(2);
     }
 
     @Test

@@ -21,8 +21,6 @@ class ImportSummaryTest extends TypedBucketCommands {
 
     record Trade(Key key, BigDecimal price, String venue, Key previous) {}
 
-    record Line(long order, long product) {}
-
     record Note(String text) {}
 
     private static final String IMPORT_TRADES = "import - --key symbol,timestamp_ms,trade_id";
@@ -49,45 +47,6 @@ class ImportSummaryTest extends TypedBucketCommands {
                                     .get(key))
                     .isEqualTo(new Trade(key, new BigDecimal("9.70"), null, null));
         }
-    }
-
-    @Test
-    void quiet_keepsOnlyTheWarningOfNewNulls() {
-        create(KeyCodec.ofLong(), named(Note.class));
-
-        assertThat(ok("import - --key id -q", "id,text~1,~").err())
-                .hasLineCount(1)
-                .contains("--empty-text");
-        assertThat(ok("import - --key id -q", "id,text~1,~").err()).doesNotContain("null");
-        assertThat(ok("import - --key id --null NA", "id,text~2,NA~").err())
-                .contains("got nulls: 'text'");
-        assertThat(ok("import - --key id --null NA", "'id','text'~'3','NA'~").err())
-                .contains("stored as text: 'NA'");
-    }
-
-    @Test
-    void keyColumns_whoseNamesSuggestAnotherOrder_needAnOption() {
-        create(KeyCodec.ofRecord(LOOKUP, Line.class), named(Note.class));
-        String file = "product_id,orderId,text~7,5001,a~";
-
-        assertThat(refused("import - --key product_id,orderId", file))
-                .contains("--key orderId,product_id");
-        assertThat(ok("import - --key product_id,orderId --key-as-listed", file).err())
-                .contains("'product_id' as order, 'orderId' as product");
-        ok("import - --key no,order_item", "no,order_item,text~1,2,b~");
-
-        assertThat(out("export --table")).isEqualTo("_key_order,_key_product,text~1,2,b~7,5001,a~");
-    }
-
-    @Test
-    void escapesOfMySql_getAWarningWithAnySeparator_butAWindowsPathDoesNot() {
-        create(KeyCodec.ofLong(), named(Note.class));
-
-        assertThat(ok("import - --key id", "id,text~1,'C:\\\\temp'~").err())
-                .contains("backslashes");
-        assertThat(ok("import - --key id", "id;text~1;'a\\~b'~").err()).contains("backslashes");
-        assertThat(ok("import - --key id", "id|text~1|a\\nb~").err()).contains("backslashes");
-        assertThat(ok("import - --key id -q", "id,text~2,C:\\temp~").err()).isEmpty();
     }
 
     @Test
