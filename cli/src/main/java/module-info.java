@@ -27,15 +27,23 @@ module dev.logkv.cli {
             info.picocli;
     opens dev.logkv.cli.demo to
             info.picocli;
+    opens dev.logkv.cli.export to
+            info.picocli;
     opens dev.logkv.cli.feed to
             info.picocli;
     opens dev.logkv.cli.migrate to
             info.picocli;
     opens dev.logkv.cli.option to
             info.picocli;
+    opens dev.logkv.cli.plan to
+            info.picocli;
+    opens dev.logkv.cli.rows to
+            info.picocli;
     opens dev.logkv.cli.serve to
             info.picocli;
     opens dev.logkv.cli.shell to
+            info.picocli;
+    opens dev.logkv.cli.time to
             info.picocli;
     opens dev.logkv.cli.transfer to
             info.picocli;

@@ -1,10 +1,13 @@
 package dev.logkv.cli.demo;
 
 import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.plan.Conversion;
+import dev.logkv.cli.plan.Plan;
+import dev.logkv.cli.plan.PlanOptions;
 import dev.logkv.cli.record.BadRecordException;
-import dev.logkv.cli.record.CsvRecords;
-import dev.logkv.cli.record.KeyRule;
-import dev.logkv.cli.record.ReadOptions;
+import dev.logkv.cli.record.BucketText;
+import dev.logkv.cli.rows.CsvRows;
+import dev.logkv.cli.rows.ReadOptions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigDecimal;
@@ -19,6 +22,8 @@ final class TradeFile {
 
     private static final List<String> COLUMNS =
             List.of("timestamp_ms", "symbol", "trade_id", "side", "price", "amount");
+
+    private static final List<String> KEY = List.of("trade_id");
 
     private TradeFile() {}
 
@@ -36,8 +41,10 @@ final class TradeFile {
         }
         var trades = new ArrayList<Trade>();
         try (InputStream in = Files.newInputStream(file)) {
-            var rows = new CsvRecords(in, KeyRule.of(List.of("trade_id")), ReadOptions.NONE);
-            while (rows.nextWithinHeap()) {
+            var rows = new CsvRows(in, KEY, new ReadOptions());
+            Plan plan = Plan.of(PlanOptions.withKey(KEY), BucketText.RAW, rows.table());
+            var checked = new Conversion(plan, rows, BucketText.RAW);
+            while (checked.next() != null) {
                 trades.add(trade(rows));
             }
         } catch (BadRecordException e) {
@@ -63,8 +70,8 @@ final class TradeFile {
         return CommandFailure.badInput(file + " contains no trades");
     }
 
-    private static Trade trade(CsvRecords rows) throws BadRecordException {
-        List<String> fields = rows.select(COLUMNS);
+    private static Trade trade(CsvRows rows) throws BadRecordException {
+        List<String> fields = COLUMNS.stream().map(rows::cell).toList();
         try {
             return new Trade(
                     Long.parseLong(fields.get(0)),

@@ -9,7 +9,6 @@ import dev.logkv.Snapshot;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.record.BadRecordException;
-import dev.logkv.cli.record.BatchLine;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 

@@ -11,7 +11,6 @@ import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.ProgressBar;
 import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.record.BadRecordException;
-import dev.logkv.cli.record.BatchReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.Function;

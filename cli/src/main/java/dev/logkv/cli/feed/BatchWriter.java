@@ -6,8 +6,6 @@ import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.cli.command.ReservedBuckets;
 import dev.logkv.cli.record.BadRecordException;
-import dev.logkv.cli.record.BatchLine;
-import dev.logkv.cli.record.BatchReader;
 import dev.logkv.cli.record.BucketText;
 import dev.logkv.cli.record.Overwrites;
 import java.io.IOException;

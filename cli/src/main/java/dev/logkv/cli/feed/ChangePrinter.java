@@ -7,7 +7,6 @@ import dev.logkv.FeedPosition;
 import dev.logkv.LogKV;
 import dev.logkv.Snapshot;
 import dev.logkv.cli.console.Streams;
-import dev.logkv.cli.record.BatchLineWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

@@ -6,7 +6,6 @@ import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
-import dev.logkv.cli.record.BatchLineWriter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

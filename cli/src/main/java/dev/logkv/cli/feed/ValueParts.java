@@ -3,8 +3,6 @@ package dev.logkv.cli.feed;
 import dev.logkv.Change;
 import dev.logkv.LogKV;
 import dev.logkv.cli.record.BadRecordException;
-import dev.logkv.cli.record.BatchLine;
-import dev.logkv.cli.record.BatchReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

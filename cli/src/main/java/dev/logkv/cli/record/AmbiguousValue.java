@@ -13,7 +13,8 @@ public final class AmbiguousValue extends IllegalArgumentException {
     }
 
     /** Returns a failure with another message, which is ambiguous if its cause is. */
-    static IllegalArgumentException reworded(String message, IllegalArgumentException cause) {
+    public static IllegalArgumentException reworded(
+            String message, IllegalArgumentException cause) {
         return cause instanceof AmbiguousValue
                 ? new AmbiguousValue(message)
                 : new IllegalArgumentException(message, cause);

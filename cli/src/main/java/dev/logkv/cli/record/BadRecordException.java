@@ -2,7 +2,6 @@ package dev.logkv.cli.record;
 
 import dev.logkv.LogKV;
 import dev.logkv.cli.console.Humanize;
-import java.util.Locale;
 
 /** One record of a file is malformed, or cannot be read for another reason. */
 public final class BadRecordException extends Exception {
@@ -37,18 +36,18 @@ public final class BadRecordException extends Exception {
     }
 
     /** Returns the failure for a value that does not fit. An ambiguous one cannot be skipped. */
-    static BadRecordException of(String place, IllegalArgumentException cause) {
+    public static BadRecordException of(String place, IllegalArgumentException cause) {
         String problem = String.valueOf(cause.getMessage());
         return cause instanceof AmbiguousValue ? finalAt(place, problem) : at(place, problem);
     }
 
     /** Returns a skippable failure whose message already names an option that may fix it. */
-    static BadRecordException withoutAdvice(String place, String problem) {
+    public static BadRecordException withoutAdvice(String place, String problem) {
         return new BadRecordException(place, problem, Kind.SKIPPABLE, "");
     }
 
     /** Returns a skippable failure for a row with too few fields. */
-    static BadRecordException shortRow(String place, String problem) {
+    public static BadRecordException shortRow(String place, String problem) {
         return new BadRecordException(
                 place,
                 problem,
@@ -59,7 +58,7 @@ public final class BadRecordException extends Exception {
     /**
      * Returns a failure for an overlong record. It is not skippable, as the record may never end.
      */
-    static BadRecordException tooLong(String place) {
+    public static BadRecordException tooLong(String place) {
         return finalAt(
                 place,
                 "longer than the limit of " + (RecordLimits.TEXT_RECORD_BYTES_MAX >> 20) + " MiB");
@@ -80,7 +79,7 @@ public final class BadRecordException extends Exception {
     }
 
     /** Returns a skippable failure for invalid UTF-8, with the advice to try another encoding. */
-    static BadRecordException notText(String place) {
+    public static BadRecordException notText(String place) {
         return new BadRecordException(
                 place,
                 "not UTF-8 text",
@@ -92,31 +91,23 @@ public final class BadRecordException extends Exception {
     /** Rejects a key that exceeds the store's limit. */
     public static void checkKey(String place, byte[] key) throws BadRecordException {
         if (key.length > LogKV.KEY_BYTES_MAX) {
-            throw at(
-                    place,
-                    String.format(
-                            Locale.ROOT,
-                            "key is %,d bytes; the limit is %,d",
-                            key.length,
-                            LogKV.KEY_BYTES_MAX));
+            throw overLimit(place, "key", key.length, LogKV.KEY_BYTES_MAX);
         }
     }
 
     /** Rejects a value that exceeds the store's limit. */
     public static void checkValue(String place, long bytes) throws BadRecordException {
         if (bytes > LogKV.VALUE_BYTES_MAX) {
-            throw valueTooLong(place, bytes);
+            throw overLimit(place, "value", bytes, LogKV.VALUE_BYTES_MAX);
         }
     }
 
-    static BadRecordException valueTooLong(String place, long bytes) {
+    /** Returns a skippable failure for a part of a record that exceeds the store's limit. */
+    public static BadRecordException overLimit(String place, String part, long bytes, long limit) {
         return at(
                 place,
-                String.format(
-                        Locale.ROOT,
-                        "value is %,d bytes; the limit is %,d",
-                        bytes,
-                        LogKV.VALUE_BYTES_MAX));
+                "%s is %s bytes; the limit is %s"
+                        .formatted(part, Humanize.count(bytes), Humanize.count(limit)));
     }
 
     /** Returns whether reading cannot continue after this record. */

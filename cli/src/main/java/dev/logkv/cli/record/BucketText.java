@@ -214,7 +214,7 @@ public final class BucketText {
      *
      * @param isPartial whether the input omits components, even if the tree has them
      */
-    byte[] merged(byte[] key, Object tree, boolean isPartial) {
+    public byte[] merged(byte[] key, Object tree, boolean isPartial) {
         StoredCodecs.Type values = requireNonNull(codecs()).values();
         lastCompleted = isPartial ? key : null;
         try {
@@ -235,7 +235,7 @@ public final class BucketText {
     /**
      * Returns the decoded record that a put would overwrite, or null if there is no readable one.
      */
-    @Nullable Map<?, ?> storedRecord(byte[] key) {
+    public @Nullable Map<?, ?> storedRecord(byte[] key) {
         try {
             byte[] stored = overwritten.apply(key);
             StoredCodecs.Type values = requireNonNull(codecs()).values();
@@ -305,7 +305,7 @@ public final class BucketText {
     }
 
     /** Returns whether a key has a record whose components {@link #merged} would keep. */
-    boolean merges(byte[] key) {
+    public boolean merges(byte[] key) {
         return hasRecords() && overwritten.apply(key) != null;
     }
 
@@ -317,7 +317,7 @@ public final class BucketText {
     }
 
     /** Returns the value that the bucket has for a key, or null. */
-    byte @Nullable [] stored(byte[] key) {
+    public byte @Nullable [] stored(byte[] key) {
         return db == null ? null : db.bucket(bucket).get(key);
     }
 

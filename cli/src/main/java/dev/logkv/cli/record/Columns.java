@@ -18,13 +18,16 @@ import tools.jackson.core.JsonGenerator;
  * @param names the column names, in order
  * @param values one for each name
  */
-record Columns(List<String> names, List<String> values) {
+public record Columns(List<String> names, List<String> values) {
 
     /** The CSV marker for a column that a row lacks. */
-    static final String ABSENT = "\\N";
+    public static final String ABSENT = "\\N";
+
+    /** The default separator between the columns of a key. */
+    public static final String KEY_SEPARATOR = "/";
 
     /** Returns the stored form of a row. */
-    static byte[] encode(List<String> names, List<String> values) {
+    public static byte[] encode(List<String> names, List<String> values) {
         var bytes = new ByteArrayOutputStream(256);
         try (JsonGenerator json = Json.generator(bytes)) {
             json.writeStartObject();
@@ -39,7 +42,7 @@ record Columns(List<String> names, List<String> values) {
     }
 
     /** Returns the row, or null unless the bytes are exactly what {@link #encode} writes. */
-    static @Nullable Columns decode(byte[] bytes) {
+    public static @Nullable Columns decode(byte[] bytes) {
         var row = new Columns(new ArrayList<>(), new ArrayList<>());
         try {
             FlatJson.members(bytes)

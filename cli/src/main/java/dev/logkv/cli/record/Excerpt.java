@@ -27,7 +27,7 @@ public final class Excerpt {
     }
 
     /** Lists names like {@link #list}, each in quotes. */
-    static String quoted(Collection<String> names) {
+    public static String quoted(Collection<String> names) {
         return list(names.stream().map(name -> "'" + name + "'").toList());
     }
 

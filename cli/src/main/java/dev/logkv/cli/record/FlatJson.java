@@ -9,7 +9,7 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /** Reads a JSON object of strings, numbers, booleans and nulls as a row of a table. */
-final class FlatJson {
+public final class FlatJson {
 
     private FlatJson() {}
 
@@ -18,7 +18,7 @@ final class FlatJson {
      *
      * @throws IllegalArgumentException with the cause, if the value is not such an object
      */
-    static Map<String, @Nullable String> members(byte[] value) {
+    public static Map<String, @Nullable String> members(byte[] value) {
         String text = KeyText.utf8(value);
         if (text == null) {
             throw new IllegalArgumentException("it is not text");

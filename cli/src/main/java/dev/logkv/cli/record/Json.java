@@ -60,7 +60,7 @@ public final class Json {
      *
      * @throws IllegalArgumentException if it is malformed
      */
-    static Object tree(String text) {
+    public static Object tree(String text) {
         try (JsonParser json = parser(text)) {
             Object tree = read(json, json.nextToken());
             if (tree == null || json.nextToken() != null) {

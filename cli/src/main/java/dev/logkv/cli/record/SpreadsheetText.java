@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * <p>CSV quotes do not prevent that, and a leading apostrophe or tab becomes part of the cell. So
  * such text is written as a formula of string constants, {@code ="007"}, whose value is the text.
  */
-final class SpreadsheetText {
+public final class SpreadsheetText {
 
     /** Excel's limit for a string constant in a formula, in UTF-16 units. */
     private static final int CONSTANT_CHARS_MAX = 255;
@@ -65,7 +65,7 @@ final class SpreadsheetText {
     private SpreadsheetText() {}
 
     /** Returns whether text begins like a formula. Negative numbers do not count. */
-    static boolean isFormulaLike(String text) {
+    public static boolean isFormulaLike(String text) {
         return !text.isEmpty()
                 && FORMULA_STARTS.indexOf(text.charAt(0)) >= 0
                 && !NEGATIVE_NUMBER_OR_DASH.matcher(text).matches();
@@ -77,7 +77,7 @@ final class SpreadsheetText {
      * @param isText whether the cell is known to be text. Otherwise ordinary decimal numbers stay
      *     numbers
      */
-    static boolean needsProtection(String text, boolean isText) {
+    public static boolean needsProtection(String text, boolean isText) {
         if (PLAIN_NUMBER.matcher(text).matches()) {
             return isText
                     || CHANGED_NUMBER.matcher(text).matches()
@@ -92,12 +92,12 @@ final class SpreadsheetText {
      * Returns whether text is a number with three decimal places. Locales with a decimal comma,
      * such as German and Brazilian, read those as a group of thousands.
      */
-    static boolean looksGrouped(String text) {
+    public static boolean looksGrouped(String text) {
         return THREE_DECIMALS.matcher(text).matches();
     }
 
     /** Returns the text from which {@link #protect} made a field, or else the field itself. */
-    static String unprotect(String field) {
+    public static String unprotect(String field) {
         if (field.startsWith("'")) {
             String rest = field.substring(1);
             return needsProtection(rest, true) && protect(rest).equals(field) ? rest : field;
@@ -120,7 +120,7 @@ final class SpreadsheetText {
      * Returns a formula that evaluates to the text. If the formula would be too long, returns the
      * text with a leading apostrophe instead.
      */
-    static String protect(String text) {
+    public static String protect(String text) {
         var formula = new StringBuilder("=\"");
         int constantStart = formula.length();
         for (int i = 0; i < text.length() && formula.length() < FORMULA_CHARS_MAX; ) {

@@ -30,7 +30,7 @@ public final class TreeText {
     }
 
     /** Returns a scalar as plain text, and any other tree as JSON. */
-    static String cell(Object tree) {
+    public static String cell(Object tree) {
         return isScalar(tree) ? text(tree) : json(tree);
     }
 

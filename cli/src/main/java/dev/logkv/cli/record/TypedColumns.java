@@ -20,7 +20,7 @@ public record TypedColumns(
         List<String> valueNames,
         String expiryName) {
     /** The cell of a component that a stored record lacks. */
-    static final Object ABSENT = new Object();
+    public static final Object ABSENT = new Object();
 
     private static final Pattern KEY = Pattern.compile("(?i)_+key(_[^,;\t|]+)?");
 
@@ -53,7 +53,7 @@ public record TypedColumns(
     }
 
     /** Returns whether a header has a key column of a typed bucket's table. */
-    static boolean hasKey(List<String> header) {
+    public static boolean hasKey(List<String> header) {
         return header.stream().anyMatch(KEY.asMatchPredicate());
     }
 

@@ -1,7 +1,6 @@
 /**
- * Readers and writers for the file formats of the command line. Records are read from CSV, JSON,
- * dumps of RocksDB and LMDB, and the {@code elixir-log} format, and written as CSV or JSON lines
- * that read back as the same keys and values. The JSON-lines format of batches is here too.
+ * The text forms of keys and values that several commands share: typed text, JSON, table rows and
+ * spreadsheet cells.
  */
 @NullMarked
 package dev.logkv.cli.record;

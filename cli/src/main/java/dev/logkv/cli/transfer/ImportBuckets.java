@@ -6,7 +6,7 @@ import dev.logkv.cli.command.ReservedBuckets;
 import dev.logkv.cli.option.BucketArguments;
 import dev.logkv.cli.record.BadRecordException;
 import dev.logkv.cli.record.Excerpt;
-import dev.logkv.cli.record.RecordReader;
+import dev.logkv.cli.rows.Rows;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -22,8 +22,7 @@ final class ImportBuckets {
 
     private final @Nullable LogKV db;
     private final BucketArguments chosen;
-    private final boolean isBulk;
-    private final boolean isDryRun;
+    private final WriteOptions write;
     private final Set<String> named = new LinkedHashSet<>();
     private @Nullable String database;
     private String name = "";
@@ -35,18 +34,17 @@ final class ImportBuckets {
      * Opens or creates the bucket for the import's first record.
      *
      * @param db the store, or null for a dry run without one
+     * @param database the database that a dump names for that record, or null
      */
     ImportBuckets(
             @Nullable LogKV db,
             BucketArguments chosen,
-            boolean isBulk,
-            boolean isDryRun,
-            RecordReader first) {
+            WriteOptions write,
+            @Nullable String database) {
         this.db = db;
         this.chosen = chosen;
-        this.isBulk = isBulk;
-        this.isDryRun = isDryRun;
-        database = first.bucket();
+        this.write = write;
+        this.database = database;
         open();
     }
 
@@ -59,7 +57,7 @@ final class ImportBuckets {
         }
         if (db != null) {
             ReservedBuckets.checkWritable(db, name);
-            current = isDryRun ? db.findBucket(name) : db.bucket(name);
+            current = write.isDryRun ? db.findBucket(name) : db.bucket(name);
         }
     }
 
@@ -68,18 +66,13 @@ final class ImportBuckets {
     }
 
     /** Returns the current bucket, or null if it does not exist in a dry run. */
-    @Nullable Bucket existing() {
+    @Nullable Bucket current() {
         return current;
     }
 
-    /** Returns the current bucket of an import that writes. */
-    Bucket current() {
-        return Objects.requireNonNull(current);
-    }
-
     /** Returns whether the current record comes from a different database than the previous one. */
-    boolean changesAt(RecordReader records) {
-        return !Objects.equals(records.bucket(), database);
+    boolean changesAt(Rows<?> rows) {
+        return !Objects.equals(rows.database(), database);
     }
 
     /**
@@ -87,20 +80,20 @@ final class ImportBuckets {
      *
      * @throws BadRecordException if the import is limited to one bucket
      */
-    void moveTo(RecordReader records) throws BadRecordException {
-        database = records.bucket();
-        if (chosen.isGiven() || isBulk) {
+    void moveTo(Rows<?> rows) throws BadRecordException {
+        database = rows.database();
+        if (chosen.isGiven() || write.bulk) {
             throw BadRecordException.finalAt(
-                    records.place(),
+                    rows.place(),
                     "the dump has a second database%s; omit %s to import each database into the bucket of its name, or import one at a time (mdb_dump -s NAME)"
                             .formatted(
                                     database == null ? "" : ", '" + Excerpt.of(database) + "'",
-                                    isBulk ? "--bulk and --bucket" : "--bucket"));
+                                    write.bulk ? "--bulk and --bucket" : "--bucket"));
         }
         try {
             open();
         } catch (IllegalArgumentException e) {
-            throw BadRecordException.finalAt(records.place(), String.valueOf(e.getMessage()));
+            throw BadRecordException.finalAt(rows.place(), String.valueOf(e.getMessage()));
         }
     }
 

@@ -1,172 +1,164 @@
 package dev.logkv.cli.transfer;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.KeyText;
 import dev.logkv.cli.console.Streams;
+import dev.logkv.cli.plan.Conversion;
 import dev.logkv.cli.record.BadRecordException;
 import dev.logkv.cli.record.Excerpt;
+import dev.logkv.cli.rows.RowFile;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the outcome of an import: records stored and skipped, duplicates, and how each file was
- * interpreted.
+ * Reports on an import: the plan of each file, the records stored and skipped, and the duplicates.
  */
 final class ImportReport {
 
-    /** When an import stores its records. */
-    enum Mode {
-        IN_BATCHES,
-        AT_THE_END,
-        NEVER
-    }
-
     private final Streams streams;
-    private final Importer importer;
-    private final Mode mode;
-    private final boolean isQuiet;
-
-    /** The lines that say how columns became typed records, and whether each has been printed. */
-    private final Map<String, Boolean> mapping = new LinkedHashMap<>();
-
-    private final List<String> remarks = new ArrayList<>();
+    private final WriteOptions write;
+    private final KeyGuard guard;
     private final long started = System.nanoTime();
 
-    /**
-     * Starts timing the import.
-     *
-     * @param isQuiet whether to report only warnings and duplicates, without the summaries
-     */
-    ImportReport(Streams streams, Importer importer, Mode mode, boolean isQuiet) {
-        this.mode = mode;
-        this.isQuiet = isQuiet;
+    /** The lines of the plans that have been printed. Another file does not repeat them. */
+    private final Set<String> mapping = new HashSet<>();
+
+    private final List<String> remarks = new ArrayList<>();
+    private long stored;
+    private long storedBytes;
+
+    /** The conversion of the current file, or null until the file has a plan. */
+    private @Nullable Conversion conversion;
+
+    private long skipped;
+    private @Nullable String firstProblem;
+
+    /** Starts timing the import. */
+    ImportReport(Streams streams, WriteOptions write, KeyGuard guard) {
         this.streams = streams;
-        this.importer = importer;
+        this.write = write;
+        this.guard = guard;
+    }
+
+    /** Starts on a file whose plan is settled. */
+    void fileStart(Conversion begun) {
+        conversion = begun;
+        skipped = 0;
+    }
+
+    /** Counts a malformed record, and returns how many the file has had. */
+    long skip(BadRecordException problem) {
+        firstProblem = skipped == 0 ? problem.getMessage() : firstProblem;
+        return ++skipped;
+    }
+
+    /** Counts a batch that the sink has taken, and acknowledges it on request. */
+    void batchEnd(int records, long bytes) {
+        stored += records;
+        storedBytes += bytes;
+        if (write.acknowledge) {
+            streams.out().line("ack " + stored);
+            streams.out().flush();
+        }
     }
 
     /**
-     * Adds a line about the mapping, which is printed after the current file unless it is a repeat.
+     * Prints the plan and the warnings of a finished file, and saves its remarks for the summary.
      */
-    void addMapping(String line) {
-        mapping.putIfAbsent(line, false);
-    }
-
-    /** Prints the warnings of a fully imported file, and saves its remarks for the summary. */
-    void fileEnd(ImportedFile file) {
-        List<String> seen = file.content().remarks();
-        if (!seen.isEmpty()) {
-            remarks.add("read " + file.name() + " as " + String.join(", ", seen));
+    void fileEnd(RowFile file) {
+        if (!file.remarks().isEmpty()) {
+            remarks.add("read " + file + " as " + String.join(", ", file.remarks()));
         }
-        file.content()
-                .key()
-                .remarks()
-                .forEach(remark -> remarks.add(file.name() + ": read " + remark));
-        sayMapping(file);
-        saySkipped(file);
+        requireNonNull(conversion)
+                .keyRemarks()
+                .forEach(each -> remarks.add(file + ": read " + each));
+        sayMapping();
         sayWarnings(file);
+        conversion = null;
     }
 
     /** Prints pending warnings, and returns the failure for a record that ends the import. */
-    CommandFailure failure(ImportedFile file, BadRecordException problem) {
-        if (importer.stored() > 0) {
-            sayMapping(file);
+    CommandFailure failure(RowFile file, BadRecordException problem) {
+        if (stored > 0) {
+            sayMapping();
         }
-        saySkipped(file);
         sayWarnings(file);
-        sayDuplicates();
+        guard.report(this::say);
+        String advice = problem.advice().isEmpty() ? "" : "; " + problem.advice();
         return CommandFailure.of(
                 problem,
                 "%s: %s; %s%s"
                         .formatted(
-                                file.name(),
+                                file,
                                 problem.getMessage(),
-                                stored(),
-                                problem.advice().isEmpty() ? "" : "; " + problem.advice()));
+                                stored("records stored before it"),
+                                advice));
     }
 
     /** Describes what is stored when the import ends early. */
-    String stored() {
-        return mode != Mode.IN_BATCHES
+    String stored(String label) {
+        return write.bulk || write.isDryRun
                 ? "nothing was imported"
-                : "records stored before it: %s".formatted(Humanize.count(importer.stored()));
+                : label + ": " + Humanize.count(stored);
     }
 
-    /** Prints the final report. */
-    void end() {
-        if (!isQuiet) {
-            summary();
+    /**
+     * Prints the final report.
+     *
+     * @param buckets the buckets that a dump has named
+     */
+    void end(List<String> buckets) {
+        if (!write.quiet.isSet()) {
+            streams.out().line(totals());
+            remarks.forEach(remark -> streams.out().line(KeyText.onOneLine(remark)));
+            if (!buckets.isEmpty()) {
+                streams.out().line(KeyText.onOneLine("buckets: " + Excerpt.list(buckets)));
+            }
         }
-        sayDuplicates();
-    }
-
-    private void summary() {
-        streams.out().line(totals());
-        remarks.forEach(remark -> streams.out().line(KeyText.onOneLine(remark)));
-        List<String> buckets = importer.buckets().named();
-        if (!buckets.isEmpty()) {
-            streams.out().line(KeyText.onOneLine("buckets: " + Excerpt.list(buckets)));
-        }
+        guard.report(this::say);
     }
 
     private String totals() {
         String totals =
                 "%s records, %s of keys and values, "
-                        .formatted(
-                                Humanize.count(importer.stored()),
-                                Humanize.bytes(importer.storedBytes()));
-        if (mode == Mode.NEVER) {
+                        .formatted(Humanize.count(stored), Humanize.bytes(storedBytes));
+        if (write.isDryRun) {
             return totals + "checked; this dry run has written nothing";
         }
         long nanos = System.nanoTime() - started;
-        long bytesPerSecond = Math.round(importer.storedBytes() * 1e9 / Math.max(1, nanos));
+        long bytesPerSecond = Math.round(storedBytes * 1e9 / Math.max(1, nanos));
         return totals
                 + "in %s (%s, %s/s)"
                         .formatted(
                                 Humanize.time(nanos),
-                                Humanize.rate(importer.stored(), nanos),
+                                Humanize.rate(stored, nanos),
                                 Humanize.bytes(bytesPerSecond));
     }
 
-    private void sayMapping(ImportedFile file) {
-        file.content().records().mapping().forEach(this::addMapping);
-        for (Map.Entry<String, Boolean> line : mapping.entrySet()) {
-            if (!line.setValue(true) && !isQuiet) {
-                say(line.getKey());
-            }
+    private void sayMapping() {
+        if (conversion != null && !write.quiet.isSet()) {
+            conversion.mapping().stream().filter(mapping::add).forEach(this::say);
         }
     }
 
-    private void saySkipped(ImportedFile file) {
-        if (importer.skipped() > 0) {
+    private void sayWarnings(RowFile file) {
+        if (skipped > 0) {
             say(
                     "%s: %s malformed records skipped, the first: %s"
-                            .formatted(
-                                    file.name(),
-                                    Humanize.count(importer.skipped()),
-                                    importer.firstProblem()));
+                            .formatted(file, Humanize.count(skipped), firstProblem));
         }
-    }
-
-    private void sayWarnings(ImportedFile file) {
-        Stream.concat(
-                        file.content().key().warnings().stream(),
-                        file.content().records().warnings().stream())
-                .forEach(warning -> say(file.name() + ": " + warning));
-    }
-
-    private void sayDuplicates() {
-        String duplicates = importer.duplicates();
-        if (duplicates != null) {
-            say(duplicates);
-        }
+        List<String> warnings = conversion == null ? file.rows().warnings() : conversion.warnings();
+        warnings.forEach(warning -> say(file + ": " + warning));
     }
 
     /** Prints a message, and marks that of a dry run. */
     void say(String message) {
-        streams.say(mode == Mode.NEVER ? "dry run: " + message : message);
+        streams.say(write.isDryRun ? "dry run: " + message : message);
     }
 }

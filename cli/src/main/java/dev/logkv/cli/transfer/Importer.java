@@ -1,24 +1,34 @@
 package dev.logkv.cli.transfer;
 
-import dev.logkv.Bucket;
-import dev.logkv.Durability;
+import static java.util.Objects.requireNonNull;
+
+import dev.logkv.Entry;
 import dev.logkv.LogKV;
+import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.InterruptReporter;
+import dev.logkv.cli.console.ProgressBar;
+import dev.logkv.cli.console.Streams;
+import dev.logkv.cli.option.BucketArguments;
+import dev.logkv.cli.plan.Conversion;
+import dev.logkv.cli.plan.Plan;
+import dev.logkv.cli.plan.PlanOptions;
 import dev.logkv.cli.record.BadRecordException;
+import dev.logkv.cli.record.BucketText;
 import dev.logkv.cli.record.Overwrites;
-import dev.logkv.cli.record.RecordReader;
+import dev.logkv.cli.rows.RowFile;
+import dev.logkv.cli.rows.Rows;
 import java.io.EOFException;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
-import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
-/** Groups the records of one import into atomic batches and stores them. Not thread-safe. */
+/**
+ * One import: plans each file, converts its rows, and passes them to the sink in batches. Not
+ * thread-safe.
+ */
 final class Importer {
 
     /** Records per batch: enough to amortize the framing and the sync. */
@@ -27,200 +37,186 @@ final class Importer {
     /** Bytes per batch, so that large values do not fill the heap. */
     private static final long BATCH_BYTES = 4 << 20;
 
-    /** Stores keys with their values and expiry times. */
-    @FunctionalInterface
-    interface Target {
-        void store(List<byte[]> keys, List<byte[]> values, List<@Nullable Instant> expiries);
-
-        /** Inspects a record before it joins a batch. */
-        default void check(RecordReader record) throws BadRecordException {}
-
-        /** Returns a target that writes each group of records as one batch. */
-        static Target batches(LogKV db, Supplier<Bucket> bucket, Durability durability) {
-            return (keys, values, expiries) ->
-                    db.write(
-                            batch -> {
-                                for (int i = 0; i < keys.size(); i++) {
-                                    Instant expiry = expiries.get(i);
-                                    if (expiry == null) {
-                                        batch.put(bucket.get(), keys.get(i), values.get(i));
-                                    } else {
-                                        batch.put(bucket.get(), keys.get(i), values.get(i), expiry);
-                                    }
-                                }
-                            },
-                            durability);
-        }
-    }
-
-    private final ImportBuckets buckets;
-    private final Target target;
+    private final PlanOptions options;
+    private final WriteOptions write;
+    private final Streams streams;
     private final Overwrites overwrites;
-    private final boolean skipsBad;
-    private final LongConsumer onStored;
+    private final BucketText text;
+    private final ImportBuckets buckets;
+    private final KeyGuard guard;
+    private final Sink sink;
+    private final ImportReport report;
 
-    private final @Nullable KeyGuard guard;
-    private final List<byte[]> keys = new ArrayList<>();
-    private final List<byte[]> values = new ArrayList<>();
-    private final List<@Nullable Instant> expiries = new ArrayList<>();
-    private long waitingBytes;
-    private long stored;
-    private long storedBytes;
+    private final List<Entry> batch = new ArrayList<>();
+    private long batchBytes;
+
+    /** The size of the files that are finished. */
+    private long bytesDone;
+
+    /** The number of records that were left out as duplicates. */
     private long leftOut;
-    private long skipped;
-    private @Nullable String firstProblem;
 
-    /** The listener for the current file's first key and value; null once it has been called. */
-    private @Nullable BiConsumer<byte[], byte[]> onFirst;
+    /** Whether the current file's first record has been checked against the bucket's codecs. */
+    private boolean isFileChecked;
 
     /**
-     * Creates an importer.
+     * Opens or creates the bucket of the first record.
      *
-     * @param buckets chooses the bucket of each record
-     * @param target stores the records in the current bucket
-     * @param overwrites the tracker of overwritten entries, which is told of each record and commit
-     * @param guards creates the duplicate check, given the keys of the pending batch; null to
-     *     overwrite without checking
-     * @param skipsBad whether malformed records are skipped and counted
-     * @param onStored called after each batch with the total number of stored records
+     * @param db the store, or null for a dry run without one
+     * @param database the database that a dump names for its first record, or null
      */
     Importer(
-            ImportBuckets buckets,
-            Target target,
-            Overwrites overwrites,
-            @Nullable Function<List<byte[]>, KeyGuard> guards,
-            boolean skipsBad,
-            LongConsumer onStored) {
-        this.buckets = buckets;
-        this.target = target;
-        this.overwrites = overwrites;
-        this.skipsBad = skipsBad;
-        this.guard = guards == null ? null : guards.apply(keys);
-        this.onStored = onStored;
+            @Nullable LogKV db,
+            BucketArguments bucket,
+            @Nullable String database,
+            PlanOptions options,
+            WriteOptions write,
+            Streams streams) {
+        this.options = options;
+        this.write = write;
+        this.streams = streams;
+        overwrites = new Overwrites(db, write.keepTtl.isSet());
+        if (write.bulk) {
+            overwrites.ignoreEarlierLines();
+        }
+        text = options.text(db, bucket.name());
+        if (text != BucketText.RAW) {
+            text.mergingWith(
+                    write.merges(options.duplicateRule())
+                            ? overwrites.in(bucket.name())::value
+                            : _ -> null);
+        }
+        buckets = new ImportBuckets(db, bucket, write, database);
+        guard = new KeyGuard(options, write, text, batch);
+        guard.moveTo(buckets.current());
+        if (write.isDryRun) {
+            sink = new Sink.DryRun(text, streams);
+        } else if (write.bulk) {
+            sink = new Sink.BulkLoad(requireNonNull(buckets.current()), streams);
+        } else {
+            sink = new Sink.Batches(requireNonNull(db), write.sync.durability());
+        }
+        report = new ImportReport(streams, write, guard);
     }
 
-    /** Sets a listener that is called once, with the key and value of the next record. */
-    void onFirst(BiConsumer<byte[], byte[]> listener) {
-        onFirst = listener;
+    /** Runs the code that calls {@link #add} for each file, reports, and returns the exit code. */
+    int run(Runnable reading) {
+        int exitCode = ExitCodes.INTERRUPTED;
+        try (var end = new InterruptReporter(streams, () -> report.stored("records stored"))) {
+            exitCode = end.run(() -> sink.run(reading));
+        } finally {
+            if (exitCode == ExitCodes.OK || !write.loads()) { // a failed load overwrites nothing
+                overwrites.report(report::say);
+            }
+        }
+        if (exitCode == ExitCodes.OK) {
+            if (write.merges(options.duplicateRule())) {
+                text.warnIfIncomplete(report::say);
+            }
+            report.end(buckets.named());
+        }
+        return exitCode;
     }
 
     /**
-     * Stores all records of a file.
+     * Imports one file.
      *
-     * @param onProgress called after each batch, and after a batch's worth of skipped records
-     * @throws BadRecordException if a record is malformed and not skipped; all earlier ones are
-     *     stored
+     * @throws CommandFailure if the file is refused, or a record is malformed and not skipped; the
+     *     sink has all earlier records
      */
-    void run(RecordReader records, Runnable onProgress) throws IOException, BadRecordException {
-        skipped = 0;
-        firstProblem = null;
-        boolean isMore = true;
-        while (isMore) {
-            try {
-                isMore = records.nextWithinHeap();
-                if (isMore && add(records)) {
-                    commit();
-                    onProgress.run();
-                }
-            } catch (EOFException | ZipException e) {
-                commit();
-                throw BadRecordException.finalAt("after " + records.place(), ImportedFile.CUT_OFF);
-            } catch (BadRecordException e) {
-                if (!skipsBad || e.isFinal()) {
-                    commit();
-                    throw e;
-                }
-                skipped++;
-                if (skipped % BATCH_RECORDS_MAX == 0) {
-                    onProgress.run();
-                }
-                firstProblem = firstProblem == null ? e.getMessage() : firstProblem;
-            }
+    void add(RowFile file, ProgressBar progress) throws IOException {
+        try {
+            Plan plan = Plan.of(options, text, file.rows().table());
+            var conversion = new Conversion(plan, file.rows(), text);
+            report.fileStart(conversion);
+            isFileChecked = false;
+            convertAll(file, conversion, progress);
+        } catch (BadRecordException e) {
+            commit();
+            throw report.failure(file, e);
         }
         commit();
+        report.fileEnd(file);
+        bytesDone += file.bytesRead();
     }
 
-    /** Adds a record to the batch, and returns whether the batch should be committed now. */
-    private boolean add(RecordReader records) throws BadRecordException {
-        byte[] value = records.value();
-        if (value.length >= BATCH_BYTES) {
-            commit(); // Commit first, so that a failure on the large value loses no earlier record.
-            BadRecordException.checkValue(records.place(), value.length);
-        }
-        if (buckets.changesAt(records)) {
-            commit();
-            buckets.moveTo(records);
-            if (guard != null) {
-                guard.moveTo(buckets.existing());
+    private void convertAll(RowFile file, Conversion conversion, ProgressBar progress)
+            throws IOException, BadRecordException {
+        while (true) {
+            try {
+                Entry entry = conversion.next();
+                if (entry == null) {
+                    return;
+                }
+                if (append(entry, file)) {
+                    commit();
+                    showProgress(file, progress);
+                }
+            } catch (EOFException | ZipException e) {
+                throw BadRecordException.finalAt("after " + file.rows().place(), RowFile.CUT_OFF);
+            } catch (BadRecordException e) {
+                if (!write.skipBad || e.isFinal()) {
+                    throw e;
+                }
+                if (report.skip(e) % BATCH_RECORDS_MAX == 0) {
+                    showProgress(file, progress);
+                }
             }
         }
-        byte[] key = checked(records, records.key());
-        target.check(records);
-        if (onFirst != null) {
-            onFirst.accept(key, value);
-            onFirst = null;
+    }
+
+    /** Adds an entry to the batch, and returns whether the batch should be committed now. */
+    private boolean append(Entry entry, RowFile file) throws BadRecordException {
+        Rows<?> rows = file.rows();
+        byte[] value = entry.value();
+        if (value.length >= BATCH_BYTES) {
+            commit(); // Commit first, so that a failure on the large value loses no earlier record.
+            BadRecordException.checkValue(rows.place(), value.length);
         }
-        key = guard == null ? key : guard.keyFor(records::place, key);
+        if (buckets.changesAt(rows)) {
+            commit();
+            buckets.moveTo(rows);
+            guard.moveTo(buckets.current());
+        }
+        checkLength(entry.key(), rows);
+        if (!isFileChecked && !text.reads(entry.key(), value)) {
+            streams.say(
+                    file
+                            + ": its raw bytes do not fit the codecs of the bucket, whose program will not be able to read them; they are stored anyway");
+        }
+        isFileChecked = true;
+        byte[] key = guard.keyFor(entry.key(), rows);
         if (key == null) {
             leftOut++;
             return leftOut % BATCH_RECORDS_MAX == 0;
         }
-        checked(records, key);
-        keys.add(key);
-        values.add(value);
-        expiries.add(overwrites.in(buckets.name()).put(key, value, records.expiry()));
-        waitingBytes += key.length + value.length;
-        return keys.size() == BATCH_RECORDS_MAX || waitingBytes >= BATCH_BYTES;
+        checkLength(key, rows);
+        Instant expiry = overwrites.in(buckets.name()).put(key, value, entry.expiry());
+        batch.add(new Entry(key, value, expiry));
+        batchBytes += key.length + value.length;
+        return batch.size() == BATCH_RECORDS_MAX || batchBytes >= BATCH_BYTES;
     }
 
-    private static byte[] checked(RecordReader records, byte[] key) throws BadRecordException {
+    private static void checkLength(byte[] key, Rows<?> rows) throws BadRecordException {
         if (key.length > LogKV.KEY_BYTES_MAX) {
-            BadRecordException.checkKey(records.place(), key);
+            BadRecordException.checkKey(rows.place(), key);
         }
-        return key;
     }
 
     private void commit() {
-        if (keys.isEmpty()) {
+        if (batch.isEmpty()) {
             return;
         }
-        target.store(keys, values, expiries);
+        sink.store(buckets.current(), batch);
         overwrites.committed();
-        stored += keys.size();
-        storedBytes += waitingBytes;
-        keys.clear();
-        values.clear();
-        expiries.clear();
-        waitingBytes = 0;
-        onStored.accept(stored);
+        report.batchEnd(batch.size(), batchBytes);
+        batch.clear();
+        batchBytes = 0;
+        streams.checkInterrupted();
     }
 
-    ImportBuckets buckets() {
-        return buckets;
-    }
-
-    /** Returns how many records are stored. */
-    long stored() {
-        return stored;
-    }
-
-    /** Returns the report on duplicate keys, or null if there is none. */
-    @Nullable String duplicates() {
-        return guard == null ? null : guard.report();
-    }
-
-    /** Returns the total size of the stored keys and values. */
-    long storedBytes() {
-        return storedBytes;
-    }
-
-    /** Returns how many malformed records of the last file were skipped. */
-    long skipped() {
-        return skipped;
-    }
-
-    /** Returns the problem of the first skipped record, or null if none was skipped. */
-    @Nullable String firstProblem() {
-        return firstProblem;
+    private void showProgress(RowFile file, ProgressBar progress) {
+        progress.update(bytesDone + file.bytesRead());
+        streams.checkInterrupted();
     }
 }

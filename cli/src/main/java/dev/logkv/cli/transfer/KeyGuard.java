@@ -4,14 +4,18 @@ import dev.logkv.Bucket;
 import dev.logkv.Entry;
 import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.KeyText;
+import dev.logkv.cli.plan.OnDuplicate;
+import dev.logkv.cli.plan.PlanOptions;
 import dev.logkv.cli.record.BadRecordException;
+import dev.logkv.cli.record.BucketText;
 import dev.logkv.cli.record.Excerpt;
+import dev.logkv.cli.rows.Rows;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,12 +29,17 @@ final class KeyGuard {
 
     private final OnDuplicate rule;
     private final String separator;
+    private final WriteOptions write;
+    private final BucketText text;
 
-    /** The keys of the pending batch. */
-    private final List<byte[]> waiting;
+    /**
+     * Whether a record that omits components must have a new key, because a bulk load cannot read
+     * its own writes.
+     */
+    private final boolean refusesPartial;
 
-    /** Whether earlier batches were not stored, so that only their hashes reveal a duplicate. */
-    private final boolean isDryRun;
+    /** The pending batch. */
+    private final List<Entry> waiting;
 
     private @Nullable Bucket bucket;
     private SeenKeys seen = new SeenKeys();
@@ -47,33 +56,26 @@ final class KeyGuard {
     /**
      * Starts an import.
      *
-     * @param bucket the bucket, or null if it does not exist in a dry run
-     * @param separator goes between a key and its numeric suffix
-     * @param waiting a live view of the keys that are accepted but not yet stored
+     * @param waiting a live view of the entries that are accepted but not yet stored
      */
-    KeyGuard(
-            @Nullable Bucket bucket,
-            OnDuplicate rule,
-            String separator,
-            List<byte[]> waiting,
-            boolean isDryRun) {
-        this.isDryRun = isDryRun;
-        this.bucket = bucket;
-        this.rule = rule;
-        this.separator = separator;
+    KeyGuard(PlanOptions options, WriteOptions write, BucketText text, List<Entry> waiting) {
+        this.write = write;
+        this.text = text;
         this.waiting = waiting;
-        readBounds();
+        rule = options.duplicateRule();
+        separator = options.separator();
+        refusesPartial = write.bulk && write.merges(rule) && text.hasRecords();
     }
 
-    /** Switches to another bucket. The pending batch must be stored first. */
+    /**
+     * Switches to a bucket. The pending batch must be stored first.
+     *
+     * @param next the bucket, or null if it does not exist in a dry run
+     */
     void moveTo(@Nullable Bucket next) {
-        bucket = next;
+        bucket = write.loads() ? null : next; // a load overwrites without a lookup
         seen = new SeenKeys();
         numbers.clear();
-        readBounds();
-    }
-
-    private void readBounds() {
         Entry first = bucket == null ? null : bucket.first();
         Entry last = bucket == null || first == null ? null : bucket.last();
         leastStored = first == null ? null : first.key();
@@ -85,8 +87,14 @@ final class KeyGuard {
      *
      * @throws BadRecordException if the rule refuses the duplicate
      */
-    byte @Nullable [] keyFor(Supplier<String> place, byte[] key) throws BadRecordException {
-        if (!isTaken(key)) {
+    byte @Nullable [] keyFor(byte[] key, Rows<?> rows) throws BadRecordException {
+        boolean maybeInImport = (refusesPartial || !write.loads()) && seen.add(key);
+        if (maybeInImport && refusesPartial && text.wasPartial(key)) {
+            throw BadRecordException.finalAt(
+                    rows.place(),
+                    "this record omits components, and its key may repeat an earlier one, which --bulk cannot merge; omit --bulk");
+        }
+        if (write.loads() || !isTaken(key, maybeInImport)) {
             return key;
         }
         return switch (rule) {
@@ -95,15 +103,15 @@ final class KeyGuard {
             case NUMBER, ORDERED -> numbered(key);
             case REFUSE ->
                     throw BadRecordException.finalAt(
-                            place.get(),
+                            rows.place(),
                             "the key '%s' already exists"
                                     .formatted(Excerpt.of(KeyText.show(key, false))));
         };
     }
 
-    private boolean isTaken(byte[] key) {
-        boolean maybeInImport = seen.add(key);
-        if (maybeInImport && ((isDryRun && !seen.isFull()) || isWaiting(key))) {
+    private boolean isTaken(byte[] key, boolean maybeInImport) {
+        // A dry run has not stored the earlier batches, so only their hashes reveal a duplicate.
+        if (maybeInImport && ((write.isDryRun && !seen.isFull()) || isWaiting(key))) {
             inImport++;
             return true;
         }
@@ -121,7 +129,7 @@ final class KeyGuard {
 
     private boolean isWaiting(byte[] key) {
         for (int i = waiting.size() - 1; i >= 0; i--) {
-            if (Arrays.equals(waiting.get(i), key)) {
+            if (Arrays.equals(waiting.get(i).key(), key)) {
                 return true;
             }
         }
@@ -136,19 +144,19 @@ final class KeyGuard {
     }
 
     private byte[] numbered(byte[] key) {
-        String text = new String(key, StandardCharsets.ISO_8859_1);
+        String original = new String(key, StandardCharsets.ISO_8859_1);
         byte[] end = separator.getBytes(StandardCharsets.UTF_8);
         long inImportBefore = inImport;
         long inStoreBefore = inStore;
         byte[] next;
-        long number = numbers.getOrDefault(text, 2L);
+        long number = numbers.getOrDefault(original, 2L);
         do {
             byte[] digits = digits(number++).getBytes(StandardCharsets.US_ASCII);
             next = Arrays.copyOf(key, key.length + end.length + digits.length);
             System.arraycopy(end, 0, next, key.length, end.length);
             System.arraycopy(digits, 0, next, key.length + end.length, digits.length);
-        } while (isTaken(next));
-        numbers.put(text, number);
+        } while (isTaken(next, seen.add(next)));
+        numbers.put(original, number);
         isOrderLost |= rule == OnDuplicate.NUMBER && number > 10;
         inImport = inImportBefore;
         inStore = inStoreBefore;
@@ -161,15 +169,17 @@ final class KeyGuard {
         return "0".repeat(Math.max(0, zeros)) + digits;
     }
 
-    /** Returns the report on duplicate keys, or null if there were none. */
-    @Nullable String report() {
+    /** Prints a line on the duplicate keys, if there were any. */
+    void report(Consumer<String> lines) {
         long count = inImport + inStore;
-        if (isDryRun && seen.isFull()) {
-            return "the heap is too small for a dry run to find all repeated keys; it found "
-                    + Humanize.count(count);
+        if (write.isDryRun && seen.isFull()) {
+            lines.accept(
+                    "the heap is too small for a dry run to find all repeated keys; it found "
+                            + Humanize.count(count));
+            return;
         }
         if (count == 0 || rule == OnDuplicate.REFUSE) { // REFUSE has reported it as an error
-            return null;
+            return;
         }
         String what =
                 switch (rule) {
@@ -185,6 +195,6 @@ final class KeyGuard {
                 isOrderLost
                         ? "10 sorts before 2, so they are not in file order; --on-duplicate ordered keeps the file order"
                         : "see --on-duplicate";
-        return "%s %s%s; %s".formatted(Humanize.count(count), what, stored, advice);
+        lines.accept("%s %s%s; %s".formatted(Humanize.count(count), what, stored, advice));
     }
 }

@@ -145,9 +145,9 @@ class ReleasedImportTest {
 
     /** Checks that the cases are not mostly refusals, or omitted. */
     private void checkCoverage(String kind) {
-        System.out.printf(
-                "%s: %s compared, %s of them with stored entries, %s omitted%n",
-                kind, cases - omitted, casesWithEntries, omitted);
+        System.out.println(
+                "%s: %s compared, %s of them with stored entries, %s omitted"
+                        .formatted(kind, cases - omitted, casesWithEntries, omitted));
         assertThat(casesWithEntries).isGreaterThan(cases / 4);
         assertThat(omitted).isLessThanOrEqualTo(cases / 20);
     }

@@ -1,22 +1,9 @@
 package dev.logkv.cli.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.cli.Cli;
-import dev.logkv.cli.record.BadRecordException;
-import dev.logkv.cli.record.KeyRule;
-import dev.logkv.cli.record.ReadOptions;
-import dev.logkv.cli.record.RecordFormat;
-import dev.logkv.cli.record.RecordReader;
-import dev.logkv.cli.record.RecordReaders;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,36 +49,6 @@ class ImportDumpsTest {
             assertThat(result.exitCode()).as(result.err()).isZero();
             assertThat(imports.scan("--hex", "-b", "b" + i))
                     .containsExactly(" 01", "00ff ", "6b fe00");
-        }
-    }
-
-    @Test
-    void dumpCutAnywhere_isRefused_andYieldsNoPartialValue() {
-        for (RecordFormat format : List.of(RecordFormat.LDB, RecordFormat.MDB)) {
-            String text = format == RecordFormat.LDB ? LDB : mdb("", ENTRIES);
-            byte[] dump = text.getBytes(StandardCharsets.US_ASCII);
-            for (int length = 0; length < dump.length - 1; length++) {
-                var in = new ByteArrayInputStream(dump, 0, length);
-                var seen = new ArrayList<String>();
-
-                assertThatThrownBy(
-                                () -> readAll(format, in, seen), "%s bytes of %s", length, format)
-                        .isInstanceOfSatisfying(
-                                BadRecordException.class, e -> assertThat(e.isFinal()).isTrue());
-                assertThat(seen).isSubsetOf(" 01", "00ff ", "6b fe00");
-            }
-        }
-    }
-
-    private static void readAll(RecordFormat format, InputStream in, List<String> seen)
-            throws IOException, BadRecordException {
-        RecordReader records =
-                RecordReaders.create(format, in, KeyRule.of(List.of()), ReadOptions.NONE);
-        while (records.next()) {
-            seen.add(
-                    HexFormat.of().formatHex(records.key())
-                            + " "
-                            + HexFormat.of().formatHex(records.value()));
         }
     }
 

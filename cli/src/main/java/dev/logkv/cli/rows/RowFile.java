@@ -1,0 +1,204 @@
+package dev.logkv.cli.rows;
+
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.CountedInput;
+import dev.logkv.cli.command.InputFile;
+import dev.logkv.cli.console.Streams;
+import dev.logkv.cli.record.BadRecordException;
+import dev.logkv.cli.record.RecordFormat;
+import java.io.ByteArrayInputStream;
+import java.io.Closeable;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.ZipException;
+import org.jspecify.annotations.Nullable;
+
+/** An open input file whose compression, encoding and format have been detected. */
+public final class RowFile implements Closeable {
+
+    /** The message for a compressed file that cannot be read to its end. */
+    public static final String CUT_OFF = "the compressed data is corrupt or truncated";
+
+    private static final Pattern JSON_ITEMS = Pattern.compile("\\s*\\[\\s*[{\\]]");
+    private static final Pattern JSON_OBJECT = Pattern.compile("\\s*\\{\\s*[\"}]");
+
+    private final InputFile file;
+    private final List<String> key;
+    private final boolean takesDuplicates;
+    private final ReadOptions options;
+    private final CountedInput input;
+    private final List<String> detected = new ArrayList<>();
+    private final Rows<?> rows;
+
+    /**
+     * Opens a file, detects its format and reads its header. A regular file is scanned once in
+     * advance to detect its encoding.
+     *
+     * @param key the key columns, by which a header is recognized; empty if the rows have their own
+     *     keys
+     * @param takesDuplicates whether a dump may have several values for a key
+     * @throws CommandFailure if the file is unreadable, or the key or the options do not fit it
+     */
+    public RowFile(
+            InputFile file,
+            Streams streams,
+            List<String> key,
+            boolean takesDuplicates,
+            ReadOptions options)
+            throws IOException {
+        this.file = file;
+        this.key = key;
+        this.takesDuplicates = takesDuplicates;
+        this.options = options;
+        input = new CountedInput(file.open(streams));
+        boolean scans = file.isReadableAgain() && options.encoding == null;
+        boolean isOpen = false;
+        try (InputStream again = scans ? file.open(streams) : null) {
+            rows =
+                    options.format == RecordFormat.ELIXIR_LOG
+                            ? reader(RecordFormat.ELIXIR_LOG, input)
+                            : openText(again);
+            isOpen = true;
+        } catch (BadRecordException e) {
+            throw CommandFailure.of(e, file + ": " + e.getMessage());
+        } catch (IllegalArgumentException e) {
+            throw CommandFailure.usage(file + ": " + e.getMessage());
+        } catch (EOFException | ZipException e) {
+            throw CommandFailure.badInput(file + ": " + CUT_OFF);
+        } finally {
+            if (!isOpen) {
+                input.close();
+            }
+        }
+    }
+
+    public Rows<?> rows() {
+        return rows;
+    }
+
+    /** Returns how many bytes of the file have been read. */
+    public long bytesRead() {
+        return input.bytes();
+    }
+
+    /** Describes anything unusual about how the rows so far were read. */
+    public List<String> remarks() {
+        return Stream.concat(detected.stream(), rows.remarks().stream()).toList();
+    }
+
+    /** Returns the name to use in messages. */
+    @Override
+    public String toString() {
+        return file.toString();
+    }
+
+    @Override
+    public void close() throws IOException {
+        input.close();
+    }
+
+    /**
+     * Opens the reader of a text format.
+     *
+     * @param again a second stream over the same file, or null if it can be read only once
+     */
+    private Rows<?> openText(@Nullable InputStream again) throws IOException, BadRecordException {
+        if (again != null) {
+            BinaryFiles.refuseSst(file.path());
+        }
+        Beginning raw = Beginning.of(input);
+        try {
+            TextInput text = TextInput.open(raw, options.encoding, again);
+            detected.addAll(text.remarks());
+            Beginning start = Beginning.of(text.utf8());
+            byte[] sample =
+                    ByteOrderMark.skip(new ByteArrayInputStream(start.bytes())).readAllBytes();
+            RecordFormat format =
+                    options.format == null ? find(file.path(), sample, options) : options.format;
+            if (format != options.format && format != RecordFormat.ofFile(file.path())) {
+                detected.add(format.toString());
+            }
+            return reader(format, start.all());
+        } catch (BadRecordException | IllegalArgumentException e) {
+            String start = new String(raw.bytes(), StandardCharsets.ISO_8859_1);
+            if (key.isEmpty() && !options.isOfTable() && LdbRows.isStartWithoutHex(start)) {
+                throw LdbRows.notHex("line 1");
+            }
+            throw e;
+        }
+    }
+
+    /** Creates the reader of a format, after checking that the key and the options apply to it. */
+    private Rows<?> reader(RecordFormat format, InputStream in)
+            throws IOException, BadRecordException {
+        boolean isTable = format == RecordFormat.CSV || format == RecordFormat.TSV;
+        boolean isJson = format == RecordFormat.JSON || format == RecordFormat.JSONL;
+        if (!isTable && options.isOfTable()) {
+            throw new IllegalArgumentException(
+                    "--separator, --no-header, --skip-lines, --short-rows and --quotes are for tables, and this is "
+                            + format);
+        }
+        if (options.ldbTtl != null
+                && format != RecordFormat.LDB
+                && format != RecordFormat.LDB_SCAN) {
+            throw new IllegalArgumentException(
+                    "--ldb-ttl is for the output of RocksDB's ldb, and this is " + format);
+        }
+        if (!isTable && !isJson && !key.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "--key cannot be used with --format " + format + ", whose entries have keys");
+        }
+        return switch (format) {
+            case CSV, TSV -> new CsvRows(in, key, options);
+            case JSONL -> new JsonLines(in);
+            case JSON -> new JsonObjects(in);
+            case LDB, LDB_SCAN -> new LdbRows(in, format == RecordFormat.LDB_SCAN, options.ldbTtl);
+            case MDB -> new MdbRows(in, takesDuplicates);
+            case ELIXIR_LOG -> new ElixirLogRows(in);
+        };
+    }
+
+    private static RecordFormat find(Path path, byte[] start, ReadOptions options) {
+        String text = new String(start, StandardCharsets.ISO_8859_1);
+        if (!options.isOfTable() && LdbRows.isStart(text)) {
+            return RecordFormat.LDB;
+        }
+        if (!options.isOfTable() && MdbRows.isStart(text)) {
+            return RecordFormat.MDB;
+        }
+        if (JSON_ITEMS.matcher(text).lookingAt()) {
+            return RecordFormat.JSON;
+        }
+        if (JSON_OBJECT.matcher(text).lookingAt()) {
+            return isLines(text, RecordFormat.ofFile(path))
+                    ? RecordFormat.JSONL
+                    : RecordFormat.JSON;
+        }
+        boolean isJson = path.toString().toLowerCase(Locale.ROOT).endsWith(".json");
+        return isJson ? RecordFormat.JSON : RecordFormat.ofFile(path);
+    }
+
+    /**
+     * Whether the sample is JSON lines: the second line starts another object, or the only line is
+     * a complete one. If the file name says JSON lines, the second line may be malformed.
+     */
+    private static boolean isLines(String text, RecordFormat named) {
+        List<String> lines = text.lines().filter(line -> !line.isBlank()).limit(2).toList();
+        boolean isFirstWhole = lines.getFirst().stripTrailing().endsWith("}");
+        if (lines.size() == 1) {
+            return isFirstWhole;
+        }
+        // Files with CR line endings are read as multi-line objects.
+        return text.contains("\n")
+                && (lines.getLast().stripLeading().startsWith("{")
+                        || (isFirstWhole && named == RecordFormat.JSONL));
+    }
+}

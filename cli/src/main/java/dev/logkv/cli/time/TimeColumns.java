@@ -1,0 +1,51 @@
+package dev.logkv.cli.time;
+
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Some columns of one file, each with its own {@link TimeKey}. Not thread-safe. */
+public final class TimeColumns {
+
+    private final @Nullable TimeFormat format;
+    private final Map<String, TimeKey> columns = new LinkedHashMap<>();
+
+    TimeColumns(@Nullable TimeFormat format) {
+        this.format = format;
+    }
+
+    /** Returns a time of a column in UTC, with nine decimals. */
+    public String sortable(String column, String text) {
+        return columns.computeIfAbsent(column, _ -> new TimeKey(format, Instant.now())).apply(text);
+    }
+
+    /**
+     * Describes the detected unit of each column that has had counts since 1970.
+     *
+     * @param link the word between a column's name and its unit
+     */
+    public List<String> remarks(String link) {
+        return lines(link + " ", TimeKey::remark).toList();
+    }
+
+    /** Returns a warning for each column whose counts may have been misread. */
+    public List<String> warnings() {
+        return lines("", TimeKey::warning).sorted().toList();
+    }
+
+    private Stream<String> lines(String link, Function<TimeKey, @Nullable String> note) {
+        return columns.entrySet().stream()
+                .filter(column -> note.apply(column.getValue()) != null)
+                .map(
+                        column ->
+                                "column '"
+                                        + column.getKey()
+                                        + "' "
+                                        + link
+                                        + note.apply(column.getValue()));
+    }
+}
