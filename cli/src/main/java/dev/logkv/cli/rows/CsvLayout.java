@@ -31,7 +31,7 @@ record CsvLayout(char separator, int linesBefore, boolean isPadded) {
             remarks.add("separated by " + name(separator));
         }
         if (linesBefore > 0) {
-            remarks.add("begins at line " + (linesBefore + 1));
+            remarks.add("starting at line " + (linesBefore + 1));
         }
         if (isPadded) {
             remarks.add("without the blanks around fields");

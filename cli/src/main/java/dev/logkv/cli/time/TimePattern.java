@@ -23,6 +23,7 @@ import java.util.Locale;
 import java.util.TimeZone;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,19 +136,36 @@ final class TimePattern implements TimeFormat {
                     "'%s' has a year of two digits; give the earliest year that it can mean, like --century-start 1930 for 1930 to 2029"
                             .formatted(Excerpt.of(text)));
         }
-        String name = hasZoneName ? ambiguousName(text, fields) : null;
-        return name == null ? fields : inZone(local(fields), name, text);
+        return hasZoneName ? inNamedZone(text, fields) : fields;
     }
 
     /**
-     * Returns the text's zone name if several regions use it, or if it belongs to the other season
-     * of the parsed zone. The parser reads MST in July as Denver's MDT, an hour from Phoenix's MST.
+     * Settles a zone name by the user's zones if several regions use it, or it is out of season.
      */
-    private static @Nullable String ambiguousName(String text, TemporalAccessor fields) {
+    private TemporalAccessor inNamedZone(String text, TemporalAccessor fields) {
         Matcher shared = SHARED_ZONE_NAME.matcher(text);
-        if (shared.find()) {
-            return shared.group();
+        boolean isShared = shared.find();
+        String name = isShared ? shared.group() : nameOutOfSeason(text, fields);
+        if (name == null) {
+            return fields;
         }
+        ZonedDateTime time = firstWithName(zones, local(fields), name);
+        if (time != null) {
+            return time;
+        }
+        String problem =
+                isShared
+                        ? "several zones are called %s; give one that has this name at that time, like --zone America/Chicago for CST"
+                                .formatted(name)
+                        : outOfSeason(name, fields);
+        throw new AmbiguousValue("'" + Excerpt.of(text) + "': " + problem);
+    }
+
+    /**
+     * Returns the text's zone name if it belongs to the other season of the parsed zone. The parser
+     * reads MST in July as Denver's MDT, an hour from Phoenix's MST.
+     */
+    private static @Nullable String nameOutOfSeason(String text, TemporalAccessor fields) {
         ZoneId parsed = fields.query(TemporalQueries.zoneId());
         if (parsed == null || parsed.getRules().isFixedOffset()) {
             return null;
@@ -158,18 +176,32 @@ final class TimePattern implements TimeFormat {
         return NOT_A_LETTER.splitAsStream(text).anyMatch(other::equalsIgnoreCase) ? other : null;
     }
 
-    private ZonedDateTime inZone(LocalDateTime local, String name, String text) {
-        for (ZoneId zone : zones) {
-            ZonedDateTime time = local.atZone(zone);
-            for (ZonedDateTime each : List.of(time, time.withLaterOffsetAtOverlap())) {
-                if (ZONE_NAME.format(each).equalsIgnoreCase(name)) {
-                    return each;
-                }
-            }
-        }
-        throw new AmbiguousValue(
-                "'%s': several zones are called %s; give one that has this name at that time, like --zone America/Chicago for CST"
-                        .formatted(Excerpt.of(text), name));
+    /**
+     * Describes a name that is out of season, with a zone that has it at that time if there is one.
+     */
+    private static String outOfSeason(String name, TemporalAccessor fields) {
+        List<ZoneId> regions =
+                ZoneId.getAvailableZoneIds().stream().sorted().map(ZoneId::of).toList();
+        ZonedDateTime example = firstWithName(regions, local(fields), name);
+        return "at that time, zones that change their clocks have %s, not %s; correct the name%s"
+                .formatted(
+                        ZONE_NAME.format(instant(fields).atZone(ZoneId.from(fields))),
+                        name,
+                        example == null
+                                ? ""
+                                : ", or give a zone that keeps it, like --zone "
+                                        + example.getZone());
+    }
+
+    /** Returns a time in the first zone that has a name at that time, or null if none has. */
+    private static @Nullable ZonedDateTime firstWithName(
+            List<ZoneId> candidates, LocalDateTime local, String name) {
+        return candidates.stream()
+                .map(local::atZone)
+                .flatMap(time -> Stream.of(time, time.withLaterOffsetAtOverlap()))
+                .filter(time -> ZONE_NAME.format(time).equalsIgnoreCase(name))
+                .findFirst()
+                .orElse(null);
     }
 
     @Override

@@ -112,7 +112,11 @@ class ReleasedImportTest {
 
     /** Removes the intended changes of messages since 0.7.0. */
     private static String comparable(String outcome) {
-        return outcome.replaceAll("(?m)^! .*but every value could also be a date.*\n", "");
+        return outcome.replaceAll("(?m)^! .*but every value could also be a date.*\n", "")
+                .replace("begins at line", "starting at line")
+                .replaceAll(
+                        "several zones are called (CES?T|MST);[^;]*|at that time, zones that change[^;]*;[^;]*",
+                        "a zone name out of season");
     }
 
     /** Returns the transcript with its output, and then the stored entries in hexadecimal. */
