@@ -91,6 +91,11 @@ public final class KeyText {
 
     /** Returns the text, or null when the bytes are not UTF-8. */
     public static @Nullable String utf8(byte[] bytes) {
+        // The lenient decoding is much faster, and marks every malformed byte with U+FFFD.
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        if (text.indexOf('\ufffd') < 0) {
+            return text;
+        }
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
         } catch (CharacterCodingException e) {
@@ -110,6 +115,7 @@ public final class KeyText {
 
     /** Returns the UTF-8 bytes of text, or null if it has an unpaired surrogate. */
     public static byte @Nullable [] bytes(String text) {
+
         try {
             ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
             byte[] bytes = new byte[encoded.remaining()];

@@ -93,13 +93,20 @@ final class TableConverter implements Converter {
 
     private Entry wholeRow(List<String> cells) throws BadRecordException {
         byte[] key = key(cells);
+        boolean isPlain = plan.codecs() == null && cells.size() == table.columns().size();
+        List<String> values = isPlain ? cells : rewritten(cells);
+        var json = new Field(Source.CELL, Columns.encode(rows.names(), values));
+        return new Entry(key, bucket.merged(key, json), null);
+    }
+
+    /** Returns the cells with their numbers rewritten, and the empty unnamed ones absent. */
+    private List<String> rewritten(List<String> cells) {
         var values = new ArrayList<String>(cells.size());
         for (int i = 0; i < cells.size(); i++) {
             boolean isUnused = i >= table.columns().size() && cells.get(i).isEmpty();
             values.add(isUnused ? Columns.ABSENT : text(cells, i));
         }
-        var json = new Field(Source.CELL, Columns.encode(rows.names(), values));
-        return new Entry(key, bucket.merged(key, json), null);
+        return values;
     }
 
     private Entry pair(List<String> cells) {

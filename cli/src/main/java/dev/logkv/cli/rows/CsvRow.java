@@ -156,7 +156,14 @@ public final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
 
     /** Whether there is nothing but spaces and tabs in any field. */
     public boolean isBlank() {
-        return raw.stream().allMatch(field -> field.chars().allMatch(c -> c == ' ' || c == '\t'));
+        for (String field : raw) {
+            for (int i = 0; i < field.length(); i++) {
+                if (field.charAt(i) != ' ' && field.charAt(i) != '\t') {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     /** Returns all fields, or null when one is not UTF-8. */
