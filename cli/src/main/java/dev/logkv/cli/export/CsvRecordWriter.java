@@ -77,7 +77,7 @@ final class CsvRecordWriter implements Closeable {
                     case CsvShape.Text _ -> List.of("key", "value");
                     case CsvShape.Hex _ -> List.of("key_hex", "value_hex");
                 };
-        // A quoted header tells an import that the file uses quoting; see QuoteCheck.
+        // A quoted header tells an import that the file uses quoting.
         quoted.set(0, header.size(), dialect.separator() == '\t' && !dialect.isForSpreadsheet());
         header.forEach(name -> cell(name, false));
         endLine();
