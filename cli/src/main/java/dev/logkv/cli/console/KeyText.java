@@ -2,7 +2,6 @@ package dev.logkv.cli.console;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -116,14 +115,9 @@ public final class KeyText {
     /** Returns the UTF-8 bytes of text, or null if it has an unpaired surrogate. */
     public static byte @Nullable [] bytes(String text) {
 
-        try {
-            ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
-            byte[] bytes = new byte[encoded.remaining()];
-            encoded.get(bytes);
-            return bytes;
-        } catch (CharacterCodingException e) {
-            return null;
-        }
+        // The lenient encoding is much faster, and turns an unpaired surrogate into '?'.
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        return new String(bytes, StandardCharsets.UTF_8).equals(text) ? bytes : null;
     }
 
     private static boolean isPlain(String text) {
