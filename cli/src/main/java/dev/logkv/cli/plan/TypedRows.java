@@ -212,8 +212,9 @@ final class TypedRows {
     }
 
     /**
-     * Returns a cell without quotes that mean nothing. If a file quotes all text, they protect only
-     * a value that the type can hold. A spreadsheet also quotes an export's {@link Columns#ABSENT}.
+     * Returns a cell as unquoted if its quotes do not mark it as text. If a file quotes all text,
+     * they protect only a value that the type can hold. A spreadsheet also quotes an export's
+     * {@link Columns#ABSENT}.
      */
     private Cell meant(Cell cell, StoredCodecs.Type type) {
         if (!quotesAll || !cell.isQuoted() || cell.text().isEmpty()) {

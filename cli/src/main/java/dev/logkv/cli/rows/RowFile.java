@@ -38,6 +38,9 @@ public final class RowFile implements Closeable {
     private final List<String> detected = new ArrayList<>();
     private final Rows<?> rows;
 
+    /** The decoded text, whose decompressor has native memory; null for a binary format. */
+    private @Nullable InputStream content;
+
     /**
      * Opens a file, detects its format and reads its header. A regular file is scanned once in
      * advance to detect its encoding.
@@ -102,7 +105,11 @@ public final class RowFile implements Closeable {
 
     @Override
     public void close() throws IOException {
-        input.close();
+        try (input) {
+            if (content != null) {
+                content.close();
+            }
+        }
     }
 
     /**
@@ -118,7 +125,8 @@ public final class RowFile implements Closeable {
         try {
             TextInput text = TextInput.open(raw, options.encoding, again);
             detected.addAll(text.remarks());
-            Beginning start = Beginning.of(text.utf8());
+            content = text.utf8();
+            Beginning start = Beginning.of(content);
             byte[] sample =
                     ByteOrderMark.skip(new ByteArrayInputStream(start.bytes())).readAllBytes();
             RecordFormat format =
