@@ -340,9 +340,8 @@ final class Administration {
         try {
             change(
                     planner -> {
-                        checkMayJoin(
-                                formatMax,
-                                planner.current()); // the format may have risen meanwhile
+                        // The format may have risen since the first check.
+                        checkMayJoin(formatMax, planner.current());
                         planner.join(id, address, zone);
                     });
         } catch (IllegalStateException e) {
