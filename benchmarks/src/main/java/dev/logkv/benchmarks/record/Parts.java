@@ -32,7 +32,7 @@ final class Parts {
                     new Part(
                             "headline",
                             "Headline results",
-                            640,
+                            560,
                             List.of(),
                             "headline --engines logkv,rocksdb,lmdb,chronicle --seconds 10",
                             SUITE_TRIAL,
@@ -239,7 +239,7 @@ Strings of 4 to 200 KB, and replies with 20 to 500 elements of a collection. The
                     new Part(
                             "server-json",
                             "Server: JSON",
-                            120,
+                            135,
                             List.of(LAUNCHER, KVROCKS),
                             "server json",
                             "--seconds 0.1 --rounds 1 --warm-up-rounds 0",
@@ -282,7 +282,7 @@ Strings of 4 to 200 KB, and replies with 20 to 500 elements of a collection. The
                     new Part(
                             "server-cold",
                             "Server: beside Kvrocks, beyond memory",
-                            400,
+                            340,
                             List.of(LAUNCHER, REDIS_BENCHMARK, KVROCKS, MEMORY_LIMIT),
                             "server beyond-memory --data strings,zstd --rounds 3 --seconds 2 --rest 36",
                             "--data large --memory-limit 256 --times 1 --rounds 1 --seconds 0.2 --rest 1",
