@@ -12,7 +12,10 @@ import java.util.regex.Pattern;
 final class LoggedJson {
     static final String PREFIX = "JSON.";
 
-    /** Matches a path of single names and indexes. Servers differ in the other steps. */
+    /**
+     * Matches a JSON path whose steps each select one member name or array index. Wildcards, slices
+     * and filters can select other values on another server.
+     */
     private static final Pattern PLAIN_PATH =
             Pattern.compile(
                     "\\.|(?:\\$|[A-Za-z_]\\w*+)?"

@@ -132,7 +132,8 @@ public record Plan(
                         table.separator() == ',' || isExportWithTabs,
                         isExport,
                         numberColumns(table, codecs, key, components));
-        // A quoted header suggests that all text is quoted. An export with tabs is the exception.
+        // A file whose header is quoted probably quotes all its text cells, unless it is a
+        // tab-separated file from 'logkv export'.
         boolean quotesAll = table.hasQuotedHeader() && !isExportWithTabs;
         return new Plan(
                 options, codecs, shape, key, components, numbers, options.times.rule(), quotesAll);

@@ -8,7 +8,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Some columns of one file, each with its own {@link TimeKey}. Not thread-safe. */
+/** The time columns of one file. Each has its own {@link TimeKey}. Not thread-safe. */
 public final class TimeColumns {
 
     private final @Nullable TimeFormat format;

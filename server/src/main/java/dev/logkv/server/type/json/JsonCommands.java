@@ -90,7 +90,10 @@ public final class JsonCommands {
         row.key(READ_WRITE).ordinary().runs(limited(countMax, handler));
     }
 
-    /** Returns a handler that refuses more arguments than a maximum, which includes the name. */
+    /**
+     * Wraps a handler so that it refuses a request of over {@code countMax} words, counting the
+     * command's name. A row's arity states only a minimum or an exact count.
+     */
     private static Consumer<Call> limited(int countMax, Consumer<Call> handler) {
         return call -> {
             if (call.count() > countMax) {

@@ -49,7 +49,10 @@ final class JsonInput {
     private int length;
     private int levels;
 
-    /** The members of the open objects: each has its name's hash above its offset. */
+    /**
+     * The members of the unfinished objects, for finding repeated names. The upper 32 bits are the
+     * hash of a member's name, and the lower ones its offset in the compact text.
+     */
     private long[] members = new long[16];
 
     private int memberCount;
@@ -141,7 +144,10 @@ final class JsonInput {
         }
     }
 
-    /** Copies a string after its first quote, and returns its end in the input. */
+    /**
+     * Appends a string's content, which starts at {@code from}, and its closing quote to the
+     * compact text. Returns the offset in the input after that quote.
+     */
     private int copyString(byte[] json, int from) {
         int end = from;
         boolean hasEscapes = false;

@@ -1,6 +1,7 @@
 package dev.logkv.server.type.json;
 
 import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.Numbers;
 import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.Text;
 import java.math.BigDecimal;
@@ -47,9 +48,7 @@ record JsonNumber(String text) {
 
     /** Writes an integer if the number is one of 64 bits, and otherwise a double. */
     void writeTo(ReplyBuffer reply) {
-        if (isInteger()
-                && text.length() <= 20
-                && new BigDecimal(text).toBigInteger().bitLength() < Long.SIZE) {
+        if (text.equals("-0") || Numbers.isInteger(Text.bytes(text))) {
             reply.integer(Long.parseLong(text));
         } else {
             reply.real(toDouble());

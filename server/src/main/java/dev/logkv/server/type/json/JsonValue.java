@@ -52,7 +52,7 @@ public final class JsonValue {
         return new JsonText((int) item.size(), rootCount, index -> page(pages, index), work);
     }
 
-    /** Applies changes, of which there must be some, to a document. The caller saves the key. */
+    /** Applies at least one edit to a stored document. The caller saves the key. */
     static void edit(Item item, Edits edits, Work work) {
         long length = edits.length();
         checkLength(length);

@@ -26,7 +26,10 @@ record Path(
         return steps.isEmpty();
     }
 
-    /** Returns whether each step is a single name or index, so that there is at most one match. */
+    /**
+     * Returns whether the path has at most one match in any document, because each of its steps
+     * selects one member name or one array index, as in {@code $.a[0]}.
+     */
     boolean isDefinite() {
         return steps.stream()
                 .allMatch(
