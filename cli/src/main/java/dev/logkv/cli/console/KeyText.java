@@ -114,7 +114,6 @@ public final class KeyText {
 
     /** Returns the UTF-8 bytes of text, or null if it has an unpaired surrogate. */
     public static byte @Nullable [] bytes(String text) {
-
         // The lenient encoding is much faster, and turns an unpaired surrogate into '?'.
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         return new String(bytes, StandardCharsets.UTF_8).equals(text) ? bytes : null;

@@ -78,7 +78,7 @@ public final class RowFile implements Closeable {
             throw CommandFailure.badInput(file + ": " + CUT_OFF);
         } finally {
             if (!isOpen) {
-                input.close();
+                close();
             }
         }
     }
