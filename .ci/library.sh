@@ -61,9 +61,11 @@ expect "Zstandard in a nested jar" "10000 entries, ZSTD, class path" \
     "$java" $native=ALL-UNNAMED -jar target/consumer-boot.jar "$work/f" ZSTD
 
 "$JAVA_HOME/bin/jlink" --module-path target/consumer.jar:target/lib \
-    --add-modules example,dev.logkv.zstd --output "$work/image"
+    --add-modules example,dev.logkv.lz4,dev.logkv.zstd --output "$work/image"
 expect "jlink image" "10000 entries, ZSTD, module path" \
     "$work/image/bin/java" $native=com.github.luben.zstd_jni -m example/example.Consumer "$work/d" ZSTD
+expect "LZ4 in the jlink image" "10000 entries, LZ4, module path" \
+    "$work/image/bin/java" -m example/example.Consumer "$work/g" LZ4
 
 # Prints the first code block of the given language in README.md.
 readme() {

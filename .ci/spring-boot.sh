@@ -45,7 +45,11 @@ echo "passed: Spring Boot 3 with that line"
 application 4.0.0 '' || fail "Spring Boot 4 fails"
 echo "passed: Spring Boot 4, with the oldest libraries that it has"
 
-sed -i 's|>4.0.0</version>|>4.2.0</version>|' pom.xml
+# As in the manual, the application itself does not use LogKV, and only its tests have the server.
+sed -i 's|>4.0.0</version>|>4.2.0</version>|; s|logkv-cluster</artifactId>|logkv-server</artifactId><scope>test</scope>|' pom.xml
+echo 'package example; @org.springframework.boot.autoconfigure.SpringBootApplication class Application {}' \
+    >src/main/java/example/Application.java
+rm -r target
 mkdir -p src/test/java/example
 {
     echo 'package example; import static org.junit.jupiter.api.Assertions.*;'
