@@ -110,8 +110,8 @@ public interface ContinuousBackup extends AutoCloseable {
      * @param logBytesMax the disk space for log that has yet to be copied. If the log exceeds this
      *     during an outage, the backup resumes from the tables, and the points in time in between
      *     cannot be restored
-     * @param interval the time between copies of the log, from a second to a minute. A longer
-     *     interval needs fewer requests, but more writes are lost if the machine is lost
+     * @param interval the time between log copies, from a second to a minute. A longer interval
+     *     needs fewer requests, but more writes are lost if the machine is lost
      */
     record Policy(Duration retention, Duration every, long logBytesMax, Duration interval) {
         private static final Duration TIME_MAX = Duration.ofDays(36_500);
@@ -125,7 +125,7 @@ public interface ContinuousBackup extends AutoCloseable {
             check("interval", every);
             if (interval.toSeconds() < 1 || interval.toMillis() > 60_000) {
                 throw new IllegalArgumentException(
-                        "the interval between copies of the log is %s ms; must be between 1 second and 1 minute"
+                        "the interval between log copies is %s ms; must be between 1 second and 1 minute"
                                 .formatted(interval.toMillis()));
             }
             if (logBytesMax < 1) {

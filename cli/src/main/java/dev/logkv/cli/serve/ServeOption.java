@@ -115,7 +115,7 @@ enum ServeOption {
     BACKUP_EVERY(time("TIME").needs(BACKUP), "Interval between base backups. Default: 1h."),
     BACKUP_INTERVAL(
             time("TIME").needs(BACKUP),
-            "Interval between copies of the log, up to 1m. A longer interval needs fewer storage requests. Default: 1s."),
+            "Interval between log copies, up to 1m. A longer interval needs fewer storage requests. Default: 1s."),
     BACKUP_SINGLE_WRITER(shared(SingleWriterArgument::new).needs(BACKUP)),
     BACKUP_KEEP_LOG(
             size().needs(BACKUP),

@@ -1,12 +1,12 @@
 package dev.logkv.engine.backup.continuous;
 
 /**
- * A step of a {@link BackupFollower}, and the pure function that picks the next one. A <i>base</i>
- * is a new backup with the store's current tables, which the log then extends. A step uploads one
- * chunk, or the metadata. Only one that repairs a log segment uploads more.
+ * A step of a {@link BackupFollower}, and the pure function that picks the next one. A <i>base
+ * backup</i> has the store's current tables, which the log then extends. A step uploads one chunk,
+ * or the metadata. Only one that repairs a log segment uploads more.
  */
 enum Step {
-    /** Starts a copy of the log that exists by now. With a gap, it only heartbeats. */
+    /** Starts a log copy, up to the current end of the log. With a gap, it only heartbeats. */
     BEGIN_COPY,
     /** Continues the log copy, which commits as it goes. */
     COPY,
@@ -25,7 +25,7 @@ enum Step {
     /** Ends the cycle. */
     DONE;
 
-    /** The state of the copy of the log. */
+    /** The state of the log copy. */
     enum Log {
         /** The latest backup can be extended, and no log copy is running. */
         TAILED,

@@ -1,6 +1,6 @@
 /**
- * The continuous backup. {@code BackupFollower} copies the log and makes the scheduled backups, in
- * the order that {@code Step} decides. {@code BackgroundBackup} runs it on a thread of its own, and
+ * The continuous backup. {@code BackupFollower} copies the log and makes the base backups, in the
+ * order that {@code Step} decides. {@code BackgroundBackup} runs it on a thread of its own, and
  * retries after failures.
  *
  * <p>A <i>cycle</i> is the work between two pauses of that thread, and consists of {@code Step}s.
