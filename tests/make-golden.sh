@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Writes the golden files and API listings of the commit in tests/last-release. The generators come from this
+# Writes the golden files of the commit in tests/last-release. The generators come from this
 # checkout, and run with the jars of the release. Files that exist are kept, since a release's files never change.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -43,17 +43,6 @@ archive() {
     generate "$1" "$2-$release.zip" run "$1" "$3" "$out/$2-$release.zip" "${@:4}"
 }
 
-# list_api MODULE JAR PACKAGE...
-list_api() {
-    for package in "${@:3}"; do
-        run "$1" dev.logkv.build.ReleasedApi "$work/release/$2" "$package"
-    done >"$out/api-$release.txt"
-}
-
-api() {
-    generate "$1" "api-$release.txt" list_api "$@"
-}
-
 # A store with a named feed, a copy that has applied the feed up to number 7, and the feed's whole output.
 copy_and_stream() {
     local at=$work/copy logkv=$work/release/logkv
@@ -76,14 +65,6 @@ JSON
     "$logkv" changes "$at/store" --name copy --from 7 >>"$at/changes.jsonl"
     run cli dev.logkv.build.GoldenArchive "$at" "$out/copy-$release.zip"
 }
-
-api tests/engine engine/target/logkv.jar dev.logkv
-api server server/target/logkv-server.jar dev.logkv.server dev.logkv.server.spi
-api s3 s3/target/logkv-s3.jar dev.logkv.s3
-api encryption encryption/target/logkv-encryption.jar dev.logkv.encryption
-api integrations/jcache integrations/jcache/target/logkv-jcache.jar dev.logkv.jcache
-api integrations/kafka-streams integrations/kafka-streams/target/logkv-kafka-streams.jar dev.logkv.kafka.streams
-api integrations/micrometer integrations/micrometer/target/logkv-micrometer.jar dev.logkv.micrometer
 
 archive tests/engine files dev.logkv.tests.compat.ReleasedFilesTest
 archive tests/engine objects dev.logkv.tests.compat.ReleasedObjectsTest

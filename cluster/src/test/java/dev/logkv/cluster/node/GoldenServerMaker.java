@@ -46,7 +46,7 @@ final class GoldenServerMaker {
     private static Path standalone() throws IOException {
         Path directory = Files.createTempDirectory("golden");
         ServerOptions options =
-                ServerOptions.builder().port(0).compression(Compression.LZ4).build();
+                ServerOptions.builder().port(0).compression(Compression.LZ4).jsonType(true).build();
         try (LogKVServer server = LogKVServer.start(directory, options);
                 Session session = server.session()) {
             write(session, 1);
@@ -86,7 +86,7 @@ final class GoldenServerMaker {
     }
 
     private static void writeNode(Path directory, ServerOptions.Builder options, int generation) {
-        try (LogKVServer node = LogKVServer.start(directory, options.build());
+        try (LogKVServer node = LogKVServer.start(directory, options.jsonType(true).build());
                 Session session = awaitLeadership(node)) {
             if (generation == 1) {
                 awaitFormat2(session);
@@ -102,6 +102,7 @@ final class GoldenServerMaker {
         var keys = new GoldenKeys(session, generation);
         keys.write();
         keys.writeLayout2();
+        keys.writeDocuments();
     }
 
     /** A new cluster refuses field expiry until its leader has recorded the format. */

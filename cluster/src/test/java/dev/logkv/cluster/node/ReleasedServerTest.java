@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass
 @MethodSource("serverArchives")
 class ReleasedServerTest {
+    private static final Pattern BEFORE_DOCUMENTS =
+            Pattern.compile("b4c48763|65c3ded7|045537da|0cce96be|a282c24d|d4c5aac3|06988ace");
+
     @Parameter String serverArchive;
 
     @TempDir Path directory;
@@ -91,6 +95,9 @@ class ReleasedServerTest {
             keys.addAll(new GoldenKeys(session, generation).check());
             if (!serverArchive.equals("server-b4c48763.zip")) {
                 keys.addAll(new GoldenKeys(session, generation).checkLayout2());
+            }
+            if (!BEFORE_DOCUMENTS.matcher(serverArchive).find()) {
+                keys.addAll(new GoldenKeys(session, generation).checkDocuments());
             }
         }
         assertThat(GoldenKeys.run(session, "KEYS", "*")).containsExactlyInAnyOrderElementsOf(keys);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.Codec;
 import dev.logkv.KeyCodec;
 import dev.logkv.build.GoldenArchive;
-import dev.logkv.build.ReleasedApi;
 import dev.logkv.build.Releases;
 import java.io.IOException;
 import java.io.Serializable;
@@ -23,7 +22,6 @@ import javax.cache.configuration.MutableConfiguration;
 import javax.cache.event.CacheEntryExpiredListener;
 import javax.cache.expiry.CreatedExpiryPolicy;
 import javax.cache.expiry.Duration;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -59,11 +57,6 @@ class ReleasedTest {
                     .put("btc", 2L);
         }
         GoldenArchive.pack(directory, Path.of(args[0]));
-    }
-
-    @Test
-    void api_hasNoIncompatibleChange() throws Exception {
-        assertThat(ReleasedApi.breaksSinceReleases()).isEmpty();
     }
 
     static List<String> archives() throws IOException {

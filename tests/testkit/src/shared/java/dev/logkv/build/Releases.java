@@ -28,11 +28,6 @@ public final class Releases {
         return names(tested(filesOf(kind)));
     }
 
-    /** Like {@link #goldenFiles}, but of every release. */
-    static List<String> allGoldenFiles(String kind) throws IOException {
-        return names(requireLast(filesOf(kind)));
-    }
-
     /**
      * Selects the last release's golden files, or all with {@code -Dlogkv.releases=all}. A new
      * release thus does not make {@code verify} and CI slower.

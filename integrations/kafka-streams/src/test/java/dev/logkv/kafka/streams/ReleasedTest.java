@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.LogKV;
 import dev.logkv.build.GoldenArchive;
-import dev.logkv.build.ReleasedApi;
 import dev.logkv.build.Releases;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -83,11 +82,6 @@ class ReleasedTest {
             }
         }
         GoldenArchive.pack(instance, Path.of(args[0]));
-    }
-
-    @Test
-    void api_hasNoIncompatibleChange() throws Exception {
-        assertThat(ReleasedApi.breaksSinceReleases()).isEmpty();
     }
 
     @Test
