@@ -30,8 +30,9 @@ import java.util.function.Predicate;
  *
  * <p>This class is thread-safe, and the records that it returns are immutable. Only one process at
  * a time can add or delete backups; a competing process fails with {@link LogKVException.Locked}.
- * In a directory, the process that starts later fails. In an object store, the later process takes
- * over and the earlier process fails, so that a lost machine cannot keep the lock.
+ * In a directory, the process that starts later fails. In an object store, a later process of the
+ * same store takes over, and the earlier process fails. A copy of the store first waits, for up to
+ * 90 seconds, until the earlier process is known to be gone, and is refused if that is alive.
  */
 public final class Backup {
 
@@ -268,8 +269,10 @@ public final class Backup {
      * Starts to back up a store continuously, on a background thread. Unlike {@link #follow}, this
      * returns at once, retries after failures and prunes by age.
      *
-     * <p>A store that was restored from this repository takes the repository over. Backups of the
-     * original store are refused from then on, unless the handle is {@link #adopting}.
+     * <p>A store that was restored from this repository takes the repository over once the
+     * original's backup has been closed, or silent for 90 seconds. Backups of the original are
+     * refused from then on. If the original stays in use, the restored store is refused instead. An
+     * {@link #adopting} handle takes over in any case.
      *
      * @param store the store's directory; the store may be open
      * @throws IllegalArgumentException if there is no store

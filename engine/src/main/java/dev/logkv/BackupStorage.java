@@ -1,6 +1,7 @@
 package dev.logkv;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -35,8 +36,8 @@ public interface BackupStorage {
     }
 
     /**
-     * Thrown if the storage refuses a write for lack of space, or because of a quota. A continuous
-     * backup then deletes its expired backups, and tries again.
+     * Thrown if the storage refuses a write for lack of space, or because of a quota. A backup then
+     * deletes the expired backups and unfinished uploads, and tries again.
      */
     final class Full extends IOException {
         private static final long serialVersionUID = 1;
@@ -101,6 +102,15 @@ public interface BackupStorage {
      */
     default boolean copy(String source, String name) throws IOException {
         return false;
+    }
+
+    /**
+     * Returns how long ago an object was written, by the storage's own clock, or zero if that is
+     * unknown. A store that replaces a lost one waits until the repository has been idle for 90
+     * seconds. With the default, it must run for that long itself before its backup begins.
+     */
+    default Duration age(String name) throws IOException {
+        return Duration.ZERO;
     }
 
     /** Deletes the named objects, in any order. Missing objects are ignored. */

@@ -29,7 +29,8 @@ final class Failures {
      * Matches the refusals of a full bucket. S3 has no such error, so each provider has its own.
      */
     private static final Pattern QUOTA =
-            Pattern.compile("(?i)QuotaExceeded|(size|storage) quota|storage cap exceeded");
+            Pattern.compile(
+                    "(?i)Quota ?(Exceeded|is reached)|(size|storage) quota|storage cap exceeded");
 
     private static final int SERVER_ERROR = 500;
     private static final int EXCERPT_CHARS_MAX = 200;

@@ -4,8 +4,12 @@ import dev.logkv.BackupStorage;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -24,6 +28,7 @@ import software.amazon.awssdk.services.s3.model.ObjectStorageClass;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Error;
 import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.utils.DateUtils;
 
 /**
  * Stores backups under a prefix of an S3 bucket. {@link dev.logkv.Backup#at} creates an instance;
@@ -240,6 +245,28 @@ public final class S3Storage implements BackupStorage {
                                                 level.prefix().substring(root.length()), 0L));
             }
         } catch (SdkException | UncheckedIOException e) {
+            throw Failures.of("ListObjectsV2", e);
+        }
+    }
+
+    /** Compares the object's time in a listing with the {@code Date} header of that listing. */
+    @Override
+    public Duration age(String name) throws IOException {
+        try {
+            ListObjectsV2Response page =
+                    client.listObjectsV2(request -> request.bucket(bucket).prefix(root + name));
+            Optional<Instant> now =
+                    page.sdkHttpResponse()
+                            .firstMatchingHeader("Date")
+                            .map(DateUtils::parseRfc1123Date);
+            return page.contents().stream()
+                    .filter(object -> object.key().equals(root + name))
+                    .findAny()
+                    .map(S3Object::lastModified)
+                    .flatMap(written -> now.map(time -> Duration.between(written, time)))
+                    .filter(Duration::isPositive)
+                    .orElse(Duration.ZERO);
+        } catch (SdkException | UncheckedIOException | DateTimeException e) {
             throw Failures.of("ListObjectsV2", e);
         }
     }

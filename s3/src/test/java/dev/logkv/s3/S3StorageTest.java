@@ -251,6 +251,10 @@ class S3StorageTest {
                 .isInstanceOf(BackupStorage.Full.class);
         assertThat(refusal(403, "AccessDenied", "Bucket size quota is reached"))
                 .isInstanceOf(BackupStorage.Full.class);
+        assertThat(refusal(403, "AccessDenied", "Forbidden: Object quota is reached"))
+                .isInstanceOf(BackupStorage.Full.class);
+        assertThat(refusal(400, "InvalidRequest", "Bucket quota exceeded. Current usage: 9 bytes"))
+                .isInstanceOf(BackupStorage.Full.class);
         assertThat(refusal(429, "QuotaExceeded", "too many requests"))
                 .isInstanceOf(BackupStorage.Unavailable.class);
         assertThat(refusal(403, "AccessDenied", "")).isExactlyInstanceOf(IOException.class);

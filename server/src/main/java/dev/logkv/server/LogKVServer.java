@@ -297,8 +297,8 @@ public final class LogKVServer implements AutoCloseable {
      *
      * @throws IllegalArgumentException if a node's options are incomplete, or contradict the
      *     address that its directory has recorded
-     * @throws IllegalStateException if the directory or the cluster refuses the node, or Netty is
-     *     older than 4.2
+     * @throws IllegalStateException if the directory or the cluster refuses the node, if the
+     *     directory has no data while the backup repository has some, or if Netty is older than 4.2
      * @throws dev.logkv.LogKVException for the reasons of {@link LogKV#open(Path)}
      * @see #start(LogKV, ServerOptions)
      */
@@ -308,6 +308,7 @@ public final class LogKVServer implements AutoCloseable {
         if (node != null) {
             return start(node.open(shardPreparer()), node.options());
         }
+        var _ = options.fill(directory, "");
         LogKV store = LogKV.open(directory, options.storeOptions(directory).build());
         try {
             return new LogKVServer(store, true, null, options, UnaryOperator.identity());

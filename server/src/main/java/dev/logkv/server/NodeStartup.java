@@ -124,6 +124,9 @@ final class NodeStartup {
             Listener.checkFree(options.address());
             Optional.ofNullable(options.ports().httpAddress()).ifPresent(Listener::checkFree);
         }
+        if (given.shards() != null && recorded == null) {
+            var _ = options.fill(directory, "");
+        }
         return provider.open(
                 new NodeSettings(
                         directory,
@@ -265,7 +268,8 @@ final class NodeStartup {
                 peers,
                 given.peerShards(),
                 isNamed || !options.address().getAddress().isAnyLocalAddress() ? address : null,
-                isNamed);
+                isNamed,
+                staging -> options.fill(staging, " on all nodes"));
     }
 
     private NodeSettings.Start start() {

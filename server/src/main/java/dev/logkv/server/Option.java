@@ -97,6 +97,7 @@ final class Option<T> {
     static final Option<Long> DISK_BYTES_MAX = of(0L);
     static final Option<EvictionPolicy> EVICTION_POLICY = of(EvictionPolicy.NOEVICTION);
     static final Option<Backups.Target> BACKUP = new Option<>();
+    static final Option<Consumer<Path>> RESTORE = new Option<>();
 
     static final Option<Boolean> JSON_TYPE = of(false);
 

@@ -14,6 +14,7 @@ import dev.logkv.server.client.Login;
 import dev.logkv.server.connection.Limits;
 import dev.logkv.server.control.Backups;
 import dev.logkv.server.keyspace.EvictionPolicy;
+import dev.logkv.server.load.EmptyStart;
 import dev.logkv.server.net.Tls;
 import dev.logkv.server.net.TlsFiles;
 import dev.logkv.server.net.UnixSocket;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -168,6 +170,14 @@ public final class ServerOptions {
     @Nullable Login joinLogin() {
         Login given = find(Option.JOIN_LOGIN);
         return given != null ? given : Login.of(null, find(Option.PASSWORD));
+    }
+
+    /** See {@link EmptyStart#fill}. Without a repository, returns false. */
+    boolean fill(Path directory, String advice) {
+        Backups.Target target = find(Option.BACKUP);
+        return target != null
+                && new EmptyStart(target.repository(), find(Option.RESTORE))
+                        .fill(directory, advice);
     }
 
     Limits limits() {
@@ -461,12 +471,26 @@ public final class ServerOptions {
         /**
          * Backs up the store {@linkplain Backup#start continuously}. In a cluster, each shard's
          * backup runs on one of its replicas, so give every node the same repository.
+         *
+         * <p>A server or a new cluster that is {@linkplain LogKVServer#start(Path, ServerOptions)
+         * started on a directory} without data fails if the repository has backups, or cannot be
+         * read; see {@link #restoreIfEmpty}.
          */
         public Builder backup(Backup repository, ContinuousBackup.Policy policy) {
             return set(
                     Option.BACKUP,
                     new Backups.Target(
                             Objects.requireNonNull(repository), Objects.requireNonNull(policy)));
+        }
+
+        /**
+         * Sets how a server or a new cluster without data gets the {@linkplain #backup backups}
+         * that its repository has. The action restores a store, or a cluster's shards, into the
+         * directory that it is given: for example {@code repository::restore}, or a call of {@link
+         * ClusterBackups#restore}.
+         */
+        public Builder restoreIfEmpty(Consumer<Path> restore) {
+            return set(Option.RESTORE, Objects.requireNonNull(restore));
         }
 
         /**

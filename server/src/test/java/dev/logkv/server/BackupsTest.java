@@ -30,11 +30,14 @@ class BackupsTest {
     }
 
     private ServerOptions options() {
+        return options(repository()).build();
+    }
+
+    private static ServerOptions.Builder options(Backup repository) {
         return ServerOptions.builder()
                 .port(0)
                 .httpPort(0)
-                .backup(repository(), ContinuousBackup.Policy.DEFAULT)
-                .build();
+                .backup(repository, ContinuousBackup.Policy.DEFAULT);
     }
 
     private static String page(LogKVServer server, String path) throws IOException {
@@ -63,6 +66,41 @@ class BackupsTest {
         assertThat(repository().restoreIfEmpty(volume)).isPresent();
         assertThat(repository().restoreIfEmpty(volume)).isEmpty();
         try (var server = LogKVServer.start(volume, options())) {
+            assertThat(text(server.execute("GET", "k"))).isEqualTo("v");
+        }
+    }
+
+    @Test
+    void start_onALostVolume_isRefused_orRestores() {
+        try (var server = LogKVServer.start(root.resolve("lost"), options())) {
+            server.execute("SET", "k", "v");
+        }
+        Path volume = root.resolve("volume");
+
+        assertThatThrownBy(() -> LogKVServer.start(volume, options()))
+                .hasMessageContaining("--restore-if-empty");
+
+        assertThat(volume).doesNotExist();
+        ServerOptions.Builder restoring =
+                options(repository()).restoreIfEmpty(repository()::restore);
+        try (var server = LogKVServer.start(volume, restoring.build())) {
+            assertThat(text(server.execute("GET", "k"))).isEqualTo("v");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mount/orders", "missing/orders", "file"})
+    void start_withAnUnreadableRepository_needsAStore(String path) throws IOException {
+        Files.createDirectory(root.resolve("mount"));
+        Files.createFile(root.resolve("file"));
+        ServerOptions options = options(Backup.in(root.resolve(path))).build();
+        Path volume = root.resolve("volume");
+
+        assertThatThrownBy(() -> LogKVServer.start(volume, options)).hasMessageContaining(path);
+
+        LogKV.open(volume).close();
+        try (var server = LogKVServer.start(volume, options)) {
+            server.execute("SET", "k", "v");
             assertThat(text(server.execute("GET", "k"))).isEqualTo("v");
         }
     }

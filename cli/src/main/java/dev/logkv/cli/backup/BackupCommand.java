@@ -236,7 +236,7 @@ public final class BackupCommand implements Callable<Integer> {
                 progress -> backup.withProgress(progress).create(directory));
     }
 
-    /** Prunes repositories after a lack of space, and returns whether a backup was deleted. */
+    /** Prunes repositories after a lack of space, and returns whether anything was deleted. */
     private boolean makeRoom(List<Backup> repositories, int count) {
         boolean hasDeleted = false;
         for (Backup repository : repositories) {
@@ -249,7 +249,7 @@ public final class BackupCommand implements Callable<Integer> {
         return hasDeleted;
     }
 
-    /** Deletes the older backups, and returns whether there were any. */
+    /** Deletes the older backups, and returns whether that has freed any space. */
     private boolean prune(Backup repository, int count) {
         Backup.Pruned pruned = repository.prune(count);
         if (pruned.isDeferred()) {
@@ -264,6 +264,6 @@ public final class BackupCommand implements Callable<Integer> {
                                     Humanize.bytes(pruned.bytes())));
             out.flush();
         }
-        return pruned.backups() > 0;
+        return pruned.backups() > 0 || pruned.bytes() > 0;
     }
 }

@@ -3,7 +3,6 @@ package dev.logkv.cli.backup;
 import dev.logkv.Backup;
 import dev.logkv.cli.console.Humanize;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -11,12 +10,6 @@ import java.util.stream.Collectors;
 
 /** Messages that several backup commands print. */
 public final class BackupText {
-
-    /**
-     * The most by which a restored state may be older than the requested time, if the backups lack
-     * the log up to that time. Such a restore succeeds with a warning.
-     */
-    public static final Duration LOSS_MAX = Duration.ofMinutes(1);
 
     private BackupText() {}
 

@@ -49,7 +49,7 @@ import picocli.CommandLine.ParentCommand;
             "",
             "Examples:",
             "  logkv restore /mnt/backups data",
-            "  logkv restore /mnt/backups data --until '2026-03-01 14:30'",
+            "  logkv restore /mnt/backups data --until '2026-03-01 14:30 UTC'",
             "  logkv restore /mnt/backups data --until '10m ago'"
         })
 public final class RestoreCommand implements Callable<Integer> {
@@ -78,10 +78,9 @@ public final class RestoreCommand implements Callable<Integer> {
         @Option(
                 names = "--until",
                 paramLabel = "TIME",
-                converter = TimeConverter.class,
+                converter = TimeConverter.Unambiguous.class,
                 description =
-                        "Restore all writes up to this time. The default zone is UTC, and a date"
-                                + " means the start of that day.")
+                        "Restore all writes up to this time. It needs a zone, such as Z or +01:00, unless the machine's zone is UTC. A date means the start of that day.")
         private @Nullable Instant time;
 
         @Option(
@@ -117,13 +116,7 @@ public final class RestoreCommand implements Callable<Integer> {
             throw CommandFailure.usage("--line needs --until or --sequence");
         }
         Instant time = moment == null ? null : moment.time;
-        Backup repository =
-                time == null
-                        ? key.open(location)
-                        : key.open(location)
-                                .allowingLoss(
-                                        BackupText.LOSS_MAX,
-                                        warning -> context.streams().say("warning: " + warning));
+        Backup repository = key.open(location);
         boolean isNumbered = line != null || (moment != null && time == null);
         List<Integer> shards = ShardRestore.shardsOf(repository, time);
         if (shards.isEmpty()) {

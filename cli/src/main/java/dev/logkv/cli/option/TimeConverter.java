@@ -5,9 +5,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
-import java.time.temporal.ChronoUnit;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -24,13 +24,28 @@ public final class TimeConverter implements ITypeConverter<Instant> {
     private static final Pattern ZONE = Pattern.compile(".*(Z|[+-]\\d{2}(:?\\d{2})?|])");
     private static final Pattern SHORT_OFFSET = Pattern.compile("(.*[+-]\\d{2})(\\d{2})?");
 
-    private final InstantSource clock;
-
-    public TimeConverter() {
-        this(InstantSource.system());
+    /** Refuses a time without a zone where its writer may mean the machine's local time. */
+    public static final class Unambiguous implements ITypeConverter<Instant> {
+        @Override
+        public Instant convert(String text) {
+            return new TimeConverter(InstantSource.system(), ZoneId.systemDefault()).convert(text);
+        }
     }
 
-    public TimeConverter(InstantSource clock) {
+    private final InstantSource clock;
+    private final ZoneId localZone;
+
+    public TimeConverter() {
+        this(InstantSource.system(), ZoneOffset.UTC);
+    }
+
+    /**
+     * Creates a converter.
+     *
+     * @param localZone unless this is UTC, a time without a zone is refused
+     */
+    public TimeConverter(InstantSource clock, ZoneId localZone) {
+        this.localZone = localZone;
         this.clock = clock;
     }
 
@@ -46,11 +61,11 @@ public final class TimeConverter implements ITypeConverter<Instant> {
                 return clock.instant();
             }
             if (time.equalsIgnoreCase("today") || time.equalsIgnoreCase("yesterday")) {
-                Instant today = clock.instant().truncatedTo(ChronoUnit.DAYS);
-                return today.minus(time.length() == 5 ? 0 : 1, ChronoUnit.DAYS);
+                LocalDate today = LocalDate.ofInstant(clock.instant(), localZone);
+                return inUtc(text, today.minusDays(time.length() == 5 ? 0 : 1).atStartOfDay());
             }
             if (DATE.matcher(time).matches()) {
-                return LocalDate.parse(time).atStartOfDay().toInstant(ZoneOffset.UTC);
+                return inUtc(text, LocalDate.parse(time).atStartOfDay());
             }
             String iso =
                     time.replaceFirst("(?i) *(z|utc|gmt)$", "Z")
@@ -60,13 +75,26 @@ public final class TimeConverter implements ITypeConverter<Instant> {
             int clockTime = iso.indexOf('T') + 1;
             return clockTime > 0 && ZONE.matcher(iso.substring(clockTime)).matches()
                     ? ZonedDateTime.parse(withColon(iso)).toInstant()
-                    : LocalDateTime.parse(iso).toInstant(ZoneOffset.UTC);
+                    : inUtc(text, LocalDateTime.parse(iso));
         } catch (DateTimeException e) {
             throw new TypeConversionException(
-                    "'%s' is not a time%s; use 2026-03-01T14:30:00Z, 2026-03-01 14:30 (UTC),"
+                    "'%s' is not a time%s; use 2026-03-01T14:30:00Z, 2026-03-01 14:30 UTC,"
                                     .formatted(text, reason(time))
-                            + " 2026-03-01 (midnight UTC) or '10m ago'");
+                            + " 2026-03-01 14:30+01:00 or '10m ago'");
         }
+    }
+
+    private Instant inUtc(String text, LocalDateTime time) {
+        if (!localZone.normalized().equals(ZoneOffset.UTC)) {
+            throw new TypeConversionException(
+                    "'%s' has no time zone; write %s for the local time in %s, or %s for UTC"
+                            .formatted(
+                                    text,
+                                    time.atZone(localZone).toOffsetDateTime(),
+                                    localZone,
+                                    time.atOffset(ZoneOffset.UTC)));
+        }
+        return time.toInstant(ZoneOffset.UTC);
     }
 
     /** Normalizes an offset like +0100 or +01 to +01:00, the only form that the parser accepts. */

@@ -73,9 +73,9 @@ final class NodeOptions {
                             : Objects.requireNonNullElse(password, ""));
         }
         addTls(given, options);
-        if (given.has(RESTORE_IF_EMPTY) && given.foundsOrJoins() && !given.has(CLUSTER_INIT)) {
+        if (given.has(RESTORE_IF_EMPTY) && given.has(JOIN)) {
             throw CommandFailure.usage(
-                    "a node that joins gets its data from the cluster; give --restore-if-empty only with --cluster-init, on the first node");
+                    "a node that joins gets its data from the cluster; give --restore-if-empty only with --cluster-peers or --cluster-init");
         }
     }
 

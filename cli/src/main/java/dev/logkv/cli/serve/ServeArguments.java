@@ -11,6 +11,7 @@ import static dev.logkv.cli.serve.ServeOption.BACKUP_SINGLE_WRITER;
 import static dev.logkv.cli.serve.ServeOption.CLUSTER_INIT;
 import static dev.logkv.cli.serve.ServeOption.CLUSTER_PEERS;
 import static dev.logkv.cli.serve.ServeOption.JOIN;
+import static dev.logkv.cli.serve.ServeOption.RESTORE_IF_EMPTY;
 
 import dev.logkv.Backup;
 import dev.logkv.ContinuousBackup;
@@ -19,8 +20,10 @@ import dev.logkv.cli.option.BackupKeyArgument;
 import dev.logkv.cli.option.BackupLocation;
 import dev.logkv.cli.option.SingleWriterArgument;
 import dev.logkv.server.ServerOptions;
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -102,6 +105,13 @@ final class ServeArguments {
             repository = has(BACKUP_ADOPT) ? opened.adopting() : opened;
         }
         return Optional.ofNullable(repository);
+    }
+
+    /** Returns the action of {@code --restore-if-empty}, if that is given. */
+    Optional<Consumer<Path>> restore() {
+        return repository()
+                .filter(_ -> has(RESTORE_IF_EMPTY))
+                .map(from -> new StartupRestore(from, foundsOrJoins()));
     }
 
     ContinuousBackup.Policy backupPolicy() {

@@ -122,10 +122,10 @@ enum ServeOption {
             "Disk space per store for log segments that are not yet backed up, as during a storage outage. Default: 1 GiB."),
     RESTORE_IF_EMPTY(
             toggle().needs(BACKUP),
-            "If DIR has no store, first restore the newest backup of --backup, if there is one."),
+            "If a server or a new cluster has no data, first restore the newest backup of --backup, if there is one. Without this, it refuses to start beside backups."),
     BACKUP_ADOPT(
             toggle().needs(BACKUP),
-            "Take the repository over although it has newer backups of another copy or cluster. Give it for one start only."),
+            "Take the repository over although another copy or cluster is using it, or has newer backups there. Give it for one start only."),
     JSON_TYPE(
             toggle().sets(() -> ServerOptions.Builder::jsonType),
             "Accept the JSON commands, such as JSON.SET. After the first document they are always on, and releases before 0.8.0 refuse the store."),

@@ -8,7 +8,6 @@ import static dev.logkv.cli.serve.ServeOption.HTTP_PORT;
 import static dev.logkv.cli.serve.ServeOption.IO_THREADS;
 import static dev.logkv.cli.serve.ServeOption.JSON_TYPE;
 import static dev.logkv.cli.serve.ServeOption.PORT;
-import static dev.logkv.cli.serve.ServeOption.RESTORE_IF_EMPTY;
 import static dev.logkv.cli.serve.ServeOption.SCRIPTS;
 import static dev.logkv.cli.serve.ServeOption.SYNC;
 import static dev.logkv.cli.serve.ServeOption.TLS_KEY;
@@ -16,6 +15,7 @@ import static dev.logkv.cli.serve.ServeOption.UNIX_SOCKET;
 import static dev.logkv.cli.serve.ServeOption.VERIFY_READS;
 import static dev.logkv.cli.serve.ServeOption.WARM_UP;
 
+import dev.logkv.Backup;
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
@@ -38,6 +38,7 @@ import dev.logkv.cli.option.StoreArguments;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ReplyException;
 import dev.logkv.server.ServerOptions;
+import dev.logkv.server.load.EmptyStart;
 import dev.logkv.server.spi.ClusterProvider;
 import java.io.IOException;
 import java.net.Inet6Address;
@@ -126,9 +127,9 @@ final class ServerRun {
         if (redis != null) {
             redis.notes().forEach(ServerLog::info);
         }
-        if (given.has(RESTORE_IF_EMPTY)) {
-            StartupRestore.run(
-                    given.repository().orElseThrow(), store.directory(), given.has(CLUSTER_INIT));
+        if (!isNode) { // a node does this itself
+            given.repository().ifPresent(repository -> fill(repository, given, store.directory()));
+            NodeLayout.checkRestoreFinished(store.directory());
         }
         Optional.ofNullable(given.find(BACKUP, BackupLocation.class))
                 .flatMap(BackupLocation::missingDirectory)
@@ -136,7 +137,6 @@ final class ServerRun {
                         path ->
                                 ServerLog.info(
                                         "the backup directory " + path + " does not exist yet"));
-        NodeLayout.checkRestoreFinished(store.directory());
         var run = new ServerRun(given, store, settings, stop);
         if (redis != null && !isNode) {
             try (FirstStart start = run.firstStart) {
@@ -151,6 +151,14 @@ final class ServerRun {
             }
         }
         ServerLog.info("stopped; the store is closed");
+    }
+
+    private static void fill(Backup repository, ServeArguments given, Path directory) {
+        try {
+            var _ = new EmptyStart(repository, given.restore().orElse(null)).fill(directory, "");
+        } catch (IllegalStateException refusal) {
+            throw CommandFailure.unusable(refusal);
+        }
     }
 
     private ServerOptions.Builder scratchOptions() {

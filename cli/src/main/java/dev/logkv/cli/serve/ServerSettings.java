@@ -128,6 +128,7 @@ record ServerSettings(
         given.orElse(HTTP_HOST, List.<String>of()).forEach(options::httpHost);
         given.repository()
                 .ifPresent(repository -> options.backup(repository, given.backupPolicy()));
+        given.restore().ifPresent(options::restoreIfEmpty);
         Long scriptBytes = given.find(SCRIPT_MEMORY, Long.class);
         if (scriptBytes != null && (scriptBytes < 1 << 20 || scriptBytes > 2L << 30)) {
             throw CommandFailure.usage("--script-memory must be between 1 MiB and 2 GiB");

@@ -5,61 +5,55 @@ import dev.logkv.ProgressListener;
 import dev.logkv.cli.backup.BackupText;
 import dev.logkv.cli.backup.ShardRestore;
 import dev.logkv.cli.command.CommandFailure;
-import dev.logkv.cli.command.DiskStores;
 import dev.logkv.cli.command.NodeLayout;
 import dev.logkv.cli.console.Humanize;
-import dev.logkv.server.spi.ClusterProvider;
 import java.nio.file.Path;
-import java.util.Optional;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
- * Implements {@code --restore-if-empty}. If backups may exist but cannot be restored, the start
- * fails, because an empty server would mislead its clients.
+ * Implements {@code --restore-if-empty}: restores the newest state into a directory without data.
  */
-final class StartupRestore implements ProgressListener {
+final class StartupRestore implements Consumer<Path>, ProgressListener {
+    /**
+     * The most by which the restored state may be older than the newest one, if the end of the log
+     * is lost, as in a replica of the bucket that is behind.
+     */
+    private static final Duration LOSS_MAX = Duration.ofMinutes(1);
+
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private long reportedNanos = System.nanoTime();
+    private final Backup given;
+    private final boolean foundsCluster;
+    private long reportedNanos;
 
-    private StartupRestore() {}
+    StartupRestore(Backup given, boolean foundsCluster) {
+        this.given = given;
+        this.foundsCluster = foundsCluster;
+    }
 
-    static void run(Backup given, Path directory, boolean foundsCluster) {
-        if (!NodeLayout.shards(directory).isEmpty() || ClusterProvider.isMember(directory)) {
-            return;
-        }
+    @Override
+    public void accept(Path directory) {
         if (NodeLayout.isNode(directory)) {
             throw CommandFailure.usage(
                     directory
                             + " is left from an attempt to join a cluster; restore into an empty directory");
         }
         NodeLayout.checkWritable(directory);
-        Backup repository =
-                given.withProgress(new StartupRestore())
-                        .allowingLoss(BackupText.LOSS_MAX, ServerLog::warn);
-        // If the store exists, do not read the repository: a restart must work even while the
-        // repository is unreachable.
-        boolean hasStore = DiskStores.holdsFinishedStore(directory);
-        if (!hasStore
-                && ShardRestore.shardsOf(repository, null).stream()
-                        .anyMatch(shard -> !repository.shard(shard).isEmpty())) {
-            if (!foundsCluster) {
-                throw CommandFailure.usage(
-                        repository.location()
-                                + " has the backups of a cluster; add --cluster-init");
-            }
+        reportedNanos = System.nanoTime();
+        Backup repository = given.withProgress(this).allowingLoss(LOSS_MAX, ServerLog::warn);
+        if (ShardRestore.shardsOf(repository, null).stream()
+                .allMatch(shard -> repository.shard(shard).isEmpty())) {
+            repository
+                    .restoreIfEmpty(directory)
+                    .ifPresent(restored -> ServerLog.info(BackupText.summary(restored, directory)));
+        } else if (foundsCluster) {
             ShardRestore.run(repository, directory, null, false, ServerLog::warn)
                     .forEach(ServerLog::info);
-            return;
-        }
-        Optional<Backup.Restored> restored = repository.restoreIfEmpty(directory);
-        if (restored.isPresent()) {
-            ServerLog.info(BackupText.summary(restored.get(), directory));
-        } else if (!hasStore) {
-            ServerLog.info(
-                    "there is no backup in "
-                            + repository.location()
-                            + ", so the store starts empty");
+        } else {
+            throw CommandFailure.usage(
+                    repository.location() + " has the backups of a cluster; add --cluster-init");
         }
     }
 

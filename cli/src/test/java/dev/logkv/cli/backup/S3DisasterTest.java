@@ -69,7 +69,13 @@ class S3DisasterTest {
         logkv("restore", URL, "earlier", "--until=" + duringOutage);
         assertThat(writes.lossAt(duringOutage, serve("earlier", false).port).toMillis()).isZero();
 
-        Server third = serve("third", true, "--restore-if-empty");
+        Server drill = serve("third", true, "--restore-if-empty");
+        call(second, "SET", "writer", "second");
+        S3Site.await("the refusal", () -> info(drill).contains("has been in use"));
+        assertThat(info(second)).contains("backup_status:ok");
+        drill.process.destroy();
+        drill.process.waitFor();
+        Server third = serve("third", true, "--backup-adopt");
         awaitBackups(1, third);
         call(second, "SET", "writer", "second");
         S3Site.await("the fence", () -> info(second).contains("fenced off"));

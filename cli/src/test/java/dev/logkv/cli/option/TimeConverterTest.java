@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine.TypeConversionException;
@@ -13,7 +15,8 @@ import picocli.CommandLine.TypeConversionException;
 class TimeConverterTest {
 
     private final TimeConverter converter =
-            new TimeConverter(InstantSource.fixed(Instant.parse("2026-03-02T12:00:00Z")));
+            new TimeConverter(
+                    InstantSource.fixed(Instant.parse("2026-03-02T12:00:00Z")), ZoneOffset.UTC);
 
     @ParameterizedTest
     @CsvSource({
@@ -57,5 +60,25 @@ class TimeConverterTest {
                     .isInstanceOf(TypeConversionException.class)
                     .hasMessageContaining(expected == null ? "is not a " : expected);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2026-03-01 14:30, 2026-03-01T14:30",
+        "2026-03-01, 2026-03-01T00:00",
+        "yesterday, 2026-03-01T00:00"
+    })
+    void convert_withoutAZone_needsAMachineInUtc(String text, String local) {
+        var clock = InstantSource.fixed(Instant.parse("2026-03-02T12:00:00Z"));
+        var inBerlin = new TimeConverter(clock, ZoneId.of("Europe/Berlin"));
+
+        assertThatThrownBy(() -> inBerlin.convert(text))
+                .hasMessageContainingAll("no time zone", local + "+01:00", local + "Z");
+        assertThatThrownBy(() -> new TimeConverter(clock, ZoneId.of("Europe/London")).convert(text))
+                .hasMessageContaining("no time zone");
+        assertThat(inBerlin.convert(local + "+01:00")).isEqualTo(local + ":00+01:00");
+        assertThat(inBerlin.convert("1h ago")).isEqualTo("2026-03-02T11:00:00Z");
+        assertThat(new TimeConverter(clock, ZoneId.of("Etc/UTC")).convert(text))
+                .isEqualTo(local + ":00Z");
     }
 }

@@ -1,6 +1,7 @@
 package dev.logkv.cluster.node;
 
 import dev.logkv.cluster.base.Decoder;
+import dev.logkv.cluster.base.DurableFiles;
 import dev.logkv.cluster.base.Identity;
 import dev.logkv.cluster.base.NodeClock;
 import dev.logkv.cluster.base.Problems;
@@ -43,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  * id. Each peer creates its replicas from the charter. A node keeps its id across restarts, so the
  * new cluster loses a voter only if a disk is lost. A node that is not in the charter joins in the
  * usual way.
+ *
+ * <p>If there are backups, the founder instead restores them, and founds the cluster alone, or it
+ * refuses. It checks the peers again after a restore, which can take long.
  */
 final class Bootstrap {
     /** The number of {@link RetryException#pause} calls between two polls of the peers. */
@@ -52,6 +56,9 @@ final class Bootstrap {
     // request from an existing cluster.
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long REQUEST_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** The pause after the backups have prevented the founding. */
+    private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private record Request(UUID cluster, long nanos) {}
 
@@ -65,6 +72,12 @@ final class Bootstrap {
     private final NodeClock clock;
     private final long startNanos;
     private volatile @Nullable Request lastRequest;
+
+    /** Whether backups have been restored into {@link NodeDirectory#staging}. */
+    private boolean hasRestored;
+
+    /** When the backups may be read again, on the monotonic clock. */
+    private long retryNanos;
 
     Bootstrap(
             NodeDirectory directory,
@@ -80,6 +93,7 @@ final class Bootstrap {
         this.id = id;
         this.clock = clock;
         startNanos = clock.nanos();
+        retryNanos = startNanos;
         problems = new Problems(clock);
         intent =
                 given.peers().stream()
@@ -95,6 +109,9 @@ final class Bootstrap {
      */
     Identity run() throws IOException {
         directory.becomeCandidate(id);
+        if (!new DirectoryConversion(directory.staging(), () -> {}).isRestoring()) {
+            DurableFiles.deleteRecursively(directory.staging()); // its data may be outdated
+        }
         announce(Hello.State.EMPTY);
         network.serve(PeerNetwork.Method.REPORT, (request, _) -> refuse(request));
         Map<NodeAddress, Hello> last = Map.of();
@@ -104,6 +121,7 @@ final class Bootstrap {
             try {
                 Identity identity = step(answers, answers.equals(last), silences);
                 if (identity != null) {
+                    DurableFiles.deleteRecursively(directory.staging());
                     return identity;
                 }
             } catch (RetryException e) {
@@ -165,7 +183,30 @@ final class Bootstrap {
                         && own.equals(List.of(given.peers().getFirst()))
                         && answers.values().stream()
                                 .allMatch(hello -> hello.state() == Hello.State.EMPTY);
-        return founds ? found(answers) : null;
+        if (!founds || clock.nanos() - retryNanos < 0) {
+            return null;
+        } else if (hasRestored) {
+            return foundAlone();
+        }
+        try {
+            hasRestored = given.firstData().test(directory.staging());
+        } catch (RuntimeException e) {
+            retryNanos = clock.nanos() + REFUSAL_NANOS;
+            throw new RetryException("cannot create a cluster: " + e.getMessage());
+        }
+        return hasRestored ? null : found(answers);
+    }
+
+    /** Founds a cluster from the restored stores, which the other peers then join. */
+    private Identity foundAlone() throws IOException {
+        int shards = DirectoryConversion.forFounding(directory.staging(), 0, node.preparer());
+        directory.installStaged();
+        return Founding.found(
+                directory,
+                node,
+                new Identity(UUID.randomUUID(), id, given.peers().getFirst()),
+                shards,
+                FoundingStores.settingsOf(directory.root(), shards));
     }
 
     /**

@@ -53,7 +53,7 @@ final class ClusterRestore {
      * The file with which the engine marks a store whose restore is unfinished. It repeats {@code
      * StoredManifest.RESTORING}, which the engine does not export.
      */
-    private static final String RESTORING = "restore.tmp";
+    static final String RESTORING = "restore.tmp";
 
     private record Part(Backup source, Backup.Restored restored, ReplicaReader.Shard state) {
         Part(Backup source, Backup.Restored restored) {

@@ -148,6 +148,12 @@ final class DirectoryConversion {
         checkNotNested();
     }
 
+    /** Returns whether the directory has a restore that was interrupted, and can resume. */
+    boolean isRestoring() throws IOException {
+        return Files.exists(directory.resolve(ClusterRestore.RESTORING))
+                || (Files.exists(directory.resolve(UNFINISHED_RESTORE)) && shardNames().isEmpty());
+    }
+
     /**
      * Moves the files of the directory's standalone store to the temporary directory of shard 0.
      */

@@ -14,7 +14,6 @@ import dev.logkv.server.spi.NodeSettings;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
@@ -33,12 +32,11 @@ final class Founding {
     static Identity found(
             NodeDirectory directory,
             NodeSettings node,
-            UUID cluster,
-            String id,
+            Identity identity,
             int shards,
             Map<String, String> settings)
             throws IOException {
-        var identity = new Identity(cluster, id, node.address());
+
         create(
                 directory,
                 node,

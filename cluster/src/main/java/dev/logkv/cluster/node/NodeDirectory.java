@@ -78,6 +78,17 @@ final class NodeDirectory implements Closeable {
         return root.resolve("node");
     }
 
+    /** Returns where the founder of a cluster restores backups before it uses them. */
+    Path staging() {
+        return node().resolve("restore");
+    }
+
+    /** Makes the shards in {@link #staging} those of this node, which has none. */
+    void installStaged() throws IOException {
+        Files.deleteIfExists(root.resolve("shards"));
+        DurableFiles.move(staging().resolve("shards"), root.resolve("shards"));
+    }
+
     ShardDirectory shard(ShardId shard) {
         return new ShardDirectory(root.resolve("shards", Integer.toString(shard.index())), shard);
     }

@@ -90,8 +90,8 @@ public final class NodeOpener {
                                         Founding.found(
                                                 directory,
                                                 settings,
-                                                UUID.randomUUID(),
-                                                id,
+                                                new Identity(
+                                                        UUID.randomUUID(), id, settings.address()),
                                                 shards,
                                                 FoundingStores.settingsOf(
                                                         settings.directory(), shards));

@@ -121,7 +121,11 @@ final class Recovery {
                         UUID.randomUUID().getLeastSignificantBits());
         Identity identity =
                 Founding.found(
-                        directory, node, successor, id, old.replicas().size(), old.settings());
+                        directory,
+                        node,
+                        new Identity(successor, id, node.address()),
+                        old.replicas().size(),
+                        old.settings());
         crashPoint.run();
         Files.delete(file(directory));
         warn(

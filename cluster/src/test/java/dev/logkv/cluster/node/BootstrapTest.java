@@ -3,6 +3,7 @@ package dev.logkv.cluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.LogKV;
 import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
 import dev.logkv.cluster.base.DurableFiles;
@@ -28,6 +29,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -111,6 +113,40 @@ class BootstrapTest {
     }
 
     @Test
+    void peers_besideBackups_foundNothingEmpty_butFromTheRestoredStore() throws Exception {
+        nodes = List.of(new TestNode(root.resolve("a")), new TestNode(root.resolve("b")));
+        firstData =
+                _ -> {
+                    throw new IllegalStateException("there are backups");
+                };
+        assertWaitsBecause("cannot create a cluster: there are backups", () -> {});
+
+        firstData =
+                staging -> {
+                    try (LogKV store = LogKV.open(staging)) {
+                        store.bucket(TestNode.BUCKET)
+                                .put(TestNode.bytes("key"), TestNode.bytes("restored"));
+                    }
+                    return true;
+                };
+        try {
+            nodes.forEach(this::start);
+            TestNode.await(() -> starting.values().stream().noneMatch(Thread::isAlive));
+            TestNode founder = nodes.getFirst();
+            TestNode.await(() -> founder.replica(0) != null);
+
+            assertThat(founder.get(0, "key")).isEqualTo(TestNode.bytes("restored"));
+            assertThat(nodes.getLast().peers().self().cluster())
+                    .isEqualTo(founder.peers().self().cluster());
+            assertThat(founder.directory.resolve("node/restore")).doesNotExist();
+        } finally {
+            for (TestNode node : nodes) {
+                wipe(node);
+            }
+        }
+    }
+
+    @Test
     void peer_thatIsAlone_foundsNothing() throws Exception {
         nodes = List.of(new TestNode(root));
 
@@ -128,7 +164,8 @@ class BootstrapTest {
     @Test
     void start_interruptedWhileWaitingForPeers_releasesTheRaftPort() throws Exception {
         var node = new TestNode(root);
-        var peers = new NodeSettings.Bootstrap(List.of(node.address), SHARDS, null, false);
+        var peers =
+                new NodeSettings.Bootstrap(List.of(node.address), SHARDS, null, false, _ -> false);
         Thread test = Thread.currentThread();
         Logger log = Logger.getLogger(Problems.LOG.getName());
         log.setFilter(
@@ -286,6 +323,8 @@ class BootstrapTest {
         return clusters;
     }
 
+    private Predicate<Path> firstData = _ -> false;
+
     private void start(TestNode node) {
         List<NodeAddress> peers = nodes.stream().map(each -> each.address).toList();
         Runnable run =
@@ -293,7 +332,7 @@ class BootstrapTest {
                     try {
                         node.start(
                                 new NodeSettings.Bootstrap(
-                                        peers, SHARDS, advertised, advertised != null));
+                                        peers, SHARDS, advertised, advertised != null, firstData));
                     } catch (RuntimeException e) {
                         System.out.println("a start has ended: " + e);
                     }

@@ -23,8 +23,6 @@ final class GoldenKeys {
     /** Longer than a Raft entry. */
     private static final String FRAGMENTS = PAGES.repeat(250);
 
-    private static final String DOCUMENT = "{\"text\":\"%s\",\"items\":[1.5,{\"a\":true},null]}";
-
     private static final int LARGE = 300;
     private static final List<String> SMALL_MEMBERS = List.of("b", "a");
     private static final List<String> LARGE_MEMBERS =
@@ -137,20 +135,24 @@ final class GoldenKeys {
 
     /** Writes what needs server layout 3 or cluster format 3: an inline and a paged document. */
     void writeDocuments() {
-        run(session, "JSON.SET", key("small-document"), "$", DOCUMENT.formatted("gr\u00fcn"));
-        run(session, "JSON.SET", key("large-document"), "$", DOCUMENT.formatted(PAGES));
+        run(session, "JSON.SET", key("small-document"), "$", document("gr\u00fcn"));
+        run(session, "JSON.SET", key("large-document"), "$", document(PAGES));
         run(session, "JSON.ARRAPPEND", key("large-document"), "$.items", 7);
         run(session, "PEXPIREAT", key("large-document"), DEADLINE);
     }
 
     /** Asserts what {@link #writeDocuments} wrote, and returns the names of its keys. */
     List<String> checkDocuments() {
-        expect(List.of(DOCUMENT.formatted("gr\u00fcn")), "JSON.GET", key("small-document"));
-        String appended = DOCUMENT.formatted(PAGES).replace("null]", "null,7]");
+        expect(List.of(document("gr\u00fcn")), "JSON.GET", key("small-document"));
+        String appended = document(PAGES).replace("null]", "null,7]");
         expect(List.of(appended), "JSON.GET", key("large-document"));
         expect(List.of("[1.5]"), "JSON.GET", key("large-document"), "$.items[0]");
         expect(List.of(DEADLINE), "PEXPIRETIME", key("large-document"));
         return List.of(key("small-document"), key("large-document"));
+    }
+
+    private static String document(String text) {
+        return "{\"text\":\"" + text + "\",\"items\":[1.5,{\"a\":true},null]}";
     }
 
     private void writeCollections(String form, List<String> members) {

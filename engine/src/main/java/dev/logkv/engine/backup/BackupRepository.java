@@ -9,10 +9,14 @@ import dev.logkv.ContinuousBackup;
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.backup.continuous.BackgroundBackup;
 import dev.logkv.engine.backup.continuous.BackupFollower;
+import dev.logkv.engine.backup.continuous.FullRepository;
+import dev.logkv.engine.backup.format.Head;
 import dev.logkv.engine.backup.format.Reports;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.repository.ForwardingStorage;
 import dev.logkv.engine.backup.repository.LogHold;
+import dev.logkv.engine.backup.repository.ObjectStore;
+import dev.logkv.engine.backup.repository.Predecessor;
 import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
 import dev.logkv.engine.backup.repository.RepositoryPaths;
@@ -236,8 +240,10 @@ public final class BackupRepository {
     public Backup.Created create(Path store, ProgressListener listener) {
         List<String> warnings = new ArrayList<>();
         Backup.Created made =
-                places.call(
-                        "make a backup in", listener, told -> createLocked(store, warnings, told));
+                outwait(
+                        "make a backup in",
+                        listener,
+                        (predecessor, told) -> createLocked(store, predecessor, warnings, told));
         log(warnings);
         return made;
     }
@@ -265,7 +271,11 @@ public final class BackupRepository {
             Predicate<? super Backup.Created> shouldContinue,
             ProgressListener listener) {
         checkKeep(keep);
-        BackupFollower follower = call(FOLLOW, ignored -> follower(store, every, keep));
+        BackupFollower follower =
+                outwait(
+                        FOLLOW,
+                        listener,
+                        (predecessor, ignored) -> follower(store, predecessor, every, keep));
         try {
             while (true) {
                 Backup.Created made =
@@ -303,7 +313,29 @@ public final class BackupRepository {
         }
     }
 
-    private BackupFollower follower(Path store, Duration every, int keep) throws IOException {
+    /** An attempt that claims the repository. */
+    private interface Attempt<T> {
+        T run(Predecessor predecessor, ProgressListener listener) throws IOException;
+    }
+
+    /** Repeats an attempt until the repository's last writer is known to be gone, or alive. */
+    private <T> T outwait(String name, ProgressListener listener, Attempt<T> attempt) {
+        var predecessor = new Predecessor(places.scheduler());
+        for (boolean isFirst = true; ; isFirst = false) {
+            try {
+                return places.call(name, listener, told -> attempt.run(predecessor, told));
+            } catch (Predecessor.Waiting waiting) {
+                if (isFirst) {
+                    log(new ArrayList<>(List.of("waiting: " + waiting.getMessage())));
+                }
+                listener.progress(0, 0); // lets the caller cancel
+                places.scheduler().pause(TimeUnit.MILLISECONDS.toNanos(Predecessor.POLL_MILLIS));
+            }
+        }
+    }
+
+    private BackupFollower follower(Path store, Predecessor predecessor, Duration every, int keep)
+            throws IOException {
         places.checkSource(store);
         Repository repository = places.openLocked();
         try {
@@ -313,8 +345,10 @@ public final class BackupRepository {
                     clock,
                     store,
                     repository,
-                    Takeover.prepare(places, store, repository, MANUAL, clock.millis()),
+                    Takeover.prepare(
+                            places, store, repository, MANUAL, predecessor, clock.millis()),
                     new BackupFollower.Schedule(every, keep, null, heldBytes, CYCLE_MILLIS),
+                    new FullRepository(places, store),
                     () -> BackupFollower.Order.RUN);
         } catch (Throwable failure) {
             Cleanup.after(failure, repository::close);
@@ -323,25 +357,29 @@ public final class BackupRepository {
     }
 
     private Backup.Created createLocked(
-            Path store, List<String> warnings, ProgressListener listener) throws IOException {
+            Path store, Predecessor predecessor, List<String> warnings, ProgressListener listener)
+            throws IOException {
         long began = System.nanoTime();
         places.checkSource(store);
         // Lock before reading the store, so that no existing backup can be newer than this one.
         try (Repository repository = places.openLocked()) {
-            repository.claim(Takeover.prepare(places, store, repository, MANUAL, clock.millis()));
-            if (repository.isSlowToList()) {
-                // List the objects anyway. Unlike in a continuous backup, no later backup would
-                // upload missing objects again.
-                repository.objects().refresh(ProgressCounter.none());
+            Head.Claim claim =
+                    Takeover.prepare(
+                            places, store, repository, MANUAL, predecessor, clock.millis());
+            BackupWriter.Written written = null;
+            for (boolean isFirst = true; written == null; isFirst = false) {
+                try {
+                    written = write(store, repository, claim, listener);
+                } catch (IOException e) {
+                    if (!ObjectStore.isFull(e)) {
+                        throw e;
+                    } else if (!isFirst || !deleteGarbage(store, repository)) {
+                        BackupWriter.cleanUp(repository, e);
+                        throw Sweep.stillFull(repository, e, 1);
+                    }
+                }
             }
             long now = clock.millis();
-            BackupWriter.Written written =
-                    BackupWriter.backUp(
-                            places,
-                            store,
-                            repository,
-                            new BackupWriter.Request(now, false, OptionalLong.empty(), false),
-                            listener);
             Sweep.unneeded(repository);
             warnings.addAll(repository.objects().warnings);
             release(places.hold(store), written.backup(), now);
@@ -349,6 +387,25 @@ public final class BackupRepository {
             return Reports.created(
                     written.backup(), written.newBytes(), written.sharedBytes(), took);
         }
+    }
+
+    private BackupWriter.Written write(
+            Path store, Repository repository, Head.Claim claim, ProgressListener listener)
+            throws IOException {
+        repository.claim(claim);
+        if (repository.isSlowToList()) {
+            // List the objects anyway. Unlike in a continuous backup, no later backup would
+            // upload missing objects again.
+            repository.objects().refresh(ProgressCounter.none());
+        }
+        var request =
+                new BackupWriter.Request(clock.millis(), false, OptionalLong.empty(), false, true);
+        return BackupWriter.backUp(places, store, repository, request, listener);
+    }
+
+    /** Deletes what failed backups have left of files that are gone, and returns whether it did. */
+    private boolean deleteGarbage(Path store, Repository repository) throws IOException {
+        return Sweep.makeRoom(repository, RetentionRule.KEEP_ALL, places.files(store)).bytes() > 0;
     }
 
     private static void release(LogHold hold, StoredBackup made, long nowMillis) {
@@ -398,9 +455,12 @@ public final class BackupRepository {
                 ignored -> {
                     places.open().close();
                     try (Repository repository = places.openLocked()) {
-                        repository.claimToPrune();
+                        boolean isClaimed = repository.tryClaimToPrune();
                         Backup.Pruned pruned =
                                 Sweep.prune(repository, new RetentionRule.ByCount(keep));
+                        if (!isClaimed && repository.tryClaimToPrune()) {
+                            Sweep.unneeded(repository); // commits what the prune has done
+                        }
                         String problem = repository.objects().deletionProblem();
                         if (problem != null) {
                             throw new IOException(problem);

@@ -73,11 +73,27 @@ public final class StoreIds {
                 == (other.getLeastSignificantBits() >>> Integer.SIZE);
     }
 
-    /** Returns a new branch id that records when its store was restored. */
-    public static UUID restoredBranch(long nowMillis, RandomGenerator random) {
+    /**
+     * Returns a new branch id that records when its store was restored.
+     *
+     * @param fingerprint identifies the repository's newest state at that time
+     */
+    public static UUID restoredBranch(long nowMillis, int fingerprint, RandomGenerator random) {
         return new UUID(
                 (nowMillis << TIME_SHIFT) | random.nextInt(1 << TIME_SHIFT),
-                (RESTORED << Integer.SIZE) | Integer.toUnsignedLong(random.nextInt()));
+                (RESTORED << Integer.SIZE) | Integer.toUnsignedLong(fingerprint));
+    }
+
+    /** Returns the fingerprint of a store's state. On disk: never change. */
+    public static int fingerprint(UUID branch, long sequence) {
+        // The complement keeps it apart from the hash in a checkpoint's branch id.
+        return hash(~sequence ^ branch.getMostSignificantBits());
+    }
+
+    /** Returns whether a store was restored while the repository had this fingerprint. */
+    public static boolean isRestoredAt(UUID branch, int fingerprint) {
+        return restoredMillis(branch).isPresent()
+                && (int) branch.getLeastSignificantBits() == fingerprint;
     }
 
     /** Returns when a store was restored, or empty if the branch id is not from a restore. */

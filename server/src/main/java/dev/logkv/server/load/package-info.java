@@ -1,4 +1,4 @@
-/** Builds a store from Redis's data without a server. */
+/** Provides the first data of a server, from Redis's files or from a backup. */
 @NullMarked
 package dev.logkv.server.load;
 

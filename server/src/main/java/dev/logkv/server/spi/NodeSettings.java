@@ -11,6 +11,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -107,12 +108,15 @@ public record NodeSettings(
      * @param fallback this node's address if it is not among the peers, or null
      * @param isFallbackGiven whether the fallback may be used while an unidentified peer could
      *     still be this node
+     * @param firstData restores the data of a new cluster into a directory, and returns whether
+     *     there is any. It throws if no cluster may be founded
      */
     public record Bootstrap(
             List<NodeAddress> peers,
             int shards,
             @Nullable NodeAddress fallback,
-            boolean isFallbackGiven)
+            boolean isFallbackGiven,
+            Predicate<Path> firstData)
             implements Start {}
 
     /**

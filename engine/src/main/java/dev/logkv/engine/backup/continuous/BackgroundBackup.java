@@ -5,9 +5,9 @@ import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.backup.continuous.BackupFollower.Order;
 import dev.logkv.engine.backup.format.Head;
-import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.repository.Inheritance;
 import dev.logkv.engine.backup.repository.Ownership;
+import dev.logkv.engine.backup.repository.Predecessor;
 import dev.logkv.engine.backup.repository.Repository;
 import dev.logkv.engine.backup.repository.RepositoryPaths;
 import dev.logkv.engine.backup.repository.ShardRole;
@@ -22,7 +22,6 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -41,7 +40,9 @@ import org.jspecify.annotations.Nullable;
 public final class BackgroundBackup implements ContinuousBackup {
     private static final long CLOSE_MILLIS = 10_000;
 
-    /** The longest pause between retries after an I/O error or a lack of memory. */
+    /**
+     * The longest pause after an I/O error, a lack of memory, or a conflict with another writer.
+     */
     private static final long OUTAGE_MILLIS_MAX = 8_000;
 
     /**
@@ -52,7 +53,8 @@ public final class BackgroundBackup implements ContinuousBackup {
 
     /**
      * The retry pause from which a shard reports a failure while it waits for shard 0 to take the
-     * repository over. The pauses double, so the first report comes after 31 seconds.
+     * repository over. The pauses double up to this one, so the first report comes after 31
+     * seconds.
      */
     private static final long WAITING_MILLIS = 16_000;
 
@@ -91,9 +93,11 @@ public final class BackgroundBackup implements ContinuousBackup {
 
     private volatile boolean isStandingBy;
     private final Standby standby;
+    private final Predecessor predecessor;
 
     // The following fields are accessed only by the backup's thread.
     private BackupFollower.@Nullable CatchUp caughtUp;
+    private final FullRepository whenFull;
 
     /**
      * The resource that {@link #closeUnclosed} must close: a repository that no follower owns yet,
@@ -113,6 +117,8 @@ public final class BackgroundBackup implements ContinuousBackup {
         this.store = store;
         this.policy = policy;
         this.standby = new Standby(places, clock, store, policy.interval());
+        this.predecessor = new Predecessor(scheduler);
+        this.whenFull = new FullRepository(places, store);
         this.isStandingBy = isReplica();
     }
 
@@ -185,6 +191,9 @@ public final class BackgroundBackup implements ContinuousBackup {
             return Math.max(0, began + policy.interval().toMillis() - scheduler.millis());
         } catch (CancellationException closed) {
             return 0;
+        } catch (Predecessor.Waiting waiting) {
+            describe(waiting);
+            return Predecessor.POLL_MILLIS;
         } catch (IOException | RuntimeException | VirtualMachineError | LinkageError e) {
             mustResume = true;
             if (!(e instanceof Ownership.Waiting) || isLast || pauseMillis >= WAITING_MILLIS) {
@@ -198,11 +207,15 @@ public final class BackgroundBackup implements ContinuousBackup {
                     e instanceof IOException
                             || e instanceof UncheckedIOException
                             || OutOfMemory.caused(e);
-            pauseMillis =
-                    Math.clamp(
-                            2 * pauseMillis,
-                            PAUSE_MILLIS_MIN,
-                            isOutage ? OUTAGE_MILLIS_MAX : RETRY_MILLIS_MAX);
+            if (isOutage) {
+                predecessor.noteFailure();
+            }
+            // A copy could take a repository that this backup is slow to claim again.
+            long pauseMillisMax =
+                    isOutage || e instanceof LogKVException.Locked
+                            ? OUTAGE_MILLIS_MAX
+                            : e instanceof Ownership.Waiting ? WAITING_MILLIS : RETRY_MILLIS_MAX;
+            pauseMillis = Math.clamp(2 * pauseMillis, PAUSE_MILLIS_MIN, pauseMillisMax);
             return pauseMillis;
         }
     }
@@ -275,15 +288,19 @@ public final class BackgroundBackup implements ContinuousBackup {
     }
 
     private BackupFollower begin() throws IOException {
-        Repository repository = places.openLocked(directory -> unclosed = directory);
+        Repository repository = openLocked();
         unclosed = repository;
         try {
-            List<StoredBackup> backups = repository.contents().backups();
-            ShardRole role = places.role();
+            if (!isFenced) { // a backup that is fenced off polls, and so reads only the head
+                var ignored = repository.contents();
+            }
             standby.check(repository, isFenced);
-            Ownership.Mode mode = isFenced ? Ownership.Mode.RETURNING : Ownership.Mode.CONTINUOUS;
-            Head.Claim claim = Takeover.prepare(places, store, repository, mode, clock.millis());
-            Inheritance inherited = role != null && backups.isEmpty() ? Inheritance.of(role) : null;
+            ShardRole role = places.role();
+            Head.Claim claim = prepare(repository);
+            Inheritance inherited =
+                    role != null && repository.contents().backups().isEmpty()
+                            ? Inheritance.of(role)
+                            : null;
             if (inherited != null) {
                 repository.inherit(inherited);
             }
@@ -307,6 +324,7 @@ public final class BackgroundBackup implements ContinuousBackup {
                                     policy.retention(),
                                     policy.logBytesMax(),
                                     policy.interval().toMillis()),
+                            whenFull,
                             this::order);
             if (caughtUp != null) {
                 begun.fork(caughtUp);
@@ -323,6 +341,26 @@ public final class BackgroundBackup implements ContinuousBackup {
             Cleanup.after(failure, this::closeUnclosed);
             throw failure;
         }
+    }
+
+    private Repository openLocked() throws IOException {
+        try {
+            return places.openLocked(directory -> unclosed = directory);
+        } catch (LogKVException.Locked running) {
+            predecessor.noteLock();
+            // Watch the lock's holder, and prefer a refusal that says why this store has no backup.
+            try (Repository repository = places.openForHead()) {
+                if (repository != null && !isFenced) {
+                    var ignored = prepare(repository).apply(repository.head());
+                }
+            }
+            throw running;
+        }
+    }
+
+    private Head.Claim prepare(Repository repository) throws IOException {
+        Ownership.Mode mode = isFenced ? Ownership.Mode.RETURNING : Ownership.Mode.CONTINUOUS;
+        return Takeover.prepare(places, store, repository, mode, predecessor, clock.millis());
     }
 
     private Order order() {
@@ -345,8 +383,11 @@ public final class BackgroundBackup implements ContinuousBackup {
                         || cause instanceof LogKVException
                         || cause instanceof IllegalArgumentException;
         String text =
-                "the backup to %s is failing: %s"
-                        .formatted(places.site().text(), isExpected ? cause.getMessage() : cause);
+                "the backup to %s is %s: %s"
+                        .formatted(
+                                places.site().text(),
+                                cause instanceof Predecessor.Waiting ? "waiting" : "failing",
+                                isExpected ? cause.getMessage() : cause);
         // A former leader expects its successor to take over.
         boolean isHandover =
                 places.role() != null

@@ -3,6 +3,8 @@ package dev.logkv.engine.backup.continuous;
 import dev.logkv.Backup;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
+import dev.logkv.engine.backup.continuous.FullRepository.Outcome;
+import dev.logkv.engine.backup.continuous.FullRepository.Upload;
 import dev.logkv.engine.backup.continuous.Step.Facts;
 import dev.logkv.engine.backup.continuous.Step.Failure;
 import dev.logkv.engine.backup.continuous.Step.Log;
@@ -14,7 +16,6 @@ import dev.logkv.engine.backup.format.RepositoryListing;
 import dev.logkv.engine.backup.format.Series;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredFile;
-import dev.logkv.engine.backup.repository.HeadChain;
 import dev.logkv.engine.backup.repository.Job;
 import dev.logkv.engine.backup.repository.LogHold;
 import dev.logkv.engine.backup.repository.ObjectStore;
@@ -30,7 +31,6 @@ import dev.logkv.engine.backup.writer.RetentionRule;
 import dev.logkv.engine.backup.writer.Sweep;
 import dev.logkv.engine.backup.writer.UnchangedFiles;
 import dev.logkv.engine.fs.Cleanup;
-import dev.logkv.engine.fs.Directory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -109,6 +109,7 @@ public final class BackupFollower implements AutoCloseable {
     private final Supplier<Order> orders;
     private final BaseSchedule bases;
     private final Audit audit;
+    private final FullRepository whenFull;
 
     private Work work = Work.NONE;
 
@@ -118,8 +119,8 @@ public final class BackupFollower implements AutoCloseable {
     /** Whether this cycle has had its {@link Step#RECLAIM}. */
     private boolean hasReclaimed;
 
-    /** The number of the head after the last {@link Step#RECLAIM}, or 0. */
-    private long reclaimedHead;
+    /** The upload that the last failure has interrupted. */
+    private Upload failed = Upload.LOG;
 
     /** The base while the work is uploading or uploaded; otherwise null. */
     private @Nullable Base base;
@@ -150,12 +151,6 @@ public final class BackupFollower implements AutoCloseable {
     /** When the next log copy is due within this cycle, by the scheduler's clock. */
     private long copyMillis;
 
-    /**
-     * The time of the last heartbeat, a repository commit that only shows that this writer is
-     * alive.
-     */
-    private long beatMillis;
-
     /** Whether all writes from before the order to stop are committed. */
     private volatile boolean isCovered;
 
@@ -180,8 +175,10 @@ public final class BackupFollower implements AutoCloseable {
             Repository repository,
             Head.Claim claim,
             Schedule schedule,
+            FullRepository whenFull,
             Supplier<Order> orders)
             throws IOException {
+        this.whenFull = whenFull;
         this.places = places;
         this.clock = clock;
         this.store = store;
@@ -191,23 +188,27 @@ public final class BackupFollower implements AutoCloseable {
         this.orders = orders;
         this.bases = new BaseSchedule(schedule.every);
         this.audit = new Audit(repository, places.site().text());
-        try {
-            claim(claim);
-        } catch (IOException e) {
-            if (!isLocal() || !ObjectStore.isFull(e)) {
-                throw e;
-            }
-            // The directory's lock allows a prune without a claim, unless the head is lost.
-            repository.intactHead();
-            Sweep.prune(repository, rule());
-            claim(claim);
+        IOException full = tryClaim(claim);
+        if (full != null && whenFull.reclaimForClaim(repository, rule())) {
+            full = tryClaim(claim);
         }
-        beatMillis = clock.millis();
+        if (full != null) {
+            throw stillFull(full);
+        }
     }
 
-    private void claim(Head.Claim claim) throws IOException {
-        hold.begin(schedule.heldBytes, clock.millis());
-        repository.claim(claim);
+    /** Returns null, or the failure if there is no room. */
+    private @Nullable IOException tryClaim(Head.Claim claim) throws IOException {
+        try {
+            hold.begin(schedule.heldBytes, clock.millis());
+            repository.claim(claim);
+            return null;
+        } catch (IOException e) {
+            if (!ObjectStore.isFull(e)) {
+                throw e;
+            }
+            return e;
+        }
     }
 
     /**
@@ -238,6 +239,14 @@ public final class BackupFollower implements AutoCloseable {
 
     private void dropUnfinished(Throwable failure) {
         boolean wasUploading = work == Work.UPLOADING || work == Work.UPLOADED;
+        if (!ObjectStore.isFull(failure)) {
+            whenFull.reset();
+        } else if (wasUploading && logCopy() == null) {
+            // A base that cannot begin has failed to copy the log up to a bulk load.
+            failed = base == null || base.writer.hasBegunToJoin() ? Upload.JOIN : Upload.BASE;
+        } else {
+            failed = tail == null ? Upload.BASE : Upload.LOG;
+        }
         if (work != Work.NONE && work != Work.FINISHED) {
             bases.failed(clock.millis());
         }
@@ -313,11 +322,10 @@ public final class BackupFollower implements AutoCloseable {
             // record the time of every cycle, so that the store can be restored to each of those
             // times.
             boolean recordsTime = isLast || (schedule.retention == null && isLocal());
-            tail.begin(new LogTail.LogCopy(isLast, recordsTime));
-        } else if (base != null
-                && Math.abs(clock.millis() - beatMillis) >= LogTail.HEARTBEAT_MILLIS) {
-            beatMillis = clock.millis();
-            repository.catalog().beat();
+            boolean isBeat = repository.catalog().chain().isBeatDue(schedule.copyMillis);
+            tail.begin(new LogTail.LogCopy(isLast, recordsTime, isBeat));
+        } else {
+            repository.beatIfDue(schedule.copyMillis);
         }
     }
 
@@ -379,7 +387,9 @@ public final class BackupFollower implements AutoCloseable {
         }
         checkCurrent();
         boolean lists = reach != null && !repository.isSlowToList();
-        var request = new BackupWriter.Request(completeMillis(), !isDue, forkMillis, lists);
+        var request =
+                new BackupWriter.Request(
+                        completeMillis(), !isDue, forkMillis, lists, !whenFull.omitsLog());
         base =
                 new Base(
                         BackupWriter.begin(places, store, repository, request, listener),
@@ -407,6 +417,7 @@ public final class BackupFollower implements AutoCloseable {
         closeTail();
         StoredBackup made = written.backup();
         bases.committed(made);
+        whenFull.reset();
         compared = made.files();
         newBytes = written.newBytes();
         sharedBytes = written.sharedBytes();
@@ -419,16 +430,10 @@ public final class BackupFollower implements AutoCloseable {
     private void prune(ProgressListener listener) throws IOException {
         boolean precedesBase = work == Work.NONE;
         work = Work.DELETING;
-        Set<String> spared = precedesBase ? storeFiles() : Set.of();
+        Set<String> spared = precedesBase ? places.files(store) : Set.of();
         deletion = Sweep.begin(repository, rule(), spared, new ProgressCounter(listener, 0));
         if (tail != null) {
             tail.rebase(repository.contents().backups().getLast());
-        }
-    }
-
-    private Set<String> storeFiles() throws IOException {
-        try (Directory directory = places.fileSystem().openDirectoryForReading(store)) {
-            return Set.copyOf(directory.list());
         }
     }
 
@@ -447,27 +452,32 @@ public final class BackupFollower implements AutoCloseable {
         }
     }
 
-    /**
-     * Prunes a full repository, and withdraws the failure. If no backup has expired, only garbage
-     * can go. That takes a listing of all objects, so it needs a commit since the last attempt. Nor
-     * is it tried after a failed base, which would lose its chunks only to upload them again.
-     */
+    /** Prunes a full repository, and withdraws the failure unless a retry is pointless. */
     private void reclaim() throws IOException {
         hasReclaimed = true;
-        repository.reload();
-        HeadChain heads = repository.catalog().chain();
-        if (Sweep.hasExpired(repository, rule())
-                || (heads.number() != reclaimedHead && !bases.hasFailed())) {
-            Sweep.prune(repository, rule());
-            reclaimedHead = repository.objects().deletionProblem() == null ? heads.number() : 0;
+        Outcome outcome = whenFull.reclaim(repository, rule(), failed, clock.millis());
+        if (outcome == Outcome.SKIPPED) {
+            return;
+        } else if (outcome == Outcome.SPARED) {
             bases.retry(clock.millis());
-            resume();
-            copyMillis = Long.MIN_VALUE;
-            thrown = null;
+        } else {
+            bases.postpone(clock.millis());
         }
+        resume();
+        copyMillis = Long.MIN_VALUE;
+        thrown = null;
+    }
+
+    private IOException stillFull(Throwable failure) throws IOException {
+        return Sweep.stillFull(repository, failure, schedule.retention == null ? 1 : 2);
     }
 
     private void rethrow() throws IOException {
+        if (thrown != null && ObjectStore.isFull(thrown) && orders.get() != Order.ABANDON) {
+            // There may be room for a heartbeat, which keeps a copy from taking over.
+            var ignored = repository.tryCommit(() -> repository.beatIfDue(schedule.copyMillis));
+            throw stillFull(thrown);
+        }
         if (thrown instanceof IOException failure) {
             throw failure;
         } else if (thrown instanceof Error error) {
@@ -590,6 +600,7 @@ public final class BackupFollower implements AutoCloseable {
         }
 
         if (previous != null
+                && !whenFull.prefersBase()
                 && previous.number() + 1 == contents.nextNumber()
                 && repository.objects().hasAll(previous)) {
             try {

@@ -24,11 +24,12 @@ final class BaseSchedule {
      */
     private static final long LOG_BYTES_MAX = 1 << 30;
 
-    /** The maximum delay before a failed base is retried. */
-    private static final long RETRY_MILLIS_MAX = 60_000;
+    /** The delay before a failed base is retried, unless the next one is due sooner. */
+    private static final long RETRY_MILLIS = 60_000;
 
     private final long everyMillis;
     private long dueMillis = Long.MIN_VALUE;
+    private long retryMillis = RETRY_MILLIS;
     private boolean isOwed;
     private boolean hasFailed;
 
@@ -121,11 +122,20 @@ final class BaseSchedule {
     void pruned() {
         isOwed = false;
         hasFailed = false;
+        retryMillis = RETRY_MILLIS;
     }
 
     void failed(long nowMillis) {
-        dueMillis = nowMillis + Math.min(RETRY_MILLIS_MAX, everyMillis);
+        dueMillis = nowMillis + Math.min(retryMillis, everyMillis);
         hasFailed = true;
+    }
+
+    /** Doubles the delay of a failed base, whose chunks were deleted and must be uploaded again. */
+    void postpone(long nowMillis) {
+        if (hasFailed) {
+            retryMillis = Math.min(2 * retryMillis, everyMillis);
+            failed(nowMillis);
+        }
     }
 
     /** Makes a failed base due at once. */

@@ -5,10 +5,10 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.Head;
 import dev.logkv.engine.backup.repository.HeadChain;
 import dev.logkv.engine.backup.repository.Ownership;
+import dev.logkv.engine.backup.repository.Predecessor;
 import dev.logkv.engine.backup.repository.Repository;
 import dev.logkv.engine.backup.repository.RepositoryPaths;
 import dev.logkv.engine.backup.repository.ShardRole;
-import dev.logkv.engine.backup.writer.LogTail;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,9 +33,6 @@ final class Standby {
      * out of date throughout.
      */
     private static final int RESTARTS_MAX = 2;
-
-    /** How late a writer's heartbeat may be. */
-    private static final long LATE_MILLIS = 30_000;
 
     /**
      * The longest interval at which a replica reads the head to learn which node backs up its
@@ -69,7 +66,8 @@ final class Standby {
         this.places = places;
         this.clock = clock;
         this.store = store;
-        this.ageMillisMax = LogTail.HEARTBEAT_MILLIS + interval.toMillis() + LATE_MILLIS;
+        this.ageMillisMax =
+                HeadChain.HEARTBEAT_MILLIS + interval.toMillis() + Predecessor.LATE_MILLIS;
         this.reachedMillis = clock.millis();
     }
 

@@ -12,6 +12,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -139,6 +140,15 @@ public record Head(
 
     public Head inGeneration(long least) {
         return new Head(isReleased, Math.max(generation, least), owner, leaders, backups, growth);
+    }
+
+    public Head without(Collection<Long> numbers) {
+        if (numbers.isEmpty()) {
+            return this;
+        }
+        SortedMap<Long, Chunk> others = new TreeMap<>(backups);
+        others.keySet().removeAll(numbers);
+        return with(others, growth);
     }
 
     public Head with(SortedMap<Long, Chunk> others, byte[] log) {

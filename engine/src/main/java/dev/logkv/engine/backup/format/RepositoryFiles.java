@@ -21,6 +21,13 @@ import java.util.regex.Pattern;
  */
 public final class RepositoryFiles {
 
+    /**
+     * The object that declares that every backup in the head should exist. A prune that has no room
+     * for its commit deletes it, and the backups whose metadata is missing then count as removed.
+     * On disk: never change.
+     */
+    public static final String SEAL = "SEAL";
+
     private static final String UNFINISHED = ".tmp";
     private static final String BACKUP = ".backup";
     private static final Pattern STORED =
@@ -107,6 +114,7 @@ public final class RepositoryFiles {
                 isUnfinished(name) ? name.substring(0, name.length() - UNFINISHED.length()) : name;
         return isData(finished)
                 || Head.isName(finished)
+                || finished.equals(SEAL)
                 || (isUnfinished(name) && finished.matches("[0-9]{12}\\.(table|values)"));
     }
 

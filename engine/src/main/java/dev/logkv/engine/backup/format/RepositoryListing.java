@@ -2,6 +2,7 @@ package dev.logkv.engine.backup.format;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.version.Run;
+import dev.logkv.engine.version.StoreIds;
 import dev.logkv.engine.version.TableMeta;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -93,6 +94,14 @@ public record RepositoryListing(
                 .flatMap(backup -> backup.feeds().stream())
                 .distinct()
                 .toList();
+    }
+
+    /** Returns a hash of the newest state, which changes with each write that is backed up. */
+    public int fingerprint() {
+        return backups.isEmpty()
+                ? 0
+                : StoreIds.fingerprint(
+                        backups.getLast().version().branch(), backups.getLast().sequence());
     }
 
     /** Returns the number of the next backup. */

@@ -1,5 +1,8 @@
 package dev.logkv.engine.backup.repository;
 
+import static dev.logkv.engine.backup.format.RepositoryFiles.SEAL;
+
+import dev.logkv.BackupStorage;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.BackupFormat;
 import dev.logkv.engine.backup.format.Chunk;
@@ -8,7 +11,10 @@ import dev.logkv.engine.backup.format.RepositoryFiles;
 import dev.logkv.engine.backup.format.RepositoryListing;
 import dev.logkv.engine.backup.format.StoredBackup;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,6 +50,12 @@ public final class BackupCatalog {
      */
     private @Nullable HeadlessBackups headless;
 
+    /** The backups that were {@linkplain #discard discarded}, which the next commit omits. */
+    private final Set<Long> discarded = new HashSet<>();
+
+    /** The generation that the next commit starts, if it is above the head's. */
+    private long nextGeneration;
+
     private boolean isLoaded;
     private boolean isWriter;
 
@@ -67,6 +79,7 @@ public final class BackupCatalog {
      */
     private Head load() throws IOException {
         isLoaded = false;
+        discarded.clear();
         for (int attempt = 0; attempt < HeadChain.ATTEMPTS_MAX; attempt++) {
             LogKVException.Corruption corruption = null;
             try {
@@ -116,8 +129,22 @@ public final class BackupCatalog {
                 .orElse(0);
     }
 
+    /** Returns the head with the changes that wait for the next commit. */
     private Head head() {
-        return headless == null ? chain.head() : headless.head();
+        return headless == null
+                ? chain.head().without(discarded).inGeneration(nextGeneration)
+                : headless.head();
+    }
+
+    /** Returns whether the caller has claimed the repository, or has locked its directory. */
+    boolean mayCommit() {
+        return isWriter || store.isLocal();
+    }
+
+    private void commit(Head next) throws IOException {
+        assert mayCommit();
+        chain.commit(next);
+        discarded.clear();
     }
 
     public HeadChain chain() {
@@ -162,6 +189,9 @@ public final class BackupCatalog {
             }
             transfers.finish();
         }
+        if (headless == null && noteDiscarded(listing.build().damaged().keySet())) {
+            return listing();
+        }
         StoredBackup grown = grown(head());
         if (grown != null) {
             listing.add(grown);
@@ -171,6 +201,26 @@ public final class BackupCatalog {
             listing.addDamaged(listing.build().nextNumber(), loss);
         }
         return listing.build();
+    }
+
+    /** Notes which of some backups an earlier prune has discarded, and returns whether any was. */
+    private boolean noteDiscarded(Collection<Long> numbers) throws IOException {
+        if (numbers.isEmpty() || exists(SEAL)) {
+            return false;
+        }
+        SortedMap<Long, Chunk> backups = head().backups();
+        int before = discarded.size();
+        for (Map.Entry<Long, Chunk> backup : backups.headMap(backups.lastKey()).entrySet()) {
+            if (numbers.contains(backup.getKey()) && !exists(name(backup))) {
+                discarded.add(backup.getKey());
+            }
+        }
+        return discarded.size() > before;
+    }
+
+    /** Returns whether an object exists, even if it is archived or unreadable. */
+    private boolean exists(String name) throws IOException {
+        return store.names(name).contains(name);
     }
 
     /** Reads a chunk on any thread, and returns the action that records the outcome. */
@@ -204,6 +254,12 @@ public final class BackupCatalog {
             }
             Head found = attempt == 0 ? loaded() : load();
             Head next = claim.apply(found).claimed();
+            if (!store.isLocal()
+                    && !found.isReleased()
+                    && !Objects.equals(next.owner(), found.owner())) {
+                // The old owner may still be deleting chunks of this generation to make room.
+                next = next.inGeneration(found.generation() + (found.owner() == null ? 0 : 1));
+            }
             HeadlessBackups former = headless;
             if (former != null) {
                 former.prepareHead();
@@ -233,10 +289,10 @@ public final class BackupCatalog {
             store.storage().put(backup.name(), BackupFormat.toBytes(backup));
             return;
         }
-        Head head = chain.head();
+        Head head = head();
         long newest = head.backups().isEmpty() ? 0 : head.backups().lastKey();
         if (backup.number() == newest) {
-            chain.commit(head.with(head.backups(), BackupFormat.growthBytes(backup)));
+            commit(head.with(head.backups(), BackupFormat.growthBytes(backup)));
             return;
         }
         SortedMap<Long, Chunk> backups = new TreeMap<>(head.backups());
@@ -245,7 +301,7 @@ public final class BackupCatalog {
             backups.put(newest, upload(grown));
         }
         backups.put(backup.number(), upload(backup));
-        chain.commit(head.with(backups, new byte[0]));
+        commit(head.with(backups, new byte[0]));
     }
 
     /**
@@ -253,7 +309,7 @@ public final class BackupCatalog {
      * their content is still in memory.
      */
     void repair() throws IOException {
-        Head head = chain.head();
+        Head head = head();
         SortedMap<Long, Chunk> backups = new TreeMap<>(head.backups());
         for (Map.Entry<Long, Chunk> entry : head.backups().entrySet()) {
             StoredBackup known = decoded.get(name(entry));
@@ -265,7 +321,7 @@ public final class BackupCatalog {
             }
         }
         if (!backups.equals(head.backups())) {
-            chain.commit(head.with(backups, head.growth()));
+            commit(head.with(backups, head.growth()));
         }
     }
 
@@ -282,24 +338,58 @@ public final class BackupCatalog {
             store.storage().delete(numbers.stream().map(RepositoryFiles::backupName).toList());
             return;
         }
-        Head head = chain.head();
-        SortedMap<Long, Chunk> backups = new TreeMap<>(head.backups());
-        assert !numbers.contains(backups.lastKey()) : "the growth belongs to the newest backup";
-        backups.keySet().removeAll(numbers);
-        chain.commit(head.with(backups, head.growth()));
+        Head head = head();
+        assert !numbers.contains(head.backups().lastKey())
+                : "the growth belongs to the newest backup";
+        commit(head.without(numbers));
     }
 
-    /** Returns the objects with the metadata of some backups. */
-    List<String> objectsOf(List<Long> numbers) {
-        return head().backups().entrySet().stream()
-                .filter(backup -> numbers.contains(backup.getKey()))
-                .map(BackupCatalog::name)
-                .toList();
+    /**
+     * Removes backups without a write, for which a full repository has no room. Once the {@link
+     * RepositoryFiles#SEAL} is deleted, every reader omits the backups whose metadata is missing.
+     */
+    void discard(List<Long> numbers) throws IOException {
+        List<String> metadata =
+                head().backups().entrySet().stream()
+                        .filter(backup -> numbers.contains(backup.getKey()))
+                        .map(BackupCatalog::name)
+                        .toList();
+        for (List<String> names : List.of(List.of(SEAL), metadata)) {
+            chain.confirm();
+            names.forEach(store::forget);
+            store.storage().delete(names);
+        }
+        discarded.addAll(numbers);
+        metadata.forEach(decoded::remove);
+    }
+
+    /**
+     * Commits the removal of the discarded backups, and writes the {@link RepositoryFiles#SEAL}, if
+     * the last listing of the objects lacks it. Returns whether it did.
+     */
+    boolean seal() throws IOException {
+        if (hasFiles() || store.isListed(SEAL)) {
+            return false;
+        }
+        // Another writer may have discarded backups whose metadata is still cached here.
+        var ignored =
+                noteDiscarded(
+                        head().backups().entrySet().stream()
+                                .filter(backup -> !store.isListed(name(backup)))
+                                .map(Map.Entry::getKey)
+                                .toList());
+        if (!discarded.isEmpty()) {
+            commit(head());
+        }
+        byte[] content = SEAL.getBytes(StandardCharsets.US_ASCII);
+        store.storage().put(SEAL, content);
+        store.record(SEAL, content.length);
+        return true;
     }
 
     /** Commits the same head again, which shows that the writer is alive. */
-    public void beat() throws IOException {
-        chain.commit(chain.head());
+    void beat() throws IOException {
+        commit(head());
     }
 
     /**
@@ -315,8 +405,13 @@ public final class BackupCatalog {
      * unreferenced now, so they are safe to delete.
      */
     void endGeneration() throws IOException {
-        chain.commit(chain.head().inGeneration(generation() + 1));
+        commit(head().inGeneration(generation() + 1));
         chain.confirm();
+    }
+
+    /** Starts a new {@link #generation} with the next commit. */
+    void abandonGeneration() {
+        nextGeneration = generation() + 1;
     }
 
     /** Returns the objects that the catalog itself needs. */
@@ -342,7 +437,11 @@ public final class BackupCatalog {
      */
     void release() throws IOException {
         if (isWriter && chain.isSettled() && !store.isLocal()) {
-            chain.commit(chain.head().released());
+            try {
+                commit(head().released());
+            } catch (BackupStorage.Full noRoom) {
+                // The next writer has no room either, and then finds the head silent.
+            }
         }
     }
 }

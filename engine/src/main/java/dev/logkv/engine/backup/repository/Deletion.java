@@ -23,9 +23,13 @@ public final class Deletion implements Job.Task {
      */
     private static final int DELETIONS_MAX = 100_000;
 
+    /** The number of objects that S3 deletes with one request. */
+    private static final int BATCH = 1_000;
+
     private final Repository repository;
     private final ObjectStore objects;
     private final Set<String> storeFiles;
+    private final boolean isUrgent;
     private long bytes;
 
     /** The number of the head at the start of the current listing. Earlier heads are obsolete. */
@@ -39,16 +43,15 @@ public final class Deletion implements Job.Task {
 
     private boolean hasFailed;
 
-    /** Whether this task has left the current generation and the old heads, for lack of room. */
-    private boolean isPartial;
-
     /**
      * Creates the task.
      *
      * @param storeFiles the names of the store's files, if the chunks that an interrupted backup
      *     has left of them must stay for the next backup; otherwise empty
+     * @param isUrgent whether the repository is full
      */
-    public Deletion(Repository repository, Set<String> storeFiles) {
+    public Deletion(Repository repository, Set<String> storeFiles, boolean isUrgent) {
+        this.isUrgent = isUrgent;
         this.storeFiles = storeFiles;
         this.repository = repository;
         this.objects = repository.objects();
@@ -86,14 +89,18 @@ public final class Deletion implements Job.Task {
     private Job.@Nullable Task delete(Transfers transfers, Set<String> found) throws IOException {
         // Keep the chunks that were appended to the newest backup during the listing.
         repository.referencedNames().forEach(found::remove);
-        if (hasSpared && !objects.isLocal()) {
-            return null; // a deletion would end the generation of the spared chunks
+        if (!hasSpared) {
+            repository.forgetLeftovers();
         }
-        repository.forgetLeftovers();
         // A directory needs no new generation, because its lock excludes other writers.
-        if (!found.isEmpty() && !objects.isLocal() && !tryEndGeneration()) {
-            found.removeIf(name -> Head.isName(name) || repository.isOfThisGeneration(name));
-            isPartial = true;
+        if (!found.isEmpty() && !objects.isLocal()) {
+            if (hasSpared && !isUrgent) {
+                // A new generation would make the spared chunks useless.
+                found.removeIf(repository::isOfThisGeneration);
+            } else if (hasSpared || !repository.tryCommit(repository.catalog()::endGeneration)) {
+                deleteWithinGeneration(List.copyOf(found));
+                return finishOrListAgain();
+            }
         }
         List<String> unused = List.copyOf(found);
         if (!unused.isEmpty()) {
@@ -113,17 +120,21 @@ public final class Deletion implements Job.Task {
         return Job.afterRequests(ignored -> finishOrListAgain());
     }
 
-    /** Returns false if the object store is too full for the commit. */
-    private boolean tryEndGeneration() throws IOException {
-        try {
-            repository.catalog().endGeneration();
-            return true;
-        } catch (IOException e) {
-            if (!ObjectStore.isFull(e)) {
-                throw e;
-            }
+    /**
+     * Deletes objects whose names a writer may use again. It therefore waits for each request, and
+     * first checks that no other writer has taken over.
+     */
+    private void deleteWithinGeneration(List<String> names) throws IOException {
+        repository.forgetFiles();
+        for (int from = 0; from < names.size() && !hasFailed; from += BATCH) {
+            List<String> batch = names.subList(from, Math.min(names.size(), from + BATCH));
             repository.catalog().chain().confirm();
-            return false;
+            long size = batch.stream().mapToLong(objects::forget).sum();
+            hasFailed = !objects.tryDelete(batch);
+            bytes += hasFailed ? 0 : size;
+        }
+        if (hasFailed) {
+            repository.catalog().abandonGeneration(); // the request may still arrive
         }
     }
 
@@ -143,9 +154,9 @@ public final class Deletion implements Job.Task {
     }
 
     private Job.@Nullable Task finishOrListAgain() {
-        if (hasFailed || isPartial) {
+        if (hasFailed) {
             return null;
-        } else if (count.get() > DELETIONS_MAX) {
+        } else if (count.get() > DELETIONS_MAX && (isUrgent || !hasSpared)) {
             return this;
         }
         repository.catalog().chain().forgetBefore(head);

@@ -2,6 +2,7 @@ package dev.logkv.engine.backup.repository;
 
 import dev.logkv.BackupStorage;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.ObjLongConsumer;
@@ -56,6 +57,11 @@ public abstract class ForwardingStorage implements BackupStorage {
     @Override
     public SortedMap<String, Long> listAfter(String prefix, String name) throws IOException {
         return target.listAfter(prefix, name);
+    }
+
+    @Override
+    public Duration age(String name) throws IOException {
+        return target.age(name);
     }
 
     @Override

@@ -39,6 +39,12 @@ public final class HeadChain {
      */
     private static final String HINT = "HEAD";
 
+    /** The object with which {@link #probe} tests for room. On disk: never change. */
+    private static final String PROBE = "PROBE";
+
+    /** The longest time for which a running writer leaves the head unchanged. */
+    public static final long HEARTBEAT_MILLIS = 60_000;
+
     private static final int HINT_COMMITS = 256;
 
     /** After a failed deletion, the next attempt is within this many commits. */
@@ -73,6 +79,10 @@ public final class HeadChain {
     private boolean isFenced;
     private long hinted;
     private int losses;
+
+    /** The time of the last commit or of this object's creation, on the scheduler's clock. */
+    private long committedMillis;
+
     private @Nullable UUID author;
 
     /**
@@ -84,6 +94,7 @@ public final class HeadChain {
     HeadChain(ObjectStore objects) {
         this.objects = objects;
         this.storage = objects.storage();
+        committedMillis = objects.scheduler().millis();
     }
 
     /** Returns the head that was last read or committed. */
@@ -107,6 +118,22 @@ public final class HeadChain {
     /** Returns how often this writer has found its head missing. */
     public int losses() {
         return losses;
+    }
+
+    /** Returns whether a heartbeat would be late if it waited for this many more milliseconds. */
+    public boolean isBeatDue(long delayMillis) {
+        return objects.scheduler().millis() + delayMillis - committedMillis > HEARTBEAT_MILLIS;
+    }
+
+    /** Returns the {@linkplain BackupStorage#age age} of the head in milliseconds. */
+    long ageMillis() throws IOException {
+        return storage.age(current.name()).toMillis();
+    }
+
+    /** Throws unless the storage accepts an object of the head's size. It fences no writer off. */
+    void probe() throws IOException {
+        storage.put(PROBE, current.stored);
+        var ignored = objects.tryDelete(List.of(PROBE));
     }
 
     /** Returns whether the last commit is known to have succeeded. */
@@ -193,7 +220,7 @@ public final class HeadChain {
         if (!create(next)) {
             return false;
         }
-        boolean isOverwritten = !objects.isLocal() && storage.putIfAbsent(next.name(), next.stored);
+        boolean isOverwritten = !objects.isLocal() && overwrites(next);
         if (highestFrom(next.number) != next.number) {
             return false;
         }
@@ -204,6 +231,15 @@ public final class HeadChain {
                     "the storage ignores conditional writes (If-None-Match), so two writers could corrupt the backups. If only one store or cluster ever writes here, give --backup-single-writer (Backup.asOnlyWriter)");
         }
         return true;
+    }
+
+    /** Returns whether the storage ignores the condition of a put-if-absent. */
+    private boolean overwrites(Link stored) throws IOException {
+        try {
+            return storage.putIfAbsent(stored.name(), stored.stored);
+        } catch (BackupStorage.Full noRoom) {
+            return false; // the head is committed, and the next claim repeats this test
+        }
     }
 
     /**
@@ -283,6 +319,7 @@ public final class HeadChain {
      */
     private void advanceTo(Link next) {
         current = next;
+        committedMillis = objects.scheduler().millis();
         if (!objects.isLocal() && next.number - hinted >= HINT_COMMITS) {
             try {
                 storage.put(HINT, next.name().getBytes(StandardCharsets.US_ASCII));

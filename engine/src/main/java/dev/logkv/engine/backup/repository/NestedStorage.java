@@ -2,6 +2,7 @@ package dev.logkv.engine.backup.repository;
 
 import dev.logkv.BackupStorage;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -55,6 +56,11 @@ record NestedStorage(BackupStorage parent, String level) implements BackupStorag
         parent.listAfter(full(prefix), full(name))
                 .forEach((found, size) -> sizes.put(found.substring(level.length() + 1), size));
         return sizes;
+    }
+
+    @Override
+    public Duration age(String name) throws IOException {
+        return parent.age(full(name));
     }
 
     @Override

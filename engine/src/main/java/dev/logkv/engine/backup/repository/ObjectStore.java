@@ -75,7 +75,7 @@ public final class ObjectStore {
             this(String.valueOf(cause.getMessage()), cause);
         }
 
-        public Failure(String message, IOException cause) {
+        public Failure(String message, Throwable cause) {
             super(message, cause);
         }
     }
@@ -117,6 +117,10 @@ public final class ObjectStore {
 
     public Transfers transfers(ProgressCounter progress) {
         return new Transfers(scheduler, progress);
+    }
+
+    Scheduler scheduler() {
+        return scheduler;
     }
 
     Uplink uplink() {
@@ -320,7 +324,7 @@ public final class ObjectStore {
         }
     }
 
-    private void record(String name, long bytes) {
+    void record(String name, long bytes) {
         // In this order, because a listing may replace the first table by the second meanwhile.
         nextSizes.put(name, bytes);
         sizes.put(name, bytes);

@@ -185,6 +185,9 @@ public record Ownership(
             if (owner != null && !isOwner) {
                 checkReplaces(owner);
             }
+            if ((mustContinue || !isOwner) && !contents.backups().isEmpty() && isOvertaken()) {
+                throw inUse(repository);
+            }
         }
         return role.mode == Mode.MANUAL && owner == null ? found : found.ownedBy(store.id);
     }
@@ -221,6 +224,62 @@ public record Ownership(
                     "another store has taken over the backups in %s. If this store is the right one, %s"
                             .formatted(repository, ADOPT));
         }
+    }
+
+    /**
+     * Returns whether the original of a restored store has been written to since the restore. That
+     * does not count if the restored store has taken the original's place, as in a rollback.
+     */
+    private boolean isOvertaken() {
+        StoredBackup newest = contents.backups().getLast();
+        Location place = newest.lineage().location();
+        if (isOwn(newest) || place.isSamePlace(store.location)) {
+            return false;
+        }
+        Store original = others.get(place);
+        return (!isUnchanged() && newest.lastMillis() >= store.id.restoredMillis())
+                || (original != null
+                        && original.nextSequence > newest.sequence() + 1
+                        && store.isCopyOf(original));
+    }
+
+    /** Returns whether the repository has received no write since the store was restored. */
+    boolean isUnchanged() {
+        return StoreIds.isRestoredAt(store.id.branch(), contents.fingerprint());
+    }
+
+    /**
+     * Returns whether a claim would take the repository from another store or cluster, which its
+     * {@link Predecessor} must then show to be gone.
+     */
+    boolean displaces(Role role, Head found) {
+        return switch (role) {
+            case Standalone(Mode mode, boolean ignored) ->
+                    !adopts && mode != Mode.RETURNING && isOfAnotherStore(found, mode);
+            case Replica replica ->
+                    !replica.adopts
+                            && replica.identity.shard() == 0
+                            && found.leader().filter(last -> !replica.isPeer(last)).isPresent();
+        };
+    }
+
+    private boolean isOfAnotherStore(Head found, Mode mode) {
+        Head.Owner owner = found.owner();
+        if (owner != null && !owner.equals(store.id)) {
+            return true;
+        } else if (contents.backups().isEmpty()) {
+            return false;
+        }
+        StoredBackup newest = contents.backups().getLast();
+        if (!isOwn(newest)) {
+            return owner == null;
+        }
+        // Only its location tells a store from a copy of its files. A job in another container
+        // sees the running store itself, with another host and path.
+        Location place = newest.lineage().location();
+        boolean isSameVolume =
+                isContinued() && place.inode() != 0 && place.inode() == store.location.inode();
+        return !place.isSamePlace(store.location) && !(mode == Mode.MANUAL && isSameVolume);
     }
 
     private Head claimShard(Replica replica, Head found) {
@@ -278,6 +337,7 @@ public record Ownership(
     private boolean isCurrent() {
         return contents.backups().stream().map(Store::of).anyMatch(store::isRelated)
                 && (isContinued()
+                        || isUnchanged()
                         || store.id.restoredMillis() + SKEW_MILLIS
                                 >= contents.backups().getLast().lastMillis());
     }
@@ -475,6 +535,12 @@ public record Ownership(
                         backup.number(),
                         contents.timeline(backup).line(),
                         source.isKnown() ? ", " + source.text() : "");
+    }
+
+    static IllegalArgumentException inUse(String repository) {
+        return new IllegalArgumentException(
+                "%s belongs to another store or cluster, which has been in use since this copy was made. Give this copy a repository of its own, or none. If it replaces the other one, stop that, and %s"
+                        .formatted(repository, ADOPT));
     }
 
     public static IllegalArgumentException ofCluster(String repository) {

@@ -1,5 +1,6 @@
 package dev.logkv.engine.backup.repository;
 
+import dev.logkv.BackupStorage;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.Chunk;
 import dev.logkv.engine.backup.format.Head;
@@ -14,9 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +38,11 @@ public final class Repository implements AutoCloseable {
 
     /** The results of {@link #leftovers} by file name; null if no upload has been interrupted. */
     private @Nullable Map<String, NavigableMap<Long, Long>> leftovers;
+
+    /** A change that needs room in the repository. */
+    public interface Commit {
+        void run() throws IOException;
+    }
 
     /** Opens a repository, which may be empty. */
     Repository(ObjectStore objects) {
@@ -133,15 +136,23 @@ public final class Repository implements AutoCloseable {
         }
     }
 
-    /** Becomes the writer for a prune, without a write to a directory, whose disk may be full. */
-    public void claimToPrune() throws IOException {
+    /**
+     * Becomes the writer for a prune, and returns false if there is no room for that. It does not
+     * write to a directory.
+     */
+    public boolean tryClaimToPrune() throws IOException {
         // Refuse to prune if the head is lost: only a new backup of the store can show which
         // objects are still needed.
         intactHead();
-        if (catalog.hasFiles()) {
-            objects.refresh(ProgressCounter.none());
-        } else {
-            claim(found -> found);
+        try {
+            if (catalog.hasFiles()) {
+                objects.refresh(ProgressCounter.none());
+            } else {
+                claim(found -> found);
+            }
+            return true;
+        } catch (BackupStorage.Full noRoom) {
+            return false;
         }
     }
 
@@ -194,78 +205,43 @@ public final class Repository implements AutoCloseable {
                         ? directory.exclude()
                         : () -> {}) {
             if (exclusion != null && !numbers.isEmpty()) {
-                RepositoryListing before = contents();
                 contents = null;
-                removeFromCatalog(numbers, before);
+                known = null;
+                if (!tryCommit(() -> catalog.remove(numbers))) {
+                    catalog.discard(numbers);
+                }
             }
             return exclusion != null;
         }
     }
 
-    /**
-     * Commits the removal of backups. If the repository has no room for that commit, their metadata
-     * is deleted first, and if necessary also their data. A crash before the commit leaves these
-     * backups listed as corrupt. A writer that reads the catalog after the first deletion therefore
-     * shares none of the chunks of the second.
-     */
-    private void removeFromCatalog(List<Long> numbers, RepositoryListing before)
-            throws IOException {
-        if (!tryRemove(numbers)) {
-            deleteUncommitted(catalog.objectsOf(numbers));
-            if (!tryRemove(numbers)) {
-                deleteUncommitted(dataOnlyOf(numbers, before));
-                catalog.remove(numbers);
-            }
+    /** Runs a commit, and returns false if the repository is too full for it. */
+    public boolean tryCommit(Commit commit) throws IOException {
+        if (!catalog.mayCommit()) {
+            return false; // there was no room for the claim
         }
-    }
-
-    /** Returns false if the repository is too full for the commit. */
-    private boolean tryRemove(List<Long> numbers) throws IOException {
         try {
-            catalog.remove(numbers);
+            commit.run();
             return true;
         } catch (IOException e) {
-            if (ObjectStore.isFull(e) && catalog.chain().isSettled() && !catalog.hasFiles()) {
+            if (ObjectStore.isFull(e) && catalog.chain().isSettled()) {
                 return false;
             }
             throw e;
         }
     }
 
-    private void deleteUncommitted(List<String> names) throws IOException {
-        catalog.chain().confirm();
-        forgetFiles();
-        names.forEach(objects::forget);
-        objects.storage().delete(names);
+    /** See {@link BackupCatalog#seal}. */
+    public void seal() throws IOException {
+        RepositoryListing before = contents;
+        contents = null; // unknown if the commit fails
+        contents = catalog.seal() ? null : before;
     }
 
-    /**
-     * Returns the data objects that no backup needs once some are removed. In an object store, it
-     * omits the chunks of the current generation, which a writer that takes over could share.
-     */
-    private List<String> dataOnlyOf(List<Long> numbers, RepositoryListing listing) {
-        if (!numbers.containsAll(listing.damaged().keySet())) {
-            return List.of(); // a corrupt backup may need any object
-        }
-        Set<String> names = new TreeSet<>();
-        objectsOf(listing, backup -> numbers.contains(backup.number())).forEach(names::add);
-        objectsOf(listing, backup -> !numbers.contains(backup.number())).forEach(names::remove);
-        return names.stream()
-                .filter(name -> objects.isLocal() || !isOfThisGeneration(name))
-                .toList();
-    }
-
-    private static Stream<String> objectsOf(
-            RepositoryListing listing, Predicate<StoredBackup> isWanted) {
-        return listing.backups().stream()
-                .filter(isWanted)
-                .flatMap(StoredBackup::references)
-                .distinct()
-                .flatMap(file -> file.objects().stream());
-    }
-
+    /** Returns whether an object is a chunk that another writer could still refer to. */
     boolean isOfThisGeneration(String name) {
-        return Chunk.isName(name) && Chunk.named(name, 0).generation() == generation();
+        return Chunk.isName(name)
+                && Chunk.named(name, 0).generation() >= catalog.chain().head().generation();
     }
 
     /**
@@ -275,6 +251,17 @@ public final class Repository implements AutoCloseable {
     public void measureLatencyIfDue() throws ObjectStore.Failure {
         try {
             if (objects.uplink().needsMeasurement()) {
+                catalog.beat();
+            }
+        } catch (IOException e) {
+            throw new ObjectStore.Failure(e);
+        }
+    }
+
+    /** Commits the head again if a heartbeat is due within some milliseconds. */
+    public void beatIfDue(long delayMillis) throws ObjectStore.Failure {
+        try {
+            if (catalog.chain().isBeatDue(delayMillis)) {
                 catalog.beat();
             }
         } catch (IOException e) {

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -147,6 +148,13 @@ public record RepositoryPaths(
             throw new IllegalArgumentException(
                     "backups of %s cannot be in %s, because one contains the other"
                             .formatted(store, path));
+        }
+    }
+
+    /** Returns the names of a store's files. */
+    public Set<String> files(Path store) throws IOException {
+        try (Directory directory = fileSystem.openDirectoryForReading(store)) {
+            return Set.copyOf(directory.list());
         }
     }
 

@@ -25,6 +25,7 @@ public final class Takeover {
      * over. This early check refuses a wrong store before it can fence off the rightful writer or
      * start to retain its log.
      *
+     * @param predecessor the same object in each attempt of a writer; the claim consults it
      * @throws IllegalArgumentException if the store is refused
      */
     public static Head.Claim prepare(
@@ -32,6 +33,7 @@ public final class Takeover {
             Path store,
             Repository repository,
             Ownership.Mode mode,
+            Predecessor predecessor,
             long nowMillis)
             throws IOException {
         RepositoryListing contents = repository.contents();
@@ -44,10 +46,19 @@ public final class Takeover {
                             ? new Ownership.Standalone(mode, places.hasCluster())
                             : replica(shard, mode, seen, store, state);
             Optional<Leader> leader = facts.claim(role, seen).leader();
-            if (shard != null && leader.orElseThrow().shard() == 0 && seen.leaders().isEmpty()) {
-                fenceOffFounder(shard.root(), leader.orElseThrow());
+            if (shard != null
+                    && role instanceof Ownership.Replica replica
+                    && leader.orElseThrow().shard() == 0
+                    && seen.leaders().isEmpty()) {
+                fenceOffFounder(shard.root(), replica, predecessor);
             }
-            return found -> facts.claim(role, found);
+            return found -> {
+                Head next = facts.claim(role, found);
+                if (facts.displaces(role, found)) {
+                    predecessor.check(repository, facts.isUnchanged());
+                }
+                return next;
+            };
         }
     }
 
@@ -154,13 +165,38 @@ public final class Takeover {
         }
     }
 
-    private static void fenceOffFounder(RepositoryPaths root, Leader leader) throws IOException {
-        if (root.site() instanceof RepositorySite.Remote) {
-            try (Repository founder = root.openLocked()) {
-                if (!founder.head().isReleased()) {
-                    founder.claim(found -> found.ledBy(leader, null));
-                }
+    /** Takes the backups over from the standalone store from which a cluster was created. */
+    private static void fenceOffFounder(
+            RepositoryPaths root, Ownership.Replica replica, Predecessor predecessor)
+            throws IOException {
+        Ownership facts = replica.founder();
+        boolean isLocal = root.site() instanceof RepositorySite.Local;
+        if (isLocal && facts == null) {
+            return;
+        }
+        try (Repository founder = openFounder(root, predecessor)) {
+            Head.Claim claim =
+                    found -> {
+                        if (!replica.adopts() && !found.isOf(replica.identity().cluster())) {
+                            predecessor.check(founder, facts != null && facts.isUnchanged());
+                        }
+                        return found.ledBy(replica.identity(), null);
+                    };
+            if (isLocal || founder.head().isReleased()) {
+                var ignored = claim.apply(founder.head());
+            } else {
+                founder.claim(claim);
             }
+        }
+    }
+
+    private static Repository openFounder(RepositoryPaths root, Predecessor predecessor)
+            throws IOException {
+        try {
+            return root.openLocked();
+        } catch (LogKVException.Locked running) {
+            predecessor.noteLock();
+            return root.open();
         }
     }
 }

@@ -15,9 +15,11 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +28,10 @@ import org.jspecify.annotations.Nullable;
  * clocks.
  *
  * <p>Batches, segments and backups each carry a clock reading. If two readings are out of order,
- * either could be wrong, so neither is trusted. The target time maps to a state only if there is no
- * batch between the last trusted reading at or before it and the first one after it.
+ * either could be wrong, but the first can only be too late, and the second too early. The first
+ * thus still shows that a time had not come, and the second that it had passed. The target time
+ * maps to a state only if there is no batch between the last reading that is certainly not after it
+ * and the first one that certainly is.
  *
  * <p>A reading far in the future, or far before the timeline's start, is discarded and does not
  * discredit others. Otherwise a single write with a clock that is a year off would make that whole
@@ -66,10 +70,6 @@ final class ClockReadings {
         private long position() {
             return before + after;
         }
-
-        String text() {
-            return RestorePlan.words(millis, after);
-        }
     }
 
     /**
@@ -80,12 +80,14 @@ final class ClockReadings {
      * @param state the reading that marks the store's state at the target time, or null if unknown
      * @param crossings the sequence numbers at which a clock passed the target time, if a wrong
      *     clock may be why the state is unknown
+     * @param nearby times around the target time at which the state may be known
      */
     record Bounds(
             @Nullable Reading last,
             @Nullable Reading next,
             @Nullable Reading state,
-            List<Long> crossings) {}
+            List<Long> crossings,
+            NavigableSet<Long> nearby) {}
 
     private final long wantedMillis;
     private final List<Reading> readings = new ArrayList<>();
@@ -183,56 +185,78 @@ final class ClockReadings {
                         .thenComparingLong(Reading::millis)
                         .thenComparing(Reading::isBackup));
         long limitMillis = wantedMillis <= nowMillis ? nowMillis : Long.MAX_VALUE;
-        List<Reading> trusted = ordered(plausible(limitMillis), limitMillis);
-        Reading last = null;
-        Reading next = null;
-        for (Reading reading : trusted) {
-            if (reading.millis <= wantedMillis) {
-                last = reading;
-            } else if (next == null) {
-                next = reading;
-            }
-        }
+        List<Reading> plausible = readings.stream().filter(isPlausible(limitMillis)).toList();
+        List<Reading> notEarly = notEarly(plausible);
+        List<Reading> notLate = notLate(plausible, limitMillis);
+        Reading last =
+                notEarly.reversed().stream()
+                        .filter(reading -> reading.millis <= wantedMillis)
+                        .findFirst()
+                        .orElse(null);
+        Reading next =
+                notLate.stream()
+                        .filter(reading -> reading.millis > wantedMillis)
+                        .findFirst()
+                        .orElse(null);
         boolean isReversed = last != null && next != null && next.before < last.after;
         if (last != null
                 && !isReversed
                 && ((next != null && next.before == last.after)
-                        || (last.isBackup && last.millis == wantedMillis))) {
-            return new Bounds(last, next, last, List.of());
+                        || (last.isBackup
+                                && last.millis == wantedMillis
+                                && notLate.contains(last)))) {
+            return new Bounds(last, next, last, List.of(), new TreeSet<>());
         }
         int from = last == null ? -1 : readings.lastIndexOf(last);
         int to = next == null ? readings.size() : readings.indexOf(next);
-        return new Bounds(last, next, null, to == from + 1 ? List.of() : crossings());
-    }
-
-    private List<Reading> plausible(long limitMillis) {
-        List<Reading> past =
-                readings.stream()
-                        .filter(reading -> reading.millis - IMPLAUSIBLE_MILLIS <= limitMillis)
+        NavigableSet<Long> nearby = new TreeSet<>();
+        Stream.of(last, next)
+                .filter(Objects::nonNull)
+                .forEach(reading -> nearby.addAll(List.of(reading.millis - 1, reading.millis)));
+        List<Long> doubtful =
+                readings.subList(from + 1, Math.max(from + 1, to)).stream()
+                        .filter(isPlausible(limitMillis))
+                        .map(Reading::millis)
+                        .sorted()
                         .toList();
-        return past.stream()
-                .filter(reading -> reading.millis + IMPLAUSIBLE_MILLIS >= past.getFirst().millis)
-                .toList();
+        if (!doubtful.isEmpty()) {
+            nearby.subSet(doubtful.getFirst(), true, doubtful.getLast(), true).clear();
+            nearby.addAll(List.of(doubtful.getFirst() - 1, doubtful.getLast() + 1));
+        }
+        return new Bounds(last, next, null, to == from + 1 ? List.of() : crossings(), nearby);
     }
 
-    /** Returns the readings that are in order with all others, and not in the future. */
-    private static List<Reading> ordered(List<Reading> all, long limitMillis) {
-        long[] earliestAfter = new long[all.size()];
-        long earliest = limitMillis;
-        for (int i = all.size() - 1; i >= 0; i--) {
-            earliestAfter[i] = earliest;
-            earliest = Math.min(earliest, all.get(i).millis);
-        }
-        List<Reading> ordered = new ArrayList<>();
+    private Predicate<Reading> isPlausible(long limitMillis) {
+        Predicate<Reading> isPast = reading -> reading.millis - IMPLAUSIBLE_MILLIS <= limitMillis;
+        long firstMillis =
+                readings.stream().filter(isPast).mapToLong(Reading::millis).findFirst().orElse(0);
+        return isPast.and(reading -> reading.millis + IMPLAUSIBLE_MILLIS >= firstMillis);
+    }
+
+    /** Returns the readings that no earlier one shows to be too early. */
+    private static List<Reading> notEarly(List<Reading> all) {
+        List<Reading> kept = new ArrayList<>();
         long latest = Long.MIN_VALUE;
-        for (int i = 0; i < all.size(); i++) {
-            long millis = all.get(i).millis;
-            if (millis + SKEW_MILLIS >= latest && millis - SKEW_MILLIS <= earliestAfter[i]) {
-                ordered.add(all.get(i));
+        for (Reading reading : all) {
+            if (reading.millis + SKEW_MILLIS >= latest) {
+                kept.add(reading);
             }
-            latest = Math.max(latest, millis);
+            latest = Math.max(latest, reading.millis);
         }
-        return ordered;
+        return kept;
+    }
+
+    /** Returns the readings that neither a later one nor the limit shows to be too late. */
+    private static List<Reading> notLate(List<Reading> all, long limitMillis) {
+        List<Reading> kept = new ArrayList<>();
+        long earliest = limitMillis;
+        for (Reading reading : all.reversed()) {
+            if (reading.millis - SKEW_MILLIS <= earliest) {
+                kept.add(reading);
+            }
+            earliest = Math.min(earliest, reading.millis);
+        }
+        return kept.reversed();
     }
 
     private List<Long> crossings() {

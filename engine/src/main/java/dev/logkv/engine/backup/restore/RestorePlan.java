@@ -132,7 +132,9 @@ record RestorePlan(
             }
         }
         throw new IllegalArgumentException(
-                missing("sequence number " + sequence, earlier, later)
+                "the backups do not cover sequence number "
+                        + sequence
+                        + nearest(earlier, later)
                         + otherLines(sequence, contents));
     }
 
@@ -187,10 +189,8 @@ record RestorePlan(
                         .anyMatch(objects::contains);
     }
 
-    /**
-     * Returns the error message for a restore point that no backup covers, naming the nearest ones.
-     */
-    static String missing(String name, @Nullable String earlier, @Nullable String later) {
+    /** Names the nearest restore points, as the continuation of an error message. */
+    static String nearest(@Nullable String earlier, @Nullable String later) {
         List<String> nearest = new ArrayList<>();
         if (earlier != null) {
             nearest.add("the nearest earlier point is " + earlier);
@@ -198,10 +198,7 @@ record RestorePlan(
         if (later != null) {
             nearest.add("the nearest later point is " + later);
         }
-        if (nearest.isEmpty()) {
-            nearest.add("all their timestamps are out of order or in the future");
-        }
-        return "the backups do not cover %s: %s".formatted(name, String.join(", ", nearest));
+        return nearest.isEmpty() ? "" : ": " + String.join(", ", nearest);
     }
 
     static String words(long millis, long sequence) {

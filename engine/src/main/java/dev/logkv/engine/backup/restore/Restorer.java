@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -208,9 +209,9 @@ public record Restorer(
             RepositoryListing contents = repository.contents();
             throw refusal(
                     shorter.loss,
-                    "the last point that can be restored is --until %s, or --sequence %s --line %s"
+                    "the last point that can be restored is %s--sequence %s --line %s"
                             .formatted(
-                                    time,
+                                    lastTime(request, repository, shorter.millis),
                                     shorter.plan.sequence(),
                                     contents.timeline(shorter.plan.backup()).line()));
         }
@@ -227,6 +228,26 @@ public record Restorer(
         } catch (LogKVException.Corruption problem) {
             throw refusal(problem, "verify the backups to see which ones are intact");
         }
+    }
+
+    /**
+     * Names the last time that can be restored, if there is one. The time of the last intact write
+     * may not be, because lost writes can have the same timestamp.
+     */
+    private String lastTime(Request request, Repository repository, long intactMillis)
+            throws IOException {
+        for (long millis : List.of(intactMillis, intactMillis - 1)) {
+            if (new TimeSearch(
+                            repository,
+                            repository.contents(),
+                            millis,
+                            clock.millis(),
+                            new HashMap<>())
+                    .isRestorable(request.line)) {
+                return "--until %s, or ".formatted(Instant.ofEpochMilli(millis));
+            }
+        }
+        return "";
     }
 
     /**
@@ -286,7 +307,8 @@ public record Restorer(
                                 request.listener)
                         .run(
                                 request.target,
-                                StoreIds.restoredBranch(nowMillis, random),
+                                StoreIds.restoredBranch(
+                                        nowMillis, repository.contents().fingerprint(), random),
                                 () -> holdAgain(request, plan));
         return new Backup.Restored(
                 request.target,

@@ -13,10 +13,14 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves the target time of a point-in-time restore to a timeline and a batch. Engine threads
@@ -27,13 +31,32 @@ final class TimeSearch {
     /** The maximum number of sequence numbers listed in the error for an ambiguous time. */
     private static final int CROSSINGS_MAX = 8;
 
+    /** The most times that are tried in each direction to find one that can be restored. */
+    private static final int PROBES_MAX = 8;
+
     private final Repository repository;
     private final RepositoryListing contents;
     private final long millis;
     private final long nowMillis;
     private final Map<String, LogKVException.Corruption> lost;
 
+    /** Times around the target time that may be restorable, from all timelines searched. */
+    private final NavigableSet<Long> nearby = new TreeSet<>();
+
     private record Candidate(Timeline timeline, Bounds bounds) {}
+
+    /** Thrown if the state at the target time is unknown. */
+    private static final class Refusal extends Exception {
+        private static final long serialVersionUID = 1;
+
+        /** Another way to restore, as the end of the message; or an empty string. */
+        final String advice;
+
+        Refusal(String reason, String advice) {
+            super(reason);
+            this.advice = advice;
+        }
+    }
 
     /**
      * Creates a search.
@@ -58,11 +81,21 @@ final class TimeSearch {
      * Returns all plans that restore the state at the target time.
      *
      * @param line the timeline's number, or {@link RestorePoint#ANY_LINE}
-     * @throws IllegalArgumentException if the backups do not cover that time, or it is ambiguous
+     * @throws IllegalArgumentException if the backups do not cover that time, or it is ambiguous;
+     *     the message names the nearest times that can be restored
      */
     List<RestorePlan> plans(int line) throws IOException {
         RestorePlan.newest(contents);
-        Reading state = line == RestorePoint.ANY_LINE ? inAnyLine() : in(contents.timeline(line));
+        Reading state;
+        try {
+            state = state(line);
+        } catch (Refusal refusal) {
+            throw new IllegalArgumentException(
+                    refusal.getMessage()
+                            + RestorePlan.nearest(
+                                    nearest(line, nearby.descendingSet()), nearest(line, nearby))
+                            + refusal.advice);
+        }
         List<StoredPart> parts = state.history().parts();
         int last = 0;
         while (last + 1 < parts.size()
@@ -74,11 +107,47 @@ final class TimeSearch {
         return RestorePlan.endingIn(state.history(), last, state.after());
     }
 
+    /** Returns whether the state at the target time is known, and its log is intact. */
+    boolean isRestorable(int line) throws IOException {
+        try {
+            var ignored = state(line);
+            return lost.isEmpty();
+        } catch (Refusal refusal) {
+            return false;
+        }
+    }
+
+    /**
+     * Describes the nearest restorable time in one direction, or returns null if none is found.
+     *
+     * @param times a view of {@link #nearby} in that direction
+     */
+    private @Nullable String nearest(int line, NavigableSet<Long> times) throws IOException {
+        Long time = times.higher(millis);
+        for (int probes = 0; time != null && probes < PROBES_MAX; probes++) {
+            var search = new TimeSearch(repository, contents, time, nowMillis, new HashMap<>());
+            try {
+                long sequence = search.state(line).after();
+                if (search.lost.isEmpty()) {
+                    return RestorePlan.words(time, sequence);
+                }
+            } catch (Refusal refusal) {
+                times.addAll(search.nearby);
+            }
+            time = times.higher(time);
+        }
+        return null;
+    }
+
+    private Reading state(int line) throws IOException, Refusal {
+        return line == RestorePoint.ANY_LINE ? inAnyLine() : in(contents.timeline(line));
+    }
+
     /**
      * Returns the clock reading that marks a timeline's state at the target time. A timeline
      * includes the history that it inherited, but not the period that its restore rolled back.
      */
-    private Reading in(Timeline timeline) throws IOException {
+    private Reading in(Timeline timeline) throws IOException, Refusal {
         Candidate candidate = candidate(timeline);
         Reading state = stateOf(candidate, List.of());
         if (isMisleading(candidate)) {
@@ -95,7 +164,7 @@ final class TimeSearch {
         return state;
     }
 
-    private Reading inAnyLine() throws IOException {
+    private Reading inAnyLine() throws IOException, Refusal {
         List<Candidate> all = new ArrayList<>();
         for (Timeline timeline : contents.timelines()) {
             all.add(candidate(timeline));
@@ -106,9 +175,10 @@ final class TimeSearch {
         List<Candidate> existing = all.stream().filter(this::existed).toList();
         if (existing.isEmpty()) {
             stateOf(all.getFirst(), all);
-            throw new IllegalArgumentException(
-                    "the backups do not cover %s: their timelines did not exist yet%s"
-                            .formatted(time(), alternatives(all)));
+            throw new Refusal(
+                    "the backups do not cover %s, because their timelines did not exist yet"
+                            .formatted(time()),
+                    alternatives(all));
         }
         Candidate newest = existing.getLast();
         List<Candidate> inUse =
@@ -119,9 +189,9 @@ final class TimeSearch {
                                                 || isInUseLater(other))
                         .toList();
         if (inUse.size() > 1) {
-            throw new IllegalArgumentException(
-                    "%s is ambiguous: %s were in use then; %s"
-                            .formatted(time(), lines(inUse), RestorePlan.CHOOSE_LINE));
+            throw new Refusal(
+                    "%s is ambiguous: %s were in use then".formatted(time(), lines(inUse)),
+                    "; " + RestorePlan.CHOOSE_LINE);
         }
         return stateOf(newest, all);
     }
@@ -131,7 +201,13 @@ final class TimeSearch {
         for (History history : History.all(contents.backups(), timeline::has).reversed()) {
             readings.add(history, timeline, repository);
         }
-        return new Candidate(timeline, readings.bounds(nowMillis));
+        Bounds bounds = readings.bounds(nowMillis);
+        nearby.addAll(bounds.nearby());
+        if (timeline.fork().isExact()) {
+            nearby.add(timeline.fork().millis());
+        }
+        nearby.add(timeline.backups().getFirst().knownMillis());
+        return new Candidate(timeline, bounds);
     }
 
     /** Returns whether a timeline is known to have started by the target time. */
@@ -169,29 +245,26 @@ final class TimeSearch {
                 && next.millis() >= fork.millis();
     }
 
-    private Reading stateOf(Candidate candidate, List<Candidate> all) {
+    private Reading stateOf(Candidate candidate, List<Candidate> all) throws Refusal {
         Bounds bounds = candidate.bounds;
         Reading state = bounds.state();
         if (state != null) {
             return state;
         }
         if (!bounds.crossings().isEmpty()) {
-            throw new IllegalArgumentException(
-                    ("%s is ambiguous: the clock of the store or of its backups was"
-                                    + " wrong around then. In timeline %s, the clock passes that time at the sequence numbers %s; restore to a sequence number, or restore a"
-                                    + " backup by its number")
+            throw new Refusal(
+                    "%s is ambiguous, because the clock of the store or of its backups was wrong around then"
+                            .formatted(time()),
+                    ". In timeline %s, the clock passes that time at the sequence numbers %s; you can also restore to a sequence number, or a backup by its number"
                             .formatted(
-                                    time(),
                                     candidate.timeline.line(),
                                     bounds.crossings().stream().limit(CROSSINGS_MAX).toList()));
         }
-        Reading last = bounds.last();
-        Reading next = bounds.next();
-        throw new IllegalArgumentException(
-                RestorePlan.missing(
-                                time().toString(),
-                                last == null ? null : last.text(),
-                                next == null ? null : next.text())
+        throw new Refusal(
+                "the backups do not cover " + time(),
+                (bounds.last() == null && bounds.next() == null
+                                ? ". All their timestamps are out of order or in the future"
+                                : "")
                         + alternatives(all));
     }
 

@@ -73,6 +73,7 @@ public final class BackupWriter implements AutoCloseable {
     private final Map<String, StoredFile> taken = new HashMap<>();
 
     private final List<StoredPart> parts = new ArrayList<>();
+    private boolean hasBegunToJoin;
 
     /**
      * What kind of backup to make.
@@ -80,9 +81,14 @@ public final class BackupWriter implements AutoCloseable {
      * @param isExtra see {@link StoredBackup#isExtra}
      * @param caughtUpMillis see {@link Ownership#accept}
      * @param lists whether to list the repository's objects first
+     * @param joins whether to copy the flushed log that leads from earlier backups to this one
      */
     public record Request(
-            long nowMillis, boolean isExtra, OptionalLong caughtUpMillis, boolean lists) {}
+            long nowMillis,
+            boolean isExtra,
+            OptionalLong caughtUpMillis,
+            boolean lists,
+            boolean joins) {}
 
     /**
      * The result of a backup.
@@ -120,14 +126,18 @@ public final class BackupWriter implements AutoCloseable {
         if (accepted.isNewCopy()) {
             warnings.add(accepted.lineage().location().text() + NEW_COPY);
         }
-        BeforeLoad.add(
-                places.fileSystem(),
-                store,
-                state,
-                repository,
-                accepted,
-                request.nowMillis,
-                this::warnOfGap);
+        if (request.joins) {
+            BeforeLoad.add(
+                    places.fileSystem(),
+                    store,
+                    state,
+                    repository,
+                    accepted,
+                    request.nowMillis,
+                    this::warnOfGap);
+        } else {
+            warnings.add(GAP + "the repository has no room for their log");
+        }
         contents = repository.contents();
         progress = new ProgressCounter(listener, bytes(state));
         logs = new LogIntake(repository, state.storeId(), state::newArena, progress);
@@ -147,11 +157,11 @@ public final class BackupWriter implements AutoCloseable {
             ProgressListener listener)
             throws IOException {
         try (BackupWriter writer = begin(places, store, repository, request, listener)) {
-            writer.job.finish();
+            while (!writer.job.isDone()) {
+                writer.job.advance();
+                repository.beatIfDue(0);
+            }
             return writer.commit();
-        } catch (IOException e) {
-            cleanUp(repository, e);
-            throw e;
         }
     }
 
@@ -193,6 +203,11 @@ public final class BackupWriter implements AutoCloseable {
         return job;
     }
 
+    /** Returns whether the backup has begun to copy the log that {@link Request#joins} it. */
+    public boolean hasBegunToJoin() {
+        return hasBegunToJoin;
+    }
+
     /** Lets the backup share some of the files that it has not begun, without reading them. */
     public void share(UnchangedFiles files) throws IOException {
         for (StoredFile file : files.find(state, accepted.previous())) {
@@ -205,7 +220,7 @@ public final class BackupWriter implements AutoCloseable {
         assert job.isDone();
         var backup =
                 new StoredBackup(
-                        contents.nextNumber(),
+                        repository.contents().nextNumber(),
                         state.storeId(),
                         state.hashSeed(),
                         request.nowMillis,
@@ -217,7 +232,7 @@ public final class BackupWriter implements AutoCloseable {
                         request.isExtra,
                         places.feeds(store));
         state.checkNotRecycled();
-        assert !repository.contents().has(backup.number()) : "only the previous backup may grow";
+
         backup = caughtUp(backup, repository.contents());
         repository.commit(backup);
         repository.objects().warnings.addAll(warnings);
@@ -294,7 +309,7 @@ public final class BackupWriter implements AutoCloseable {
         }
         // A part of the log may be one of these segments, so wait until they are stored.
         job.add(Job.afterRequests(ignored -> null));
-        for (LogPart part : joining(state.kept())) {
+        for (LogPart part : joining(request.joins ? state.kept() : List.of())) {
             job.add(transfers -> join(transfers, part));
         }
         for (LogPart part : state.log()) {
@@ -329,6 +344,7 @@ public final class BackupWriter implements AutoCloseable {
      * may lose its tail if no hold covered it.
      */
     private Job.@Nullable Task join(Transfers transfers, LogPart part) throws IOException {
+        hasBegunToJoin = true;
         try {
             return logs.takeUnread(transfers, part, parts::add);
         } catch (LogKVException.Corruption damaged) {

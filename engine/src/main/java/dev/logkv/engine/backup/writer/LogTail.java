@@ -1,5 +1,7 @@
 package dev.logkv.engine.backup.writer;
 
+import static dev.logkv.engine.backup.repository.HeadChain.HEARTBEAT_MILLIS;
+
 import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredPart;
@@ -51,11 +53,8 @@ public final class LogTail implements AutoCloseable {
      */
     private static final long IDLE_MILLIS = 60_000;
 
-    /**
-     * The longest time between two commits that only record that the store is still idle, in
-     * milliseconds.
-     */
-    public static final long HEARTBEAT_MILLIS = 60_000;
+    /** A clock that is behind a recorded time by more than this has been set back. */
+    private static final long STEP_MILLIS = 2_000;
 
     /** Thrown if the store deleted a segment before it was copied. */
     static final class SegmentGone extends IOException {
@@ -73,8 +72,9 @@ public final class LogTail implements AutoCloseable {
      * @param isLast whether to sync and copy the records that are not durable yet too
      * @param recordsTime whether to commit the current time as restorable even if no {@linkplain
      *     #heartbeatMillis heartbeat} is due
+     * @param isBeat whether to commit even if nothing has changed, to show that the writer is alive
      */
-    public record LogCopy(boolean isLast, boolean recordsTime) {}
+    public record LogCopy(boolean isLast, boolean recordsTime, boolean isBeat) {}
 
     /**
      * The batches that are read and not yet committed.
@@ -116,6 +116,12 @@ public final class LogTail implements AutoCloseable {
     // The checksum and the timestamp of the last batch read.
     private int lastChecksum;
     private long lastMillis;
+
+    /** Whether a batch has been read since this object was opened. */
+    private boolean hasRead;
+
+    /** Whether the first batch is dated before the time that the backup had reached without it. */
+    private boolean isBackdated;
 
     /**
      * Opens the log at the end of a backup.
@@ -197,6 +203,10 @@ public final class LogTail implements AutoCloseable {
                 logCopy = null;
                 return false;
             }
+            long reachedMillis = Math.max(completeMillis, backup.madeMillis());
+            if (isBackdated || nowMillis < reachedMillis - STEP_MILLIS) {
+                endBackupAt(reachedMillis);
+            }
             boolean isBeatDue =
                     Math.abs(nowMillis - backup.madeMillis()) >= heartbeatMillis(nowMillis);
             increment = plan(isLonger, nowMillis, present.recordsTime || isBeatDue);
@@ -210,6 +220,21 @@ public final class LogTail implements AutoCloseable {
             logCopy = null;
         }
         return true;
+    }
+
+    /**
+     * Continues in an extra backup after the clock was set back. The current backup keeps the
+     * latest time that was seen, from which a restore learns that the times before it are
+     * ambiguous.
+     */
+    private void endBackupAt(long reachedMillis) throws IOException {
+        isBackdated = false;
+        if (repository.contents().has(backup.number())) {
+            if (reachedMillis > backup.madeMillis()) {
+                repository.commit(backup.with(backup.parts(), reachedMillis, backup.feeds()));
+            }
+            backup = backup.asExtra(repository.contents().nextNumber(), backup.lineage());
+        }
     }
 
     /** Returns whether a bulk load comes next, which requires a new backup. */
@@ -321,6 +346,13 @@ public final class LogTail implements AutoCloseable {
         for (isCut = false; !isCut && batches.next(); ) {
             lastChecksum =
                     batches.bytes().get(Layouts.U32, batches.operationsFrom() - CHECKSUM_BEFORE);
+            if (!hasRead) {
+                // A replica's own records repeat the last timestamp.
+                isBackdated =
+                        batches.timeMillis() != lastMillis
+                                && batches.timeMillis() < backup.madeMillis() - STEP_MILLIS;
+                hasRead = true;
+            }
             lastMillis = batches.timeMillis();
             bytesLeft -=
                     batches.operationsTo() - batches.operationsFrom() + RecordFormat.HEADER_BYTES;
@@ -375,6 +407,7 @@ public final class LogTail implements AutoCloseable {
         uploaded.job.close();
         List<String> feeds = LostFeeds.namesIn(store);
         if (uploaded.isForced
+                || (logCopy != null && logCopy.isBeat)
                 || !repository.contents().has(backup.number())
                 || !feeds.equals(backup.feeds())) {
             StoredBackup longer = backup.with(uploaded.parts, uploaded.knownMillis, feeds);

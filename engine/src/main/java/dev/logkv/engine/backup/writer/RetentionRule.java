@@ -11,6 +11,8 @@ import java.util.List;
  */
 public sealed interface RetentionRule {
 
+    RetentionRule KEEP_ALL = new ByCount(Integer.MAX_VALUE);
+
     /** Returns the number of the oldest backup to keep. */
     long oldestKept(List<Dated> backups);
 

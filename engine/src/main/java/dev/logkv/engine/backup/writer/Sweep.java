@@ -10,17 +10,18 @@ import dev.logkv.engine.backup.repository.Job;
 import dev.logkv.engine.backup.repository.ObjectStore;
 import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
+import dev.logkv.engine.backup.repository.Transfers;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prunes old backups and deletes unreferenced files from a repository. A backup is removed from the
  * catalog before the files that it references. A crash therefore leaves only complete backups, plus
- * garbage that the next sweep deletes. A repository without room for that commit is the exception;
- * see {@link Repository#remove}. Engine threads only, with the repository locked.
+ * garbage that the next sweep deletes. Engine threads only, with the repository locked.
  */
 public final class Sweep {
     private final Repository repository;
@@ -29,9 +30,13 @@ public final class Sweep {
     private int removedCount;
     private boolean isDeferred;
 
-    private Sweep(Repository repository, Set<String> storeFiles, ProgressCounter progress) {
+    private Sweep(
+            Repository repository,
+            Set<String> storeFiles,
+            boolean isUrgent,
+            ProgressCounter progress) {
         this.repository = repository;
-        this.deletion = new Deletion(repository, storeFiles);
+        this.deletion = new Deletion(repository, storeFiles, isUrgent);
         this.job = new Job(repository.objects(), progress);
     }
 
@@ -40,7 +45,7 @@ public final class Sweep {
      * later needs none of them.
      */
     public static void unneeded(Repository repository) throws IOException {
-        prune(repository, new RetentionRule.ByCount(Integer.MAX_VALUE));
+        prune(repository, RetentionRule.KEEP_ALL);
     }
 
     /** Returns whether a prune would remove a backup. */
@@ -51,11 +56,44 @@ public final class Sweep {
     /** Runs a whole prune; see {@link #begin}. */
     public static Backup.Pruned prune(Repository repository, RetentionRule rule)
             throws IOException {
-        var sweep = new Sweep(repository, Set.of(), ProgressCounter.none());
+        return makeRoom(repository, rule, Set.of());
+    }
+
+    /**
+     * Runs a whole prune in a repository that may be too full for any write, even for the claim of
+     * the caller.
+     *
+     * @param storeFiles see {@link Deletion#Deletion}
+     */
+    public static Backup.Pruned makeRoom(
+            Repository repository, RetentionRule rule, Set<String> storeFiles) throws IOException {
+        repository.intactHead();
+        var sweep = new Sweep(repository, storeFiles, true, ProgressCounter.none());
         try (Job job = sweep.begin(rule)) {
             job.finish();
         }
         return new Backup.Pruned(sweep.removedCount, sweep.deletion.bytes(), sweep.isDeferred);
+    }
+
+    /**
+     * Adds the remedy to the failure of a repository that is still full after a prune.
+     *
+     * @param keptCount the number of backups that are kept even with the shortest retention
+     */
+    public static ObjectStore.Failure stillFull(
+            Repository repository, Throwable failure, int keptCount) throws IOException {
+        String remedy;
+        if (repository.objects().deletionProblem() != null) {
+            remedy =
+                    "Nothing can be deleted, so allow deletions, or give it a larger quota or disk";
+        } else if (repository.contents().backups().size() > keptCount) {
+            remedy =
+                    "Give it a larger quota or disk, or keep fewer backups (--backup-retention, --keep)";
+        } else {
+            remedy = "What it contains must be kept, so only a larger quota or disk helps";
+        }
+        return new ObjectStore.Failure(
+                "%s. The repository is full. %s".formatted(failure.getMessage(), remedy), failure);
     }
 
     /**
@@ -71,7 +109,7 @@ public final class Sweep {
             Set<String> storeFiles,
             ProgressCounter progress)
             throws IOException {
-        return new Sweep(repository, storeFiles, progress).begin(rule);
+        return new Sweep(repository, storeFiles, false, progress).begin(rule);
     }
 
     private Job begin(RetentionRule rule) throws IOException {
@@ -91,15 +129,16 @@ public final class Sweep {
             job.add(deletion);
             job.finish();
         }
-        try {
-            separate(repository);
-        } catch (ObjectStore.Failure e) {
-            if (!ObjectStore.isFull(e)) {
-                throw e;
-            } // otherwise the deletion makes room for the next prune to do it
-        }
+        // Without room for a commit, the deletion makes some for the next prune.
+        var ignored = repository.tryCommit(() -> separate(repository));
         job.add(deletion);
+        job.add(this::seal);
         return job;
+    }
+
+    private Job.@Nullable Task seal(Transfers unused) throws IOException {
+        var ignored = repository.tryCommit(repository::seal);
+        return null;
     }
 
     /**

@@ -66,7 +66,7 @@ class BackupHealingTest {
         fill(isLogEmpty);
         SortedMap<String, byte[]> intact = DamagedStore.filesOf(site.fs, BACKUPS);
         for (String name : intact.keySet()) {
-            for (int fault = 0; fault < 4 && !name.matches("head-.*|.*\\.backup"); fault++) {
+            for (int fault = 0; fault < 4 && !name.matches("head-.*|SEAL|.*\\.backup"); fault++) {
                 SortedMap<String, byte[]> files = new TreeMap<>(intact);
                 byte[] bytes = requireNonNull(intact.get(name)).clone();
                 files.put(name, bytes);
@@ -129,7 +129,7 @@ class BackupHealingTest {
         fill(false);
         try (Directory directory = site.fs.openDirectory(BACKUPS)) {
             for (String name : directory.list()) {
-                if (name.matches("head-.*|.*\\.backup")) {
+                if (name.matches("head-.*|SEAL|.*\\.backup")) {
                     directory.delete(name);
                 }
             }

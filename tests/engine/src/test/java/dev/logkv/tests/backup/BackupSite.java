@@ -45,8 +45,7 @@ public final class BackupSite {
     public final BackupRepository backups = backups(fs);
 
     BackupRepository backups(FileSystem on) {
-        return new BackupRepository(
-                on, new SimulatedScheduler(1, clock), clock, new SplittableRandom(1), BACKUPS);
+        return new BackupRepository(on, scheduler, clock, new SplittableRandom(1), BACKUPS);
     }
 
     BackupRepository backups(BackupStorage storage) {

@@ -159,7 +159,7 @@ class BackupTest {
         home.driver.close();
         SortedMap<String, byte[]> files = DamagedStore.filesOf(fs, BACKUPS);
         Set<String> kinds = new HashSet<>();
-        for (String name : files.headMap("head-").keySet()) { // RepositoryLossTest has the head
+        for (String name : files.headMap("SEAL").keySet()) { // RepositoryLossTest has the head
             kinds.add(name.substring(name.indexOf('.')));
             byte[] content = requireNonNull(files.get(name));
             byte[] flipped = content.clone();
@@ -253,8 +253,8 @@ class BackupTest {
         long writes = fs.count(FileOperation.WRITE);
         Backup.Created made = home.create();
         assertThat(fs.count(FileOperation.WRITE) - writes)
-                .as("the backup's own file, and the head")
-                .isEqualTo(2);
+                .as("the backup's own file, the head and the seal")
+                .isEqualTo(3);
         assertThat(made.sharedBytes()).isGreaterThan(made.newBytes());
         home.close();
     }
@@ -266,11 +266,15 @@ class BackupTest {
         SortedMap<String, byte[]> before = DamagedStore.filesOf(fs, BACKUPS);
         write(home, 60);
         home.driver.perform(new StoreAction.Compact());
-        fs.faults()
-                .failOnce(EnumSet.of(FileOperation.WRITE), ".*backup.tmp", 1, Faults.Kind.NO_SPACE);
+        try (Directory directory = fs.openDirectoryForReading(BACKUPS)) {
+            fs.limit(directory.deviceBytes() - directory.freeBytes() + 3_000);
+        }
 
-        assertThatThrownBy(home::create).isInstanceOf(LogKVException.Io.class);
+        assertThatThrownBy(home::create)
+                .isInstanceOf(LogKVException.Io.class)
+                .hasMessageContaining("only a larger quota or disk helps");
 
+        fs.limit(Long.MAX_VALUE);
         assertThat(DamagedStore.filesOf(fs, BACKUPS).keySet()).isEqualTo(before.keySet());
         assertThat(home.check(new RestorePoint.OfBackup(1)).sequence()).isEqualTo(first);
         home.close();

@@ -5,18 +5,24 @@ import static dev.logkv.tests.backup.BackupSite.COPY;
 import static dev.logkv.tests.backup.BackupSite.MINUTE;
 import static dev.logkv.tests.backup.BackupSite.STORE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.logkv.ContinuousBackup.Policy;
 import dev.logkv.LogKV;
+import dev.logkv.engine.backup.BackupRepository;
+import dev.logkv.engine.backup.continuous.BackgroundBackup;
 import dev.logkv.engine.backup.restore.RestorePoint;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -42,9 +48,14 @@ class BackupTimesTest {
     }
 
     private void assertRefused(long millis, String reason) {
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> site.textAt(millis))
-                .withMessageContaining(reason);
+        Throwable refusal = catchThrowable(() -> site.textAt(millis));
+        assertThat(refusal)
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(reason);
+        assertThat(namedTimes(refusal))
+                .as(refusal.getMessage())
+                .isNotEmpty()
+                .allSatisfy(time -> assertThat(site.textAt(time)).isNotEmpty());
     }
 
     @ParameterizedTest
@@ -185,6 +196,70 @@ class BackupTimesTest {
                     site.shiftClock(cycle == 0 ? -YEAR : 61 * MINUTE);
                     return cycle < 2;
                 });
-        assertThat(site.numbers()).containsExactly(1L, 2L, 3L);
+        assertThat(site.backups.list().backups())
+                .filteredOn(backup -> !backup.isExtra())
+                .hasSize(3);
+    }
+
+    /** The backup runs during the step, or is stopped before it and started after it. */
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void restore_afterTheClockOfAnIdleStoreWasSetBack_refusesTheRepeatedTimes_andNamesOthers(
+            boolean isBucket, boolean restarts) {
+        BackupRepository backups =
+                isBucket ? site.backups(new MemoryBucket().client()) : site.backups;
+        long start = site.clock.millis();
+        site.put(STORE, "good");
+        BackgroundBackup backup = backups.unstarted(STORE, Policy.DEFAULT);
+        site.run(backup, 1);
+        site.clock.set(start + 40 * MINUTE);
+        site.run(backup, 1);
+        if (restarts) {
+            backup.finish();
+            backup = backups.unstarted(STORE, Policy.DEFAULT);
+        }
+        site.clock.set(start + 10 * MINUTE);
+        site.run(backup, restarts ? 0 : 1);
+        site.clock.set(start + 11 * MINUTE);
+        site.put(STORE, "mistake");
+        site.clock.set(start + 50 * MINUTE);
+        backup.finish();
+
+        Throwable refusal = catchThrowable(() -> site.textAt(backups, start + 30 * MINUTE));
+
+        assertThat(refusal).hasMessageContaining("is ambiguous");
+        assertThat(namedTimes(refusal))
+                .containsExactly(start + 11 * MINUTE - 1, start + 50 * MINUTE);
+        assertThat(site.textAt(backups, start + 11 * MINUTE - 1)).isEqualTo("good");
+        assertThat(site.textAt(backups, start + 50 * MINUTE)).isEqualTo("mistake");
+    }
+
+    @Test
+    void restore_afterTheClockOfABusyStoreWasSetBack_namesTheEndsOfTheRepeatedPeriod() {
+        begin();
+        long start = site.clock.millis();
+        try (LogKV store = site.open(STORE)) {
+            for (int i = 0; i < 40; i++) {
+                site.shiftClock(i == 20 ? -30 * MINUTE : 0);
+                site.put(store, "v" + i);
+            }
+        }
+        site.create(STORE);
+
+        List<Long> times = namedTimes(catchThrowable(() -> site.textAt(start + 30 * MINUTE)));
+
+        assertThat(times).hasSize(2);
+        assertThat(times.getFirst()).isBetween(start + 8 * MINUTE, start + 10 * MINUTE);
+        assertThat(times.getLast()).isBetween(start + 38 * MINUTE, start + 40 * MINUTE);
+        assertThat(site.textAt(times.getFirst())).isEqualTo("v4");
+        assertThat(site.textAt(times.getLast())).isEqualTo("v34");
+    }
+
+    private static List<Long> namedTimes(Throwable refusal) {
+        return Pattern.compile("nearest \\w+ point is (\\S+),")
+                .matcher(String.valueOf(refusal.getMessage()))
+                .results()
+                .map(match -> Instant.parse(match.group(1)).toEpochMilli())
+                .toList();
     }
 }

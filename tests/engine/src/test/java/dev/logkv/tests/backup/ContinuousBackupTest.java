@@ -268,7 +268,7 @@ class ContinuousBackupTest {
         site.run(old, 1);
         reader.restore(COPY, new RestorePoint.Newest(), NONE);
         site.put(COPY, "new");
-        reader.unstarted(COPY, Policy.DEFAULT).finish();
+        outwait(reader, COPY);
         site.put(STORE, "stale");
         site.run(old, 4);
         old.finish();
@@ -353,6 +353,14 @@ class ContinuousBackupTest {
         return backup.status().problem().orElse("");
     }
 
+    /** Backs a store up, once the running backup of another has been silent for long enough. */
+    private void outwait(BackupRepository repository, Path store) {
+        BackgroundBackup backup = repository.unstarted(store, Policy.DEFAULT);
+        site.run(backup, 20);
+        backup.finish();
+        assertThat(backup.status().problem()).isEmpty();
+    }
+
     private static String lead(BackupRepository repository, int cluster, int shard, Path store) {
         return once(repository.asLeader(leader(new UUID(cluster, 0), shard, 1)), store);
     }
@@ -375,7 +383,7 @@ class ContinuousBackupTest {
         BackgroundBackup old = repository.unstarted(STORE, Policy.DEFAULT);
         site.run(old, 1);
         repository.restore(COPY, new RestorePoint.Newest(), NONE);
-        assertThat(lead(repository, 1, 0, COPY)).isEmpty();
+        outwait(repository.asLeader(leader(new UUID(1, 0), 0, 1)), COPY);
         site.put(STORE, "stale");
         site.run(old, 3);
         old.finish();
@@ -478,7 +486,7 @@ class ContinuousBackupTest {
         site.put(STORE, "two");
         site.run(backup, 3);
         assertThat(backup.status().problem()).isPresent();
-        site.run(backup, 12);
+        site.run(backup, 45);
         backup.finish();
 
         assertThat(site.newestText(reader)).isEqualTo("two");
@@ -545,7 +553,7 @@ class ContinuousBackupTest {
         site.run(old, 1);
         reader.restore(COPY, new RestorePoint.Newest(), NONE);
         site.put(COPY, "new");
-        once(site.backups(careless).asOnlyWriter(), COPY);
+        outwait(site.backups(careless).asOnlyWriter(), COPY);
         site.put(STORE, "stale");
         old.finish();
 

@@ -156,6 +156,7 @@ class DamagedRestoreTest {
         try (LogKV store = site.open(STORE)) {
             site.put(store, "in a table");
             store.flush();
+            site.clock.advance(1);
             BackgroundBackup backup = repository.unstarted(STORE, Policy.DEFAULT);
             for (String text : List.of("a", "b", "c")) {
                 store.put(KEY, text.getBytes(StandardCharsets.UTF_8), Durability.SYNC);
@@ -173,15 +174,15 @@ class DamagedRestoreTest {
 
     @ParameterizedTest
     @CsvSource({
-        "0, in a table, false",
-        "1, a, false",
-        "2, b, false",
-        "0, in a table, true",
-        "1, a, true",
-        "2, b, true"
+        "0, in a table, , false",
+        "1, a, in a table, false",
+        "2, b, a, false",
+        "0, in a table, , true",
+        "1, a, in a table, true",
+        "2, b, a, true"
     })
     void restore_withoutAChunkOfTheLog_namesTheLastPoint_whichCanBeRestored(
-            int lost, String last, boolean isCorrupt) {
+            int lost, String last, String lastByTime, boolean isCorrupt) {
         List<String> chunks = new ArrayList<>();
         backUpChunks(chunks);
         if (isCorrupt) {
@@ -195,7 +196,7 @@ class DamagedRestoreTest {
                 .isInstanceOf(LogKVException.Corruption.class)
                 .hasMessageContaining(chunks.get(lost));
         Matcher advice =
-                Pattern.compile("--until (\\S+), or --sequence (\\d+) --line 1")
+                Pattern.compile("(?:--until (\\S+), or )?--sequence (\\d+) --line 1")
                         .matcher(refusal.getMessage());
         assertThat(advice.find()).as(refusal.getMessage()).isTrue();
 
@@ -205,9 +206,13 @@ class DamagedRestoreTest {
                                 new RestorePoint.AtSequence(Long.parseLong(advice.group(2))),
                                 1))
                 .isEqualTo(last);
-        BackupRepository lenient = repository.allowingLoss(Duration.ZERO, warnings::add);
-        assertThat(site.textAt(lenient, Instant.parse(advice.group(1)).toEpochMilli()))
-                .isEqualTo(last);
+        // A time ends before the last intact write, whose millisecond lost writes can share.
+        String time = advice.group(1);
+        assertThat(
+                        time == null
+                                ? null
+                                : site.textAt(repository, Instant.parse(time).toEpochMilli()))
+                .isEqualTo(lastByTime);
     }
 
     @Test

@@ -118,6 +118,7 @@ class EncryptedBackupTest {
         BackupRepository repository = isEncrypted ? remote.encrypted(keys(1)) : remote;
         repository.create(STORE, NONE);
         NavigableMap<String, byte[]> intact = new TreeMap<>(bucket.objects);
+        intact.remove("SEAL"); // it has no data
         for (String name : intact.keySet()) {
             byte[] other =
                     intact.get(

@@ -5,17 +5,23 @@ import static dev.logkv.tests.backup.BackupFixture.BACKUPS;
 import static dev.logkv.tests.backup.BackupSite.MINUTE;
 import static dev.logkv.tests.backup.BackupSite.STORE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.logkv.ContinuousBackup.Policy;
 import dev.logkv.LogKV;
+import dev.logkv.Range;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.continuous.BackgroundBackup;
+import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.tests.support.QuietLog;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -181,6 +187,215 @@ class FullRepositoryTest {
         assertThat(backup.status().problem().orElseThrow()).contains("full");
         assertThat(uploaded).isNotEmpty().isSubsetOf(bucket.objects.keySet());
         backup.finish();
+    }
+
+    /** MinIO counts late: it accepts too much, and then refuses every write for a while. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void cycle_overAQuotaThatIsCheckedLate_listsOnlyIntactBackups_andContinues(boolean restarts) {
+        var bucket = new MemoryBucket();
+        BackupRepository backups = site.backups(bucket.client());
+        backUpFourTexts(backups);
+        BackgroundBackup backup = backups.unstarted(STORE, POLICY);
+        site.run(backup, 2);
+        bucket.bytesMax = bucket.bytes() - 1;
+        bucket.recount();
+        site.put(store, "last");
+        site.clock.advance(HOUR);
+
+        for (int i = 0; i < 3; i++) {
+            if (restarts) {
+                backup.finish();
+                backup = backups.unstarted(STORE, POLICY);
+            }
+            site.run(backup, 1);
+            assertThat(backup.status().problem().orElseThrow()).contains("only a larger quota");
+            assertThat(site.backups(bucket.client()).list().backups()).hasSize(2);
+            checkNewest(backups, text(3));
+        }
+        bucket.recount();
+        site.run(backup, 1);
+
+        assertThat(backup.status().problem()).isEmpty();
+        checkNewest(backups, "last");
+        backup.finish();
+        bucket.bytesMax = Long.MAX_VALUE;
+        backups.create(STORE, NONE);
+        bucket.objects.remove(
+                bucket.objects.keySet().stream()
+                        .filter(name -> name.endsWith(".backup"))
+                        .findFirst()
+                        .orElseThrow());
+        assertThat(backups.list().damaged()).as("a later loss").hasSize(1);
+    }
+
+    @Test
+    void prune_overAQuotaThatIsCheckedLate_deletesWithoutAWrite() {
+        var bucket = new MemoryBucket();
+        BackupRepository backups = site.backups(bucket.client());
+        backUpFourTexts(backups);
+        bucket.bytesMax = bucket.bytes() - 1;
+        bucket.recount();
+
+        assertThat(backups.prune(1).backups()).isEqualTo(3);
+
+        assertThat(backups.verify(NONE).sound()).containsExactly(4L);
+        checkNewest(backups, text(3));
+        bucket.recount();
+        site.put(store, "last");
+        backups.create(STORE, NONE);
+        checkNewest(backups, "last");
+    }
+
+    @Test
+    void prune_withoutRoom_thatFailsAtAnyRequest_listsOnlyIntactBackups() {
+        var full = new MemoryBucket();
+        backUpFourTexts(site.backups(full.client()));
+        for (int nth = 0, requests = 1; nth < requests; nth++) {
+            MemoryBucket bucket = full.copy();
+            bucket.bytesMax = 0;
+            int[] left = {nth};
+            BackupRepository failing =
+                    site.backups(
+                            bucket.client(
+                                    () ->
+                                            left[0]-- <= 0
+                                                    ? MemoryBucket.Fault.THROTTLED
+                                                    : MemoryBucket.Fault.NONE));
+
+            requests += catchThrowable(() -> failing.prune(1)) == null ? 0 : 1;
+
+            checkNewest(site.backups(bucket.client()), text(3));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void failedBase_ofFilesThatAreGone_isDeleted(boolean isManual) {
+        var bucket = new MemoryBucket();
+        BackupRepository backups = site.backups(bucket.client());
+        backUpFourTexts(backups);
+        bucket.bytesMax = 900_000;
+        BackgroundBackup backup = backups.unstarted(STORE, POLICY);
+        load(1_500);
+        if (isManual) {
+            assertThatThrownBy(() -> backups.create(STORE, NONE))
+                    .hasMessageContaining("larger quota");
+        } else {
+            site.run(backup, 3);
+        }
+        assertThat(bucket.bytes()).isGreaterThan(250_000);
+        bucket.bytesMax = bucket.bytes() + 10_000;
+        store.deleteRange(Range.all());
+        load(100);
+        site.put(store, "last");
+        store.compact();
+
+        if (isManual) {
+            backups.create(STORE, NONE);
+        } else {
+            site.run(backup, 3);
+            backup.finish();
+        }
+
+        checkNewest(backups, "last");
+    }
+
+    @Test
+    void baseThatDoesNotFit_givesItsRoomToTheLog_andIsRetriedLessAndLessOften() {
+        var bucket = new MemoryBucket();
+        BackupRepository backups = site.backups(bucket.client());
+        load(1_500);
+        BackgroundBackup backup =
+                backups.unstarted(
+                        STORE, new Policy(Duration.ofDays(1), Duration.ofHours(1), 1 << 30));
+        site.run(backup, 2);
+        site.put(store, "first");
+        store.compact();
+        bucket.bytesMax = bucket.bytes() + 400_000;
+        site.clock.advance(HOUR);
+        long before = backup.status().uploadedBytes();
+
+        for (int minute = 0; minute < 30; minute++) {
+            site.run(backup, 3);
+            bucket.objects.put("other", new byte[(int) (bucket.bytesMax - bucket.bytes())]);
+            site.put(store, "minute " + minute);
+            site.shiftClock(-MINUTE);
+            site.run(backup, 2);
+            bucket.objects.remove("other");
+        }
+        site.run(backup, 2);
+
+        assertThat(backup.status().uploadedBytes() - before).isLessThan(5_000_000);
+        checkNewest(backups, "minute 29");
+        backup.finish();
+    }
+
+    /** A small store is overwritten many times while the bucket is full. */
+    @ParameterizedTest
+    @ValueSource(ints = {100_000, 10_000_000})
+    void logThatDoesNotFit_givesWayToASmallBase_andIsKeptIfBothFit(int roomBytes) {
+        var bucket = new MemoryBucket();
+        BackupRepository backups = site.backups(bucket.client());
+        site.put(store, "first");
+        BackgroundBackup backup =
+                backups.unstarted(
+                        STORE, new Policy(Duration.ofDays(1), Duration.ofDays(1), 1 << 30));
+        site.run(backup, 2);
+        bucket.bytesMax = bucket.bytes();
+        long during = site.put(store, "during");
+        for (int i = 0; i < 5_000; i++) {
+            store.put(BackupSite.KEY, new byte[100]);
+        }
+        site.put(store, "last");
+        store.compact();
+        site.run(backup, 3);
+        assertThat(backup.status().problem().orElseThrow()).contains("only a larger quota");
+
+        bucket.bytesMax += roomBytes;
+        site.run(backup, 3);
+
+        assertThat(backup.status().problem()).isEmpty();
+        checkNewest(backups, "last");
+        if (roomBytes > 1_000_000) {
+            assertThat(site.textAt(backups, during)).isEqualTo("during");
+        } else {
+            assertThatThrownBy(() -> site.textAt(backups, during))
+                    .hasMessageContaining("do not cover");
+        }
+        backup.finish();
+    }
+
+    @Test
+    void replacement_ofALostMachine_makesRoomForItsClaim() {
+        var bucket = new MemoryBucket();
+        BackupRepository backups = site.backups(bucket.client());
+        backUpFourTexts(backups);
+        BackgroundBackup lost = backups.unstarted(STORE, POLICY);
+        site.run(lost, 2);
+        bucket.bytesMax = bucket.bytes();
+        site.clock.advance(2 * HOUR);
+        backups.restore(BackupSite.COPY, new RestorePoint.Newest(), NONE);
+        site.put(BackupSite.COPY, "last");
+
+        BackgroundBackup replacement = backups.unstarted(BackupSite.COPY, POLICY);
+        site.run(replacement, 30);
+
+        checkNewest(backups, "last");
+        replacement.finish();
+        lost.finish();
+    }
+
+    private void load(int kilobytes) {
+        var random = new SplittableRandom(kilobytes);
+        store.load(
+                load -> {
+                    for (int i = 0; i < 10 * kilobytes; i++) {
+                        byte[] value = new byte[100];
+                        random.nextBytes(value);
+                        load.put(ByteBuffer.allocate(Integer.BYTES).putInt(i).array(), value);
+                    }
+                });
     }
 
     /** Makes four backups that share no table. */

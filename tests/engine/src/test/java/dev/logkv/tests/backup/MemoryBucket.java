@@ -2,8 +2,11 @@ package dev.logkv.tests.backup;
 
 import dev.logkv.BackupStorage;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -11,6 +14,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An object store in memory, whose clients suffer the faults of a network. Threads may share one
@@ -38,6 +42,16 @@ public final class MemoryBucket {
     /** The quota. A write that would exceed it is refused. */
     public long bytesMax = Long.MAX_VALUE;
 
+    /**
+     * The size as of the last {@link #recount}, if the quota is checked against that, as MinIO
+     * does; otherwise -1.
+     */
+    public long countedBytes = -1;
+
+    /** The clock that dates the objects, or null if the storage does not know their age. */
+    public @Nullable InstantSource clock;
+
+    private final Map<String, Long> writtenMillis = new HashMap<>();
     private final List<Supplier<?>> late = new ArrayList<>();
 
     public MemoryBucket copy() {
@@ -50,9 +64,17 @@ public final class MemoryBucket {
         return objects.values().stream().mapToLong(object -> object.length).sum();
     }
 
-    private void checkRoom(byte[] content) throws IOException {
-        if (bytesMax != Long.MAX_VALUE && bytes() + content.length > bytesMax) {
+    public void recount() {
+        countedBytes = bytes();
+    }
+
+    private void admit(String name, byte[] content) throws IOException {
+        if (bytesMax != Long.MAX_VALUE
+                && (countedBytes < 0 ? bytes() : countedBytes) + content.length > bytesMax) {
             throw new BackupStorage.Full("the bucket is full", null);
+        }
+        if (clock != null && !objects.containsKey(name)) {
+            writtenMillis.put(name, clock.millis());
         }
     }
 
@@ -83,13 +105,13 @@ public final class MemoryBucket {
 
             @Override
             public void put(String name, byte[] content) throws IOException {
-                checkRoom(content);
+                admit(name, content);
                 send("PUT", () -> objects.put(name, content));
             }
 
             @Override
             public boolean putIfAbsent(String name, byte[] content) throws IOException {
-                checkRoom(content);
+                admit(name, content);
                 return send("PUT", () -> objects.putIfAbsent(name, content) == null);
             }
 
@@ -138,6 +160,19 @@ public final class MemoryBucket {
                                                         name,
                                                         (ignored, unused) -> objects.get(source))
                                                 != null);
+            }
+
+            @Override
+            public Duration age(String name) throws IOException {
+                return send(
+                        "LIST",
+                        () ->
+                                Duration.ofMillis(
+                                        clock == null
+                                                ? 0
+                                                : clock.millis()
+                                                        - writtenMillis.getOrDefault(
+                                                                name, clock.millis())));
             }
 
             @Override

@@ -75,6 +75,36 @@ final class Application implements AutoCloseable {
         }
     }
 
+    /** A restored copy on another machine, whose data has been deleted. */
+    final class Drill implements AutoCloseable {
+        private final Path copy = Path.of("/drill");
+        private final Link own = new Link(time, bytesPerSecond, latencyMillis);
+        private @Nullable ContinuousBackup running;
+
+        private Drill() {
+            reader().restore(copy, new RestorePoint.Newest(), NONE);
+            try (LogKV restored = open(copy).db()) {
+                restored.deleteRange(Range.all());
+            }
+        }
+
+        void start() {
+            running = repository(time, own.to(bucket.client())).start(copy, POLICY);
+            drillThreads = 1;
+        }
+
+        ContinuousBackup.Status status() {
+            return requireNonNull(running).status();
+        }
+
+        @Override
+        public void close() {
+            requireNonNull(running).close();
+            drillThreads = 0;
+            delete(copy);
+        }
+    }
+
     final VirtualClock clock = new VirtualClock();
     final MemoryBucket bucket = new MemoryBucket();
     final List<State> states = new ArrayList<>();
@@ -96,6 +126,7 @@ final class Application implements AutoCloseable {
     private Path path = Path.of("/machine0");
     private SimulatedStore store;
     private Link link;
+    private int drillThreads;
     private @Nullable ContinuousBackup backup;
 
     Application(SplittableRandom random, long bytesPerSecond, boolean isEncrypted) {
@@ -106,6 +137,7 @@ final class Application implements AutoCloseable {
         latencyMillis = usualLatencyMillis;
         link = new Link(time, bytesPerSecond, latencyMillis);
         store = open(path);
+        bucket.clock = random.nextBoolean() ? clock : null;
         write(0);
     }
 
@@ -152,7 +184,13 @@ final class Application implements AutoCloseable {
         link.setDown(true);
         requireNonNull(backup).close();
         backup = null;
-        assertThat(time.waitFor(time::isIdle, 60_000)).as("the backup's threads end").isTrue();
+        assertThat(time.waitFor(() -> time.detached() == drillThreads, 60_000))
+                .as("the backup's threads end")
+                .isTrue();
+    }
+
+    Drill restoreForDrill() {
+        return new Drill();
     }
 
     /** Writes a value of this size, under one of a limited number of keys. */

@@ -45,9 +45,9 @@ final class Lockstep implements Scheduler {
         waitFor(() -> false, millis);
     }
 
-    /** Returns whether all detached actions have ended. */
-    boolean isIdle() {
-        return actors.size() == 1;
+    /** Returns the number of detached actions that have not ended. */
+    int detached() {
+        return actors.size() - 1;
     }
 
     @Override

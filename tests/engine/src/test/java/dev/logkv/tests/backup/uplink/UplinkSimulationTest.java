@@ -53,6 +53,8 @@ class UplinkSimulationTest {
         DISTANT_WRITER(Life::distantWriter),
         DISTANT_BASE(Life::distantBase),
         FULL_REPOSITORY(Life::fullRepository),
+        LATE_QUOTA(Life::lateQuota),
+        DRILL(Life::drill),
         SHORT_RUNS_AFTER_WRITES(
                 life -> life.shortRuns(() -> life.app.fill(life.bulkBytes, 100_000))),
         SHORT_RUNS_AFTER_A_HUGE_VALUE(
@@ -222,6 +224,64 @@ class UplinkSimulationTest {
             app.bucket.bytesMax = Long.MAX_VALUE;
         }
 
+        /**
+         * The bucket's size is counted only now and then, so the backup overshoots its quota, and
+         * has no room for any write until the count after a prune. The program may restart.
+         */
+        void lateQuota() {
+            app.load(bulkBytes);
+            awaitBase();
+            app.clear();
+            awaitBase();
+            app.bucket.bytesMax = app.bucket.bytes() - random.nextLong(bulkBytes / 4);
+            int countMillis = random.nextInt(10_000, 40_000);
+            for (long left = 2 * RETENTION;
+                    left == 2 * RETENTION || app.isFailing() || app.reported() != app.current();
+                    left -= countMillis) {
+                assertThat(left).as("the time left for the backup to continue").isPositive();
+                app.bucket.recount();
+                if (random.nextInt(4) == 0) {
+                    app.kill();
+                    app.start();
+                }
+                app.write(100);
+                app.run(countMillis, 0);
+                assertThat(app.reader().verify(NONE).problems()).as("corrupt backups").isEmpty();
+            }
+            checkPeriod();
+            app.bucket.bytesMax = Long.MAX_VALUE;
+            app.bucket.countedBytes = -1;
+        }
+
+        /** A restored copy backs up with the program's options, whatever the program is doing. */
+        void drill() {
+            long rate = random.nextBoolean() ? 0 : 1_000;
+            if (random.nextBoolean()) {
+                app.load(bulkBytes);
+            }
+            app.run(random.nextInt(70_000), rate);
+            try (Application.Drill drill = app.restoreForDrill()) {
+                app.run(random.nextInt(3) * random.nextInt(40_000), rate);
+                drill.start();
+                for (int i = 0; i < 3; i++) {
+                    app.run(random.nextInt(2_000, 90_000), rate);
+                    switch (random.nextInt(3)) {
+                        case 0 -> app.stop();
+                        case 1 -> app.kill();
+                        default -> {
+                            continue;
+                        }
+                    }
+                    app.run(random.nextInt(10_000), 0);
+                    app.start();
+                }
+                assertThat(drill.status().hasBackup()).as("the copy has taken over").isFalse();
+                assertThat(drill.status().problem()).isPresent();
+            }
+            catchUp();
+            assertThat(app.restoreNewest().id).isEqualTo(app.current().id);
+        }
+
         /** Checks that a lost machine would have lost only what the link could not carry. */
         private void checkProgress(State before, long millis) {
             long carried = app.bytesPerSecond * (millis - SLACK_MILLIS) / 1_000 * 4 / 5;
@@ -353,6 +413,9 @@ class UplinkSimulationTest {
             app.moveTo(new RestorePoint.Newest());
             assertThat(app.current().sequence).isGreaterThanOrEqualTo(reported.sequence);
             app.start();
+            assertThat(app.run(120_000, 100, () -> app.uploadedBytes() > 0))
+                    .as("the replacement's backup begins")
+                    .isTrue();
         }
 
         void erasure() {
@@ -384,14 +447,17 @@ class UplinkSimulationTest {
                     .anyMatch(object -> new String(object, ISO_8859_1).contains(text));
         }
 
-        /** Checks that a prune leaves only what the backups need, besides the head and its hint. */
+        /**
+         * Checks that a prune leaves only what the backups need, besides the head, its hint and the
+         * seal.
+         */
         void checkNoGarbage() {
             awaitBase();
             app.run(5_000, 0);
             Backup.Verified verified = app.reader().verify(NONE);
             assertThat(verified.problems()).isEmpty();
             assertThat(app.bucket.objects.keySet())
-                    .filteredOn(name -> !name.matches("(?i)head.*"))
+                    .filteredOn(name -> !name.matches("(?i)head.*|SEAL"))
                     .hasSize((int) verified.files());
         }
 

@@ -1,0 +1,415 @@
+package dev.logkv.tests.backup;
+
+import static dev.logkv.ProgressListener.NONE;
+import static dev.logkv.tests.backup.BackupSite.COPY;
+import static dev.logkv.tests.backup.BackupSite.KEY;
+import static dev.logkv.tests.backup.BackupSite.MINUTE;
+import static dev.logkv.tests.backup.BackupSite.STORE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.logkv.ContinuousBackup.Leader;
+import dev.logkv.ContinuousBackup.Policy;
+import dev.logkv.LogKV;
+import dev.logkv.engine.backup.BackupRepository;
+import dev.logkv.engine.backup.continuous.BackgroundBackup;
+import dev.logkv.engine.backup.restore.RestorePoint;
+import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.testkit.SimulatedStore;
+import dev.logkv.tests.backup.MemoryBucket.Fault;
+import dev.logkv.tests.corruption.SmallTrees;
+import dev.logkv.tests.support.Interception;
+import dev.logkv.tests.support.QuietLog;
+import java.lang.foreign.Arena;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that a copy leaves the repository to a store that is alive, and a replacement gets it. */
+class TakeoverTest {
+    private final BackupSite site = new BackupSite();
+    private final MemoryBucket bucket = new MemoryBucket();
+    private final QuietLog quiet = new QuietLog();
+    private boolean isDown;
+    private final BackupRepository remote =
+            site.backups(bucket.client(() -> isDown ? Fault.THROTTLED : Fault.NONE));
+    private final List<BackgroundBackup> started = new ArrayList<>();
+    private final Map<BackgroundBackup, Long> dueMillis = new IdentityHashMap<>();
+
+    /** What production and its copy are. */
+    enum Kind {
+        RESTORED_STORE,
+        COPIED_FILES,
+        CLUSTER_OF_A_STORE,
+        RESTORED_CLUSTER,
+        RECOVERED_CLUSTER;
+
+        boolean hasClusterInProduction() {
+            return this == RESTORED_CLUSTER || this == RECOVERED_CLUSTER;
+        }
+    }
+
+    @AfterEach
+    void close() {
+        started.forEach(BackgroundBackup::finish);
+        quiet.close();
+        site.fs.assertNothingLeaked();
+    }
+
+    static List<Object[]> kindsAndSites() {
+        List<Object[]> all = new ArrayList<>();
+        for (Kind kind : Kind.values()) {
+            all.add(new Object[] {kind, false});
+            all.add(new Object[] {kind, true});
+        }
+        return all;
+    }
+
+    /** Production is idle, so only its heartbeats and its restart show that it is alive. */
+    @ParameterizedTest
+    @MethodSource("kindsAndSites")
+    void copy_besideProduction_neverTakesOver_notEvenOnceThatHasStopped(
+            Kind kind, boolean isDirectory) {
+        BackupRepository root = isDirectory ? site.backups : remote;
+        BackgroundBackup production = start(production(root, kind), STORE);
+        BackgroundBackup drill = start(copy(root, kind), COPY);
+        write(COPY, "drill");
+        run(10, production, drill);
+        assertThat(drill.status().problem().orElseThrow()).contains("another");
+
+        stop(production);
+        run(20, drill);
+        production =
+                start(kind.hasClusterInProduction() ? leading(root, new UUID(1, 1)) : root, STORE);
+        run(200, production, drill);
+        assertThat(production.status().problem()).isEmpty();
+        stop(production);
+        run(600, drill);
+
+        assertThat(drill.status().hasBackup()).isFalse();
+        assertThat(drill.status().problem().orElseThrow()).contains("--backup-adopt");
+        assertThat(site.newestText(kind.hasClusterInProduction() ? root.shard(0) : root))
+                .isEqualTo("production");
+    }
+
+    @ParameterizedTest
+    @MethodSource("kindsAndSites")
+    void plannedMove_afterACleanStop_doesNotWait(Kind kind, boolean isDirectory) {
+        BackupRepository root = isDirectory ? site.backups : remote;
+        stop(start(production(root, kind), STORE));
+
+        BackgroundBackup moved = start(copy(root, kind), COPY);
+
+        assertThat(moved.status().problem()).isEmpty();
+        assertThat(moved.status().hasBackup()).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void replacement_ofALostMachine_beginsWithinTwoMinutes(Kind kind) {
+        start(production(remote, kind), STORE);
+        BackgroundBackup replacement = start(copy(remote, kind), COPY);
+        run(60, replacement);
+        assertThat(replacement.status().problem().orElseThrow()).contains("begins by itself");
+        assertThat(replacement.status().failures()).isZero();
+
+        run(40, replacement);
+
+        assertThat(replacement.status().hasBackup()).isTrue();
+        assertThat(replacement.status().problem()).isEmpty();
+    }
+
+    @Test
+    void replacement_hasEveryTimeSinceItsStart_alsoThoseWhileItWaited() {
+        start(production(remote, Kind.RESTORED_STORE), STORE);
+        BackgroundBackup replacement = start(copy(remote, Kind.RESTORED_STORE), COPY);
+        write(COPY, "early");
+        run(10, replacement);
+        long early = site.clock.millis() - 1;
+        write(COPY, "late");
+        try (LogKV store = site.open(COPY)) {
+            store.compact();
+        }
+
+        run(100, replacement);
+
+        assertThat(site.textAt(remote, early)).isEqualTo("early");
+        assertThat(site.newestText(remote)).isEqualTo("late");
+    }
+
+    @Test
+    void shortRuns_afterALoss_countTheSilenceByTheClockOfTheStorage() {
+        bucket.clock = site.clock;
+        start(production(remote, Kind.RESTORED_STORE), STORE);
+        site.scheduler.advance(2 * MINUTE);
+        BackupRepository replacement = copy(remote, Kind.RESTORED_STORE);
+        write(COPY, "short run");
+
+        replacement.unstarted(COPY, Policy.DEFAULT).finish();
+
+        assertThat(site.newestText(remote)).isEqualTo("short run");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-24, false", "24, false", "-24, true", "24, true"})
+    void wrongClock_neitherHelpsACopy_norHindersAReplacement(int hours, boolean isAlive) {
+        bucket.clock = site.clock;
+        BackgroundBackup production = start(production(remote, Kind.RESTORED_STORE), STORE);
+        var other =
+                new BackupRepository(
+                        site.fs,
+                        site.scheduler,
+                        InstantSource.offset(site.clock, Duration.ofHours(hours)),
+                        new SplittableRandom(1),
+                        bucket.client());
+        BackgroundBackup second = start(copy(other, Kind.RESTORED_STORE), COPY);
+
+        run(
+                200,
+                isAlive
+                        ? new BackgroundBackup[] {production, second}
+                        : new BackgroundBackup[] {second});
+
+        assertThat(second.status().hasBackup()).isNotEqualTo(isAlive);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 31, 59, 60})
+    void production_withAnyInterval_beatsOftenEnough(int seconds) {
+        bucket.clock = site.clock;
+        write(STORE, "production");
+        var policy =
+                new Policy(
+                        Duration.ofDays(1),
+                        Duration.ofHours(1),
+                        1 << 20,
+                        Duration.ofSeconds(seconds));
+        BackgroundBackup production = remote.unstarted(STORE, policy);
+        started.add(production);
+        run(1, production);
+        BackupRepository copy = copy(remote, Kind.RESTORED_STORE);
+
+        for (int i = 0; i < 40; i++) {
+            run(7, production);
+            BackgroundBackup drill = copy.unstarted(COPY, policy);
+            drill.finish();
+            assertThat(drill.status().hasBackup()).isFalse();
+        }
+    }
+
+    /**
+     * The copy is the first to reach the storage after the outage, or after the quota is raised.
+     */
+    @ParameterizedTest
+    @CsvSource({"false, 300", "true, 100", "true, 215", "true, 300"})
+    void copy_whileTheStorageSilencesProduction_doesNotTakeOver(boolean isFull, int seconds) {
+        BackgroundBackup production = start(production(remote, Kind.RESTORED_STORE), STORE);
+        BackgroundBackup drill = start(copy(remote, Kind.RESTORED_STORE), COPY);
+        isDown = !isFull;
+        bucket.bytesMax = isFull ? bucket.bytes() : Long.MAX_VALUE;
+        run(seconds, production, drill);
+        isDown = false;
+        bucket.bytesMax = Long.MAX_VALUE;
+
+        run(15, drill);
+        run(200, production, drill);
+
+        assertThat(drill.status().hasBackup()).isFalse();
+        assertThat(production.status().problem()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restoredStore_afterLaterWritesOfItsOriginal_isAcceptedOnlyInItsPlace(boolean isDirectory) {
+        BackupRepository root = isDirectory ? site.backups : remote;
+        BackgroundBackup production = start(production(root, Kind.RESTORED_STORE), STORE);
+        copy(root, Kind.RESTORED_STORE);
+        write(STORE, "later");
+        stop(production);
+        site.delete(STORE);
+
+        assertThat(start(root, COPY).status().problem().orElseThrow()).contains("has been in use");
+        assertThatThrownBy(() -> root.create(COPY, NONE)).hasMessageContaining("has been in use");
+        site.copy(COPY, STORE);
+        assertThat(start(root, STORE).status().hasBackup()).isTrue();
+        assertThat(site.newestText(root)).isEqualTo("production");
+    }
+
+    @Test
+    void restoredStore_besideAnOriginalWithNightlyBackups_isRefusedOnceThatIsWritten() {
+        site.put(STORE, "production");
+        remote.create(STORE, NONE);
+        copy(remote, Kind.RESTORED_STORE);
+        run(1);
+        write(STORE, "later");
+
+        assertThat(start(remote, COPY).status().problem().orElseThrow())
+                .contains("has been in use");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void replacement_thatOverlapsWithAnIdlePredecessor_beginsOnceThatStaysAway(
+            boolean isDirectory) {
+        BackupRepository root = isDirectory ? site.backups : remote;
+        BackgroundBackup old = start(production(root, Kind.RESTORED_STORE), STORE);
+        BackgroundBackup next = start(copy(root, Kind.RESTORED_STORE), COPY);
+        run(10, old, next);
+        stop(old);
+
+        run(100, next);
+
+        assertThat(next.status().hasBackup()).isTrue();
+    }
+
+    @Test
+    void secondStore_duringTheFirstBackupOfAnother_waits() {
+        write(STORE, "production");
+        bucket.bytesMax = 300; // room for the head only
+        BackgroundBackup production = start(remote, STORE);
+        bucket.bytesMax = Long.MAX_VALUE;
+        SimulatedStore.open(
+                        site.fs,
+                        COPY,
+                        SmallTrees.OPTIONS,
+                        BackupFixture.SHAPE,
+                        2,
+                        site.clock,
+                        Arena::allocate)
+                .db()
+                .close();
+
+        assertThat(start(remote, COPY).status().hasBackup()).isFalse();
+        run(2, production);
+        assertThat(site.newestText(remote)).isEqualTo("production");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "RESTORED_STORE, true",
+        "RESTORED_STORE, false",
+        "COPIED_FILES, true",
+        "COPIED_FILES, false"
+    })
+    void manualBackup_ofACopy_waits_andIsRefusedIfProductionIsAlive(Kind kind, boolean isAlive) {
+        BackgroundBackup production = start(production(remote, kind), STORE);
+        BackupRepository copy = copy(remote, kind);
+        write(COPY, "copy");
+
+        if (isAlive) {
+            assertThatThrownBy(() -> copy.create(COPY, (done, total) -> run(1, production)))
+                    .hasMessageContaining("has been in use");
+            assertThat(production.status().failures()).isZero();
+        } else {
+            site.delete(STORE);
+            assertThat(
+                            site.text(
+                                    remote,
+                                    new RestorePoint.OfBackup(copy.create(COPY, NONE).number()),
+                                    0))
+                    .isEqualTo("copy");
+        }
+    }
+
+    @Test
+    void restart_afterAKill_doesNotWait() {
+        start(production(remote, Kind.RESTORED_STORE), STORE);
+        write(STORE, "restarted");
+
+        start(remote, STORE);
+
+        assertThat(site.newestText(remote)).isEqualTo("restarted");
+    }
+
+    private BackupRepository production(BackupRepository root, Kind kind) {
+        write(STORE, "production");
+        site.scheduler.advance(1_000);
+        return kind.hasClusterInProduction() ? leading(root, new UUID(1, 1)) : root;
+    }
+
+    /** Makes the copy, and returns the repository to which it backs up. */
+    private BackupRepository copy(BackupRepository root, Kind kind) {
+        switch (kind) {
+            case COPIED_FILES, RECOVERED_CLUSTER -> site.copy(STORE, COPY);
+            case RESTORED_CLUSTER -> root.shard(0).restore(COPY, new RestorePoint.Newest(), NONE);
+            default -> root.restore(COPY, new RestorePoint.Newest(), NONE);
+        }
+        return switch (kind) {
+            case RESTORED_STORE -> root;
+            case COPIED_FILES -> onAnotherMachine(root);
+            case RECOVERED_CLUSTER -> leading(root, new UUID(1, 2));
+            default -> leading(root, new UUID(2, 2));
+        };
+    }
+
+    /** Returns the repository as a machine sees it that lacks production's directory. */
+    private BackupRepository onAnotherMachine(BackupRepository root) {
+        FileSystem other =
+                Interception.of(
+                        FileSystem.class,
+                        (ignored, method, arguments) -> {
+                            if (arguments != null && List.of(arguments).contains(STORE)) {
+                                throw new NoSuchFileException(STORE.toString());
+                            }
+                            return Interception.call(site.fs, method, arguments);
+                        });
+        return root == site.backups
+                ? site.backups(other)
+                : new BackupRepository(
+                        other,
+                        site.scheduler,
+                        site.clock,
+                        new SplittableRandom(1),
+                        bucket.client());
+    }
+
+    private static BackupRepository leading(BackupRepository root, UUID cluster) {
+        return root.asLeader(new Leader(cluster, 0, 1, 0, 16_383));
+    }
+
+    private void write(Path path, String text) {
+        try (LogKV store = site.open(path)) {
+            store.put(KEY, text.getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    /** Starts a backup, and runs its first cycle. It is killed by running no further one. */
+    private BackgroundBackup start(BackupRepository repository, Path store) {
+        BackgroundBackup backup = repository.unstarted(store, Policy.DEFAULT);
+        started.add(backup);
+        run(1, backup);
+        return backup;
+    }
+
+    private void stop(BackgroundBackup backup) {
+        started.remove(backup);
+        backup.finish();
+    }
+
+    /** Runs backups side by side, each with its own pauses. */
+    private void run(int seconds, BackgroundBackup... backups) {
+        for (int i = 0; i < seconds; i++) {
+            for (BackgroundBackup backup : backups) {
+                if (dueMillis.getOrDefault(backup, 0L) <= site.scheduler.millis()) {
+                    dueMillis.put(backup, site.scheduler.millis() + backup.cycle());
+                }
+            }
+            site.scheduler.advance(1_000);
+        }
+    }
+}
