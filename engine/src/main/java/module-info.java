@@ -1,7 +1,7 @@
 /**
  * The LogKV store. Programs use only the package {@code dev.logkv}. The other packages are for the
- * test kit, the command line and the JCache provider of the same release, and change without
- * notice.
+ * test kit, the server, the command line and the JCache provider of the same release, and change
+ * without notice.
  */
 @SuppressWarnings("module") // the modules to which packages are exported are built later
 module dev.logkv {
@@ -40,6 +40,9 @@ module dev.logkv {
             dev.logkv.testkit;
     exports dev.logkv.engine.read to
             dev.logkv.testkit;
+    exports dev.logkv.engine.serving to
+            dev.logkv.server,
+            dev.logkv.testkit;
     exports dev.logkv.engine.store to
             dev.logkv.testkit;
     exports dev.logkv.engine.table to
@@ -48,7 +51,8 @@ module dev.logkv {
             dev.logkv.jcache,
             dev.logkv.testkit;
     exports dev.logkv.engine.tool to
-            dev.logkv.cli;
+            dev.logkv.cli,
+            dev.logkv.server;
     exports dev.logkv.engine.tree to
             dev.logkv.testkit;
     exports dev.logkv.engine.version to

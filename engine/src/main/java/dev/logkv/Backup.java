@@ -1,5 +1,6 @@
 package dev.logkv;
 
+import dev.logkv.engine.backup.BackupAccess;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.repository.ObjectStore;
 import dev.logkv.engine.backup.restore.RestorePoint;
@@ -11,7 +12,6 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceLoader;
-import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -35,6 +35,10 @@ import java.util.function.Predicate;
  * 90 seconds, until the earlier process is known to be gone, and is refused if that is alive.
  */
 public final class Backup {
+
+    static {
+        BackupAccess.setReader(backup -> backup.repository);
+    }
 
     private final BackupRepository repository;
     private final ProgressListener listener;
@@ -122,19 +126,6 @@ public final class Backup {
      */
     public List<Integer> shards() {
         return repository.shards();
-    }
-
-    /**
-     * Returns the id of the cluster whose {@linkplain #startAsReplica replica} last wrote to this
-     * shard's repository, or empty if no replica has written to it.
-     */
-    public Optional<UUID> cluster() {
-        return leader().map(ContinuousBackup.Leader::cluster);
-    }
-
-    /** Returns the leader that has last written to this shard's repository, if any has. */
-    public Optional<ContinuousBackup.Leader> leader() {
-        return repository.leader();
     }
 
     /**
@@ -279,34 +270,6 @@ public final class Backup {
      */
     public ContinuousBackup start(Path store, ContinuousBackup.Policy policy) {
         return repository.start(store, policy);
-    }
-
-    /**
-     * Starts the continuous backup of a replica that leads a {@linkplain #shard shard}.
-     *
-     * @deprecated each new leader uploads all its files. Use {@link #startAsReplica}
-     */
-    @Deprecated(since = "0.4.0")
-    public ContinuousBackup startAsLeader(
-            Path store, ContinuousBackup.Policy policy, ContinuousBackup.Leader leader) {
-        return repository.asLeader(leader).start(store, policy);
-    }
-
-    /**
-     * Starts the continuous backup of a replica of a {@linkplain #shard shard}. Every node of a
-     * cluster calls this, but only one replica uploads. The repository records that replica, which
-     * keeps uploading even if it no longer leads, because another replica would have to upload all
-     * its own files. The other replicas stand by until one of them {@linkplain
-     * ContinuousBackup.Replica#replaces replaces} it.
-     *
-     * <p>The repository refuses a replica with a lower Raft term than it has recorded. Unless the
-     * handle is {@link #adopting}, it also refuses a cluster that is unrelated, outdated or
-     * replaced. Until a replica completes its first backup, its lag is measured from the backups of
-     * earlier replicas, or from 1970 if its cluster has none.
-     */
-    public ContinuousBackup startAsReplica(
-            Path store, ContinuousBackup.Policy policy, ContinuousBackup.Replica replica) {
-        return repository.asReplica(replica).start(store, policy);
     }
 
     /**
@@ -476,13 +439,7 @@ public final class Backup {
             long bytes,
             int store,
             String source,
-            boolean isExtra) {
-
-        /** Creates an entry for a requested backup in series 1, with an unknown source. */
-        public Entry(long number, int line, Instant made, long sequence, Instant time, long bytes) {
-            this(number, line, made, sequence, time, bytes, 1, "", false);
-        }
-    }
+            boolean isExtra) {}
 
     /**
      * A gapless range of restorable points in time. The store can be restored to any batch in it.
@@ -548,13 +505,7 @@ public final class Backup {
      * @param bytes the disk space reclaimed
      * @param isDeferred whether backups were left for a later call because a restore is running
      */
-    public record Pruned(int backups, long bytes, boolean isDeferred) {
-
-        /** Creates the result of a prune that was not deferred. */
-        public Pruned(int backups, long bytes) {
-            this(backups, bytes, false);
-        }
-    }
+    public record Pruned(int backups, long bytes, boolean isDeferred) {}
 
     /**
      * The result of a restore.

@@ -38,14 +38,10 @@ public interface Batch {
      * Adds a put with an expiry time for the default bucket; see {@link Bucket#put(byte[], byte[],
      * Instant)}.
      */
-    default Batch put(byte[] key, byte[] value, Instant expiry) {
-        throw new UnsupportedOperationException("put until an instant");
-    }
+    Batch put(byte[] key, byte[] value, Instant expiry);
 
     /** Adds a put with an expiry time; see {@link Bucket#put(byte[], byte[], Instant)}. */
-    default Batch put(Bucket bucket, byte[] key, byte[] value, Instant expiry) {
-        throw new UnsupportedOperationException("put until an instant");
-    }
+    Batch put(Bucket bucket, byte[] key, byte[] value, Instant expiry);
 
     /** Adds a delete for the default bucket. */
     Batch delete(byte[] key);
@@ -69,21 +65,7 @@ public interface Batch {
      *
      * @see LogKV#headroomBytes
      */
-    default Batch useDeletionReserve() {
-        return this;
-    }
-
-    /**
-     * Declares that the caller throttles its own writes. This suits an event loop, which must not
-     * sleep because it also serves reads. The write then skips any throttling pause, and the caller
-     * must delay further writes by {@link LogKV#writeDelay}. During a write stall, that waiting
-     * counts toward the {@linkplain Options.Builder#stallTimeout stall timeout}.
-     *
-     * <p>The declaration is not checked. A caller that ignores the delay runs into stalls sooner.
-     */
-    default Batch deferThrottling() {
-        return this;
-    }
+    Batch useDeletionReserve();
 
     /** Returns the number of operations added. Deletions of empty ranges are not counted. */
     int count();

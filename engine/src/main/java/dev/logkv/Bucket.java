@@ -66,17 +66,13 @@ public interface Bucket extends BucketReader {
      * @param expiry rounded up to milliseconds
      * @see #put(byte[], byte[], Duration)
      */
-    default void put(byte[] key, byte[] value, Instant expiry) {
-        throw new UnsupportedOperationException("put until an instant");
-    }
+    void put(byte[] key, byte[] value, Instant expiry);
 
     /**
      * Stores an expiring value like {@link #put(byte[], byte[], Instant)}, with the given
      * durability.
      */
-    default void put(byte[] key, byte[] value, Instant expiry, Durability durability) {
-        throw new UnsupportedOperationException("put until an instant");
-    }
+    void put(byte[] key, byte[] value, Instant expiry, Durability durability);
 
     /**
      * Atomically replaces a key's value if it equals the expected value. If several threads expect
@@ -90,71 +86,54 @@ public interface Bucket extends BucketReader {
      * @param next the new value, or null to delete the key
      * @return whether the key had the expected value
      */
-    default boolean compareAndSet(byte[] key, byte @Nullable [] expected, byte @Nullable [] next) {
-        throw new UnsupportedOperationException("compareAndSet");
-    }
+    boolean compareAndSet(byte[] key, byte @Nullable [] expected, byte @Nullable [] next);
 
     /**
      * Replaces a value like {@link #compareAndSet(byte[], byte[], byte[])}, with the given
      * durability.
      */
-    default boolean compareAndSet(
-            byte[] key, byte @Nullable [] expected, byte @Nullable [] next, Durability durability) {
-        throw new UnsupportedOperationException("compareAndSet");
-    }
+    boolean compareAndSet(
+            byte[] key, byte @Nullable [] expected, byte @Nullable [] next, Durability durability);
 
     /**
      * Replaces a value like {@link #compareAndSet(byte[], byte[], byte[])}, and atomically sets or
      * keeps its expiry. If {@code expected} equals {@code next}, only the expiry changes, which
      * lets the holder of a lease renew it.
      */
-    default boolean compareAndSet(
-            byte[] key, byte @Nullable [] expected, byte @Nullable [] next, Expiry expiry) {
-        throw new UnsupportedOperationException("compareAndSet with an expiry");
-    }
+    boolean compareAndSet(
+            byte[] key, byte @Nullable [] expected, byte @Nullable [] next, Expiry expiry);
 
     /**
      * Replaces a value like {@link #compareAndSet(byte[], byte[], byte[], Expiry)}, with the given
      * durability.
      */
-    default boolean compareAndSet(
+    boolean compareAndSet(
             byte[] key,
             byte @Nullable [] expected,
             byte @Nullable [] next,
             Expiry expiry,
-            Durability durability) {
-        throw new UnsupportedOperationException("compareAndSet with an expiry");
-    }
+            Durability durability);
 
     /**
      * Atomically stores a value if the key is absent or expired.
      *
      * @return null if the value was stored, otherwise the existing value
      */
-    default byte @Nullable [] putIfAbsent(byte[] key, byte[] value) {
-        throw new UnsupportedOperationException("putIfAbsent");
-    }
+    byte @Nullable [] putIfAbsent(byte[] key, byte[] value);
 
     /** Stores a value like {@link #putIfAbsent(byte[], byte[])}, with the given durability. */
-    default byte @Nullable [] putIfAbsent(byte[] key, byte[] value, Durability durability) {
-        throw new UnsupportedOperationException("putIfAbsent");
-    }
+    byte @Nullable [] putIfAbsent(byte[] key, byte[] value, Durability durability);
 
     /**
      * Stores a value like {@link #putIfAbsent(byte[], byte[])}, and atomically sets its expiry. An
      * existing value keeps its own expiry.
      */
-    default byte @Nullable [] putIfAbsent(byte[] key, byte[] value, Expiry expiry) {
-        throw new UnsupportedOperationException("putIfAbsent with an expiry");
-    }
+    byte @Nullable [] putIfAbsent(byte[] key, byte[] value, Expiry expiry);
 
     /**
      * Stores a value like {@link #putIfAbsent(byte[], byte[], Expiry)}, with the given durability.
      */
-    default byte @Nullable [] putIfAbsent(
-            byte[] key, byte[] value, Expiry expiry, Durability durability) {
-        throw new UnsupportedOperationException("putIfAbsent with an expiry");
-    }
+    byte @Nullable [] putIfAbsent(byte[] key, byte[] value, Expiry expiry, Durability durability);
 
     /**
      * Atomically adds to a counter and returns the new count. A counter is an 8-byte big-endian
@@ -165,27 +144,19 @@ public interface Bucket extends BucketReader {
      * @throws IllegalArgumentException if the existing value is not 8 bytes long
      * @throws ArithmeticException if the result overflows a {@code long}; the counter is unchanged
      */
-    default long add(byte[] key, long delta) {
-        throw new UnsupportedOperationException("add");
-    }
+    long add(byte[] key, long delta);
 
     /** Adds to a counter like {@link #add(byte[], long)}, with the given durability. */
-    default long add(byte[] key, long delta, Durability durability) {
-        throw new UnsupportedOperationException("add");
-    }
+    long add(byte[] key, long delta, Durability durability);
 
     /**
      * Adds to a counter like {@link #add(byte[], long)}, and atomically sets or keeps its expiry.
      * Use {@link Expiry#keepOrAfter} to count within a fixed time window.
      */
-    default long add(byte[] key, long delta, Expiry expiry) {
-        throw new UnsupportedOperationException("add with an expiry");
-    }
+    long add(byte[] key, long delta, Expiry expiry);
 
     /** Adds to a counter like {@link #add(byte[], long, Expiry)}, with the given durability. */
-    default long add(byte[] key, long delta, Expiry expiry, Durability durability) {
-        throw new UnsupportedOperationException("add with an expiry");
-    }
+    long add(byte[] key, long delta, Expiry expiry, Durability durability);
 
     /**
      * Atomically replaces a key's value with the result of a function. If another thread changes
@@ -199,36 +170,27 @@ public interface Bucket extends BucketReader {
      * @throws LogKVException.Conflict if every attempt conflicted with another write, or the value
      *     expired during it; nothing was written
      */
-    default byte @Nullable [] compute(byte[] key, UnaryOperator<byte @Nullable []> function) {
-        throw new UnsupportedOperationException("compute");
-    }
+    byte @Nullable [] compute(byte[] key, UnaryOperator<byte @Nullable []> function);
 
     /** Updates a value like {@link #compute(byte[], UnaryOperator)}, with the given durability. */
-    default byte @Nullable [] compute(
-            byte[] key, UnaryOperator<byte @Nullable []> function, Durability durability) {
-        throw new UnsupportedOperationException("compute");
-    }
+    byte @Nullable [] compute(
+            byte[] key, UnaryOperator<byte @Nullable []> function, Durability durability);
 
     /**
      * Updates a value like {@link #compute(byte[], UnaryOperator)}, and atomically sets or keeps
      * its expiry.
      */
-    default byte @Nullable [] compute(
-            byte[] key, UnaryOperator<byte @Nullable []> function, Expiry expiry) {
-        throw new UnsupportedOperationException("compute with an expiry");
-    }
+    byte @Nullable [] compute(byte[] key, UnaryOperator<byte @Nullable []> function, Expiry expiry);
 
     /**
      * Updates a value like {@link #compute(byte[], UnaryOperator, Expiry)}, with the given
      * durability.
      */
-    default byte @Nullable [] compute(
+    byte @Nullable [] compute(
             byte[] key,
             UnaryOperator<byte @Nullable []> function,
             Expiry expiry,
-            Durability durability) {
-        throw new UnsupportedOperationException("compute with an expiry");
-    }
+            Durability durability);
 
     /**
      * Atomically removes and returns the first entry of a range: the one with the least key, or the
@@ -238,14 +200,10 @@ public interface Bucket extends BucketReader {
      *
      * @return the entry, or null if there is none
      */
-    default @Nullable Entry takeFirst(Range range) {
-        throw new UnsupportedOperationException("takeFirst");
-    }
+    @Nullable Entry takeFirst(Range range);
 
     /** Removes and returns an entry like {@link #takeFirst(Range)}, with the given durability. */
-    default @Nullable Entry takeFirst(Range range, Durability durability) {
-        throw new UnsupportedOperationException("takeFirst");
-    }
+    @Nullable Entry takeFirst(Range range, Durability durability);
 
     /** Deletes a key, with the store's default durability. Deleting an absent key has no effect. */
     void delete(byte[] key);
@@ -299,10 +257,7 @@ public interface Bucket extends BucketReader {
      * @param progress receives the progress of the merge phase, which follows the last put. Sorted
      *     input needs no merge
      */
-    default <X extends Exception> long load(Load.Source<X> source, ProgressListener progress)
-            throws X {
-        throw new UnsupportedOperationException("load");
-    }
+    <X extends Exception> long load(Load.Source<X> source, ProgressListener progress) throws X;
 
     /**
      * Returns an estimate of the number of entries in a range, reading a bounded number of keys.
@@ -310,9 +265,7 @@ public interface Bucket extends BucketReader {
      * deleted or expired keys that no scan has passed yet. Otherwise, overwritten or deleted keys
      * may still be counted, some of them several times, until they are compacted.
      */
-    default long estimateCount(Range range) {
-        throw new UnsupportedOperationException("estimateCount");
-    }
+    long estimateCount(Range range);
 
     /**
      * Returns a live, thread-safe map view of this bucket. The map reads and writes the bucket

@@ -1,8 +1,6 @@
 package dev.logkv;
 
 import java.lang.foreign.MemorySegment;
-import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -20,10 +18,7 @@ public interface BucketReader {
     byte @Nullable [] get(byte[] key);
 
     /** Returns a key's entry, including its expiry, or null if the key is absent. */
-    default @Nullable Entry entry(byte[] key) {
-        Entry found = ceiling(key);
-        return found != null && Arrays.equals(found.key(), key) ? found : null;
-    }
+    @Nullable Entry entry(byte[] key);
 
     /** Returns the entry with the least key, or null if the bucket is empty. */
     default @Nullable Entry first() {
@@ -66,16 +61,6 @@ public interface BucketReader {
     List<byte @Nullable []> getAll(List<byte[]> keys);
 
     /**
-     * Like {@link #getAll}, but never waits for the disk, and copies only values of up to {@code
-     * valueBytesMax} bytes. An event loop can thus look up the keys of many requests together, and
-     * pass those that are on disk to other threads. The result has one element for each key, in the
-     * order of {@code keys}.
-     */
-    default List<Peek> peekAll(List<byte[]> keys, int valueBytesMax) {
-        return Peeks.oneByOne(keys, valueBytesMax, this::get);
-    }
-
-    /**
      * Applies a function to a value without copying it (a zero-copy read). The call allocates only
      * the 40-byte {@link MemorySegment} object, which the JIT compiler often eliminates. A value in
      * a compressed block is decompressed to the heap first.
@@ -91,17 +76,6 @@ public interface BucketReader {
      */
     <R extends @Nullable Object> @Nullable R read(
             byte[] key, Function<? super MemorySegment, ? extends R> reader);
-
-    /**
-     * Reads a value like {@link #read(byte[], Function)}, but also treats it as absent if it
-     * expires at or before an instant. This is useful if the caller's clock is ahead of the
-     * {@linkplain Options.Builder#expiryClock expiry clock}; a value that has expired by that clock
-     * stays absent even for an earlier instant.
-     */
-    default <R extends @Nullable Object> @Nullable R read(
-            byte[] key, Instant liveAt, Function<? super MemorySegment, ? extends R> reader) {
-        throw new UnsupportedOperationException("read at an instant");
-    }
 
     /**
      * Returns a cursor over the entries of a range at this point in time. It does not see later

@@ -1,7 +1,6 @@
 package dev.logkv;
 
 import java.lang.foreign.MemorySegment;
-import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -28,20 +27,9 @@ final class BucketReaders {
         }
 
         @Override
-        public List<Peek> peekAll(List<byte[]> keys, int valueBytesMax) {
-            return snapshot.peekAll(bucket, keys, valueBytesMax);
-        }
-
-        @Override
         public <R extends @Nullable Object> @Nullable R read(
                 byte[] key, Function<? super MemorySegment, ? extends R> reader) {
             return snapshot.read(bucket, key, reader);
-        }
-
-        @Override
-        public <R extends @Nullable Object> @Nullable R read(
-                byte[] key, Instant liveAt, Function<? super MemorySegment, ? extends R> reader) {
-            return snapshot.read(bucket, key, liveAt, reader);
         }
 
         @Override
@@ -70,14 +58,6 @@ final class BucketReaders {
         public <R extends @Nullable Object> @Nullable R read(
                 byte[] key, Function<? super MemorySegment, ? extends R> reader) {
             return transaction.read(bucket, key, reader);
-        }
-
-        @Override
-        public <R extends @Nullable Object> @Nullable R read(
-                byte[] key, Instant liveAt, Function<? super MemorySegment, ? extends R> reader) {
-            Entry entry = entry(key);
-            Instant expiry = entry == null ? null : entry.expiry();
-            return expiry == null || expiry.isAfter(liveAt) ? read(key, reader) : null;
         }
 
         @Override

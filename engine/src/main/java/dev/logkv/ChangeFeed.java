@@ -69,9 +69,7 @@ public interface ChangeFeed extends AutoCloseable {
      * @param buckets at least one name, empty for the default bucket; they need not exist yet
      * @return this feed
      */
-    default ChangeFeed only(String... buckets) {
-        throw new UnsupportedOperationException("only");
-    }
+    ChangeFeed only(String... buckets);
 
     /**
      * Returns the next batch without waiting, or null if none is available yet.
@@ -101,17 +99,13 @@ public interface ChangeFeed extends AutoCloseable {
      * Returns the position after everything returned so far, including the snapshot. {@link
      * LogKV#changesAfter(String, FeedPosition)} resumes exactly there, even inside a bulk load.
      */
-    default FeedPosition position() {
-        throw new UnsupportedOperationException("position");
-    }
+    FeedPosition position();
 
     /**
      * Returns the names of the buckets whose creation the last call of {@link #next} found in the
      * log. A creation produces no batch. A consumer needs these names only to mirror empty buckets.
      */
-    default List<String> createdBuckets() {
-        throw new UnsupportedOperationException("createdBuckets");
-    }
+    List<String> createdBuckets();
 
     /**
      * Marks everything returned so far as processed, including the snapshot. The next feed with
@@ -140,9 +134,7 @@ public interface ChangeFeed extends AutoCloseable {
      * @throws IllegalArgumentException if the position belongs to another store, or the feed has
      *     not reached it
      */
-    default void acknowledge(FeedPosition position) {
-        throw new UnsupportedOperationException("acknowledge");
-    }
+    void acknowledge(FeedPosition position);
 
     /**
      * Sets how much log the store retains for this feed, and for how long. The defaults are 1 GiB

@@ -1,11 +1,7 @@
 package dev.logkv;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A backup that {@linkplain Backup#start runs in the background} and copies a store's new writes
@@ -28,76 +24,6 @@ public interface ContinuousBackup extends AutoCloseable {
      */
     @Override
     void close();
-
-    /**
-     * The leader of a shard, as its repository records it.
-     *
-     * @param cluster the cluster's id. A recovered cluster keeps the upper 64 bits of the lost
-     *     cluster's id
-     * @param term a number that increases with each new leader of the shard
-     */
-    record Leader(UUID cluster, int shard, long term, int firstSlot, int lastSlot) {}
-
-    /**
-     * A replica of a shard, as its {@linkplain Backup#startAsReplica backup} sees it. The backup's
-     * thread calls these methods about once a second, and they must not block.
-     */
-    interface Replica {
-
-        /**
-         * How far a replica may lag behind its shard. Beyond this, its backup pauses until the
-         * replica has caught up.
-         */
-        Duration STALENESS_MAX = Duration.ofSeconds(5);
-
-        /**
-         * Returns the replica's cluster and shard, with its term and slot range as of its last
-         * applied entry.
-         */
-        Leader identity();
-
-        /** Returns the id of the replica's node, or null if the repository should not record it. */
-        @Nullable UUID node();
-
-        /** Returns how long ago the replica last had all writes of its shard. */
-        Duration staleness();
-
-        /**
-         * Returns how often the replica has caught up after exceeding {@link #STALENESS_MAX}, and
-         * has given the missed writes a late timestamp. Each lapse leaves a period that cannot be
-         * restored.
-         *
-         * @deprecated give the log the leader's timestamps, and implement {@link #completeUntil}
-         */
-        @Deprecated(since = "0.7.0")
-        default long lapses() {
-            return 0;
-        }
-
-        /**
-         * Returns a time before which the store has every acknowledged write, if the replica's log
-         * has the {@linkplain Options.Builder#logClock timestamps of the shard's leader}. Such a
-         * replica has no {@link #lapses}. By default, the log has the time at which the replica
-         * applied each write, and the result is empty.
-         */
-        default Optional<Instant> completeUntil() {
-            return Optional.empty();
-        }
-
-        /**
-         * Returns whether this replica should take the backup over now.
-         *
-         * @param writer the id of the node that currently backs up the shard. It is null if this
-         *     cluster has no such node, if that node has committed nothing to the repository for
-         *     five minutes, or if it has restarted twice while the shard had no current backup
-         */
-        boolean replaces(@Nullable UUID writer);
-
-        /** Returns the number of the shard from which this shard was split off, if known. */
-        default OptionalInt parent() {
-            return OptionalInt.empty();
-        }
-    }
 
     /**
      * The settings of a continuous backup.
@@ -171,7 +97,7 @@ public interface ContinuousBackup extends AutoCloseable {
      *     works
      * @param warning a problem that does not prevent restoring the newest state, such as a refused
      *     deletion
-     * @param isStandingBy whether this is a {@link Replica} that currently leaves its shard's
+     * @param isStandingBy whether this is a replica of a cluster that currently leaves its shard's
      *     backup to another replica
      */
     record Status(
@@ -182,25 +108,5 @@ public interface ContinuousBackup extends AutoCloseable {
             long failures,
             Optional<String> problem,
             Optional<String> warning,
-            boolean isStandingBy) {
-
-        /** Creates the state of an active backup without a warning. */
-        public Status(
-                boolean hasBackup,
-                Duration lag,
-                long sequence,
-                long uploadedBytes,
-                long failures,
-                Optional<String> problem) {
-            this(
-                    hasBackup,
-                    lag,
-                    sequence,
-                    uploadedBytes,
-                    failures,
-                    problem,
-                    Optional.empty(),
-                    false);
-        }
-    }
+            boolean isStandingBy) {}
 }

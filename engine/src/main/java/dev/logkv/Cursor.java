@@ -61,9 +61,7 @@ public interface Cursor extends AutoCloseable {
      * Steps back to the previous entry. Returns false if there is none. A change of direction costs
      * as much as a seek.
      */
-    default boolean previous() {
-        throw new UnsupportedOperationException("previous");
-    }
+    boolean previous();
 
     /**
      * Moves to the first entry at or after a key. A seek a short way ahead is the fastest.
@@ -71,9 +69,7 @@ public interface Cursor extends AutoCloseable {
      * @param key any key, which need not exist or be within the range
      * @return false if there is no such entry; the cursor is then after the last one
      */
-    default boolean seek(byte[] key) {
-        throw new UnsupportedOperationException("seek");
-    }
+    boolean seek(byte[] key);
 
     /**
      * Moves to the last entry at or before a key.
@@ -81,19 +77,13 @@ public interface Cursor extends AutoCloseable {
      * @param key any key, which need not exist or be within the range
      * @return false if there is no such entry; the cursor is then before the first one
      */
-    default boolean seekForPrevious(byte[] key) {
-        throw new UnsupportedOperationException("seekForPrevious");
-    }
+    boolean seekForPrevious(byte[] key);
 
     /** Moves to the first entry. Returns false if the range has none. */
-    default boolean seekToFirst() {
-        throw new UnsupportedOperationException("seekToFirst");
-    }
+    boolean seekToFirst();
 
     /** Moves to the last entry. Returns false if the range has none. */
-    default boolean seekToLast() {
-        throw new UnsupportedOperationException("seekToLast");
-    }
+    boolean seekToLast();
 
     /** Returns a copy of the current key. */
     byte[] key();
@@ -102,9 +92,7 @@ public interface Cursor extends AutoCloseable {
     byte[] value();
 
     /** Returns when the current entry expires, or null if it does not. */
-    default @Nullable Instant expiry() {
-        throw new UnsupportedOperationException("expiry");
-    }
+    @Nullable Instant expiry();
 
     /**
      * Returns the current key as a read-only memory segment, without copying it. It is valid until

@@ -4,7 +4,6 @@ import dev.logkv.engine.admin.StoreAdmin;
 import dev.logkv.engine.fs.SystemFiles;
 import dev.logkv.engine.store.StoreOpener;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -326,19 +325,15 @@ public interface LogKV extends Bucket, AutoCloseable {
      * Like {@link #bucket(String, KeyCodec, Codec, List, Migration...)}, for migrations that all
      * return the current type.
      */
-    default <K, V> TypedBucket<K, V> bucket(
+    <K, V> TypedBucket<K, V> bucket(
             String name,
             KeyCodec<K> keys,
             Codec<V> values,
             List<? extends Index<? super V, ?>> indexes,
-            List<Migration<V>> migrations) {
-        throw new UnsupportedOperationException("typed bucket");
-    }
+            List<Migration<V>> migrations);
 
     /** Returns the bucket with the given name, or null if it does not exist. Never creates one. */
-    default @Nullable Bucket findBucket(String name) {
-        throw new UnsupportedOperationException("findBucket");
-    }
+    @Nullable Bucket findBucket(String name);
 
     /** Returns the names of all buckets except the default bucket, sorted by their UTF-8 bytes. */
     List<String> bucketNames();
@@ -399,16 +394,12 @@ public interface LogKV extends Bucket, AutoCloseable {
      * @throws X if the body throws it; nothing was written
      * @throws LogKVException.Conflict if every attempt conflicted; nothing was written
      */
-    default <T extends @Nullable Object, X extends Exception> T transact(
-            Transaction.Body<T, X> body) throws X {
-        throw new UnsupportedOperationException("transact");
-    }
+    <T extends @Nullable Object, X extends Exception> T transact(Transaction.Body<T, X> body)
+            throws X;
 
     /** Runs a transaction like {@link #transact(Transaction.Body)}, with the given durability. */
-    default <T extends @Nullable Object, X extends Exception> T transact(
-            Transaction.Body<T, X> body, Durability durability) throws X {
-        throw new UnsupportedOperationException("transact");
-    }
+    <T extends @Nullable Object, X extends Exception> T transact(
+            Transaction.Body<T, X> body, Durability durability) throws X;
 
     /** Runs a transaction like {@link #transact(Transaction.Body)}, for a body without a result. */
     default <X extends Exception> void update(Transaction.Action<X> body) throws X {
@@ -435,9 +426,7 @@ public interface LogKV extends Bucket, AutoCloseable {
      *
      * @see #transact
      */
-    default Transaction begin() {
-        throw new UnsupportedOperationException("begin");
-    }
+    Transaction begin();
 
     /**
      * Returns a consistent point-in-time view of all buckets. The caller must close it: while it is
@@ -449,9 +438,7 @@ public interface LogKV extends Bucket, AutoCloseable {
      * Returns whether this store was opened with {@link #openReadOnly(Path)}. To find out whether a
      * failure has made a store read-only, use {@link Stats#readOnlyReason}.
      */
-    default boolean isOpenedReadOnly() {
-        return false;
-    }
+    boolean isOpenedReadOnly();
 
     /**
      * Catches up with the writer, if this store was opened with {@link #openReadOnly(Path)}. Open
@@ -461,9 +448,7 @@ public interface LogKV extends Bucket, AutoCloseable {
      * @throws LogKVException if the files cannot be read, or were replaced by those of another
      *     store or an older copy; reads then still see the previous state
      */
-    default void refresh() {
-        throw new UnsupportedOperationException("refresh");
-    }
+    void refresh();
 
     /**
      * Returns the unique id of this store. A {@linkplain #checkpoint checkpoint} or a {@linkplain
@@ -471,9 +456,7 @@ public interface LogKV extends Bucket, AutoCloseable {
      * same one. Save the id together with any sequence number, which is meaningful only in its own
      * store.
      */
-    default UUID storeId() {
-        throw new UnsupportedOperationException("storeId");
-    }
+    UUID storeId();
 
     /**
      * Opens an unnamed change feed. The store retains log for it for only about a minute, so a slow
@@ -485,9 +468,7 @@ public interface LogKV extends Bucket, AutoCloseable {
      * @throws FeedLost if the changes at the requested start are no longer in the log
      * @throws IllegalArgumentException if the store has not reached the requested sequence number
      */
-    default ChangeFeed changes(FeedStart start) {
-        throw new UnsupportedOperationException("changes");
-    }
+    ChangeFeed changes(FeedStart start);
 
     /**
      * Opens or resumes a named change feed. The store persists the feed's {@linkplain
@@ -508,9 +489,7 @@ public interface LogKV extends Bucket, AutoCloseable {
      *     to start over
      * @throws LogKVException.Locked if a feed with this name is open, in any process
      */
-    default ChangeFeed changes(String name, FeedStart start) {
-        throw new UnsupportedOperationException("changes");
-    }
+    ChangeFeed changes(String name, FeedStart start);
 
     /**
      * Opens an unnamed change feed like {@link #changes(FeedStart)}, starting exactly after a
@@ -519,9 +498,7 @@ public interface LogKV extends Bucket, AutoCloseable {
      * @throws FeedLost if the next change is no longer in the log, or the position belongs to
      *     another store or timeline
      */
-    default ChangeFeed changesAfter(FeedPosition position) {
-        throw new UnsupportedOperationException("changesAfter");
-    }
+    ChangeFeed changesAfter(FeedPosition position);
 
     /**
      * Opens a named change feed like {@link #changes(String, FeedStart)}, starting exactly after a
@@ -531,14 +508,10 @@ public interface LogKV extends Bucket, AutoCloseable {
      *     another store or timeline
      * @throws LogKVException.Locked if a feed with this name is open, in any process
      */
-    default ChangeFeed changesAfter(String name, FeedPosition position) {
-        throw new UnsupportedOperationException("changesAfter");
-    }
+    ChangeFeed changesAfter(String name, FeedPosition position);
 
     /** Returns the status of all named change feeds, sorted by name. */
-    default List<FeedInfo> feeds() {
-        throw new UnsupportedOperationException("feeds");
-    }
+    List<FeedInfo> feeds();
 
     /**
      * Deletes a named change feed and releases the log that the store retains for it.
@@ -551,9 +524,7 @@ public interface LogKV extends Bucket, AutoCloseable {
      *     {@code LogKV} object. If it is open through this object, a warning is logged instead, and
      *     the feed's later acknowledgements are not stored
      */
-    default boolean dropFeed(String name) {
-        throw new UnsupportedOperationException("dropFeed");
-    }
+    boolean dropFeed(String name);
 
     /**
      * Fsyncs the log. When this returns, every write that completed before the call is durable.
@@ -595,14 +566,10 @@ public interface LogKV extends Bucket, AutoCloseable {
      * @throws LogKVException if a failure has made the store read-only, a disk is full, or a file
      *     cannot be read or written. Files that were already created are deleted if possible
      */
-    default Checkpoint checkpoint(Path directory) {
-        throw new UnsupportedOperationException("checkpoint");
-    }
+    Checkpoint checkpoint(Path directory);
 
     /** Returns the store's directory, or nothing if it is in memory. */
-    default Optional<Path> directory() {
-        return Optional.empty();
-    }
+    Optional<Path> directory();
 
     /**
      * Flushes, runs a full compaction and waits for it. This reclaims the space of all data that
@@ -632,9 +599,7 @@ public interface LogKV extends Bucket, AutoCloseable {
      * grows as dead values are found. To cancel, throw from the listener: the completed steps are
      * kept, and the exception propagates.
      */
-    default void compactAll(ProgressListener listener) {
-        compact();
-    }
+    void compactAll(ProgressListener listener);
 
     /** Like {@link #compactRange(Bucket, Range, ProgressListener)}, without a listener. */
     default void compactRange(Bucket bucket, Range range) {
@@ -656,9 +621,7 @@ public interface LogKV extends Bucket, AutoCloseable {
      * @throws LogKVException if the store is read-only, the disk is full, or a file cannot be read
      *     or written
      */
-    default void compactRange(Bucket bucket, Range range, ProgressListener listener) {
-        compactAll(listener);
-    }
+    void compactRange(Bucket bucket, Range range, ProgressListener listener);
 
     /** Returns the store's current metrics. Cheap enough to call every second. */
     Stats stats();
@@ -680,14 +643,10 @@ public interface LogKV extends Bucket, AutoCloseable {
      * @throws LogKVException.Io if the free disk space cannot be determined
      * @see Batch#useDeletionReserve
      */
-    default long headroomBytes() {
-        return Long.MAX_VALUE;
-    }
+    long headroomBytes();
 
     /** Returns the store's {@link Options#diskBytesMax}, which is 0 if it has no limit. */
-    default long diskBytesMax() {
-        return 0;
-    }
+    long diskBytesMax();
 
     /**
      * Measures the disk space that the current entries take, without garbage, preallocated space
@@ -695,28 +654,13 @@ public interface LogKV extends Bucket, AutoCloseable {
      * within 3% of the store's size. Unlike {@link Stats#reclaimableBytes}, it accounts for the
      * latest writes. A call looks up thousands of keys, and may wait for the disk.
      */
-    default long liveBytes() {
-        throw new UnsupportedOperationException("liveBytes");
-    }
-
-    /**
-     * Returns how long a caller that {@linkplain Batch#deferThrottling throttles itself} should
-     * withhold its writes before it asks again; zero if it may write now. A write may still wait
-     * for the write lock, the next log segment or disk space. Once a stall has exceeded its
-     * timeout, the result is zero, and such a caller's writes fail at once. The call is cheap and
-     * never waits.
-     */
-    default Duration writeDelay() {
-        return Duration.ZERO;
-    }
+    long liveBytes();
 
     /**
      * Returns the operation latencies and write stalls since the store was opened. Cheap enough to
      * call every second.
      */
-    default Latencies latencies() {
-        throw new UnsupportedOperationException("latencies");
-    }
+    Latencies latencies();
 
     /**
      * Fsyncs the log, stops background work, and releases all files and memory. Calls that are

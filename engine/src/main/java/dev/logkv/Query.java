@@ -84,9 +84,7 @@ public interface Query<Q, K, V> {
      * @throws IllegalArgumentException if the last component is not text or has a mapped codec, or
      *     as for {@link #prefix}
      */
-    default Query<Q, K, V> startsWith(@Nullable Object... components) {
-        throw new UnsupportedOperationException("startsWith");
-    }
+    Query<Q, K, V> startsWith(@Nullable Object... components);
 
     /**
      * Selects the records whose composite key starts with these components or greater ones. For
@@ -115,9 +113,7 @@ public interface Query<Q, K, V> {
      * Selects the records whose value meets a condition. Unlike a filter of the stream, it applies
      * before a limit, and to pages, counts and deletions. It reads each record within the bounds.
      */
-    default Query<Q, K, V> filter(Predicate<? super V> condition) {
-        throw new UnsupportedOperationException("filter");
-    }
+    Query<Q, K, V> filter(Predicate<? super V> condition);
 
     /** Returns this query in the opposite direction. A limit then counts from the other end. */
     Query<Q, K, V> reversed();
@@ -191,9 +187,7 @@ public interface Query<Q, K, V> {
      * Atomically deletes the records like {@link #delete}, but reads them, and returns their
      * number.
      */
-    default long deleteAndCount() {
-        throw new UnsupportedOperationException("deleteAndCount");
-    }
+    long deleteAndCount();
 
     /**
      * Deletes the records in many small transactions, and returns their number. It needs little
@@ -203,7 +197,5 @@ public interface Query<Q, K, V> {
      *
      * @throws IllegalStateException in a view of a transaction, a batch or a snapshot
      */
-    default long deleteInSteps() {
-        throw new UnsupportedOperationException("deleteInSteps");
-    }
+    long deleteInSteps();
 }

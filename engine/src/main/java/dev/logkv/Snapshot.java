@@ -1,7 +1,6 @@
 package dev.logkv;
 
 import java.lang.foreign.MemorySegment;
-import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -32,32 +31,14 @@ public interface Snapshot extends AutoCloseable {
     byte @Nullable [] get(Bucket bucket, byte[] key);
 
     /** Returns an entry with its expiry, or null if the key is absent. */
-    default @Nullable Entry entry(Bucket bucket, byte[] key) {
-        return reader(bucket).first(Range.from(key).through(key));
-    }
+    @Nullable Entry entry(Bucket bucket, byte[] key);
 
     /** Returns copies of the values of several keys; see {@link Bucket#getAll}. */
     List<byte @Nullable []> getAll(Bucket bucket, List<byte[]> keys);
 
-    /** Looks up several keys without waiting for the disk; see {@link Bucket#peekAll}. */
-    default List<Peek> peekAll(Bucket bucket, List<byte[]> keys, int valueBytesMax) {
-        return Peeks.oneByOne(keys, valueBytesMax, key -> get(bucket, key));
-    }
-
     /** Reads a value without copying it; see {@link Bucket#read(byte[], Function)}. */
     <R extends @Nullable Object> @Nullable R read(
             Bucket bucket, byte[] key, Function<? super MemorySegment, ? extends R> reader);
-
-    /**
-     * Reads a value that is live at an instant; see {@link Bucket#read(byte[], Instant, Function)}.
-     */
-    default <R extends @Nullable Object> @Nullable R read(
-            Bucket bucket,
-            byte[] key,
-            Instant liveAt,
-            Function<? super MemorySegment, ? extends R> reader) {
-        throw new UnsupportedOperationException("read at an instant");
-    }
 
     /** Returns a cursor over a range of the default bucket. It must be closed. */
     Cursor scan(Range range);

@@ -71,155 +71,6 @@ public record Stats(
         long reclaimableBytes,
         Cache cache) {
 
-    /** Creates metrics in which all cache metrics are zero. */
-    public Stats(
-            long sequence,
-            int buckets,
-            List<SegmentStats> segments,
-            long logBytes,
-            long diskBytes,
-            long freeBytes,
-            long entries,
-            long indexBytes,
-            long memoryBudget,
-            long unsyncedBytes,
-            long syncs,
-            long syncedWrites,
-            long rollStallMicrosMax,
-            int snapshots,
-            long oldestSnapshotAgeMillis,
-            int cursors,
-            long oldestCursorAgeMillis,
-            TreeStats tree,
-            List<TaskStats> tasks,
-            Optional<String> readOnlyReason,
-            List<CorruptFile> corruptFiles,
-            long refusedWrites,
-            long reclaimableBytes) {
-        this(
-                sequence,
-                buckets,
-                segments,
-                logBytes,
-                diskBytes,
-                freeBytes,
-                entries,
-                indexBytes,
-                memoryBudget,
-                unsyncedBytes,
-                syncs,
-                syncedWrites,
-                rollStallMicrosMax,
-                snapshots,
-                oldestSnapshotAgeMillis,
-                cursors,
-                oldestCursorAgeMillis,
-                tree,
-                tasks,
-                readOnlyReason,
-                corruptFiles,
-                refusedWrites,
-                reclaimableBytes,
-                new Cache(0, 0, 0, 0, 0, new Latencies.Latency(0, 0, 0, List.of())));
-    }
-
-    /** Creates metrics without reclaimable bytes. */
-    public Stats(
-            long sequence,
-            int buckets,
-            List<SegmentStats> segments,
-            long logBytes,
-            long diskBytes,
-            long freeBytes,
-            long entries,
-            long indexBytes,
-            long memoryBudget,
-            long unsyncedBytes,
-            long syncs,
-            long syncedWrites,
-            long rollStallMicrosMax,
-            int snapshots,
-            long oldestSnapshotAgeMillis,
-            int cursors,
-            long oldestCursorAgeMillis,
-            TreeStats tree,
-            List<TaskStats> tasks,
-            Optional<String> readOnlyReason,
-            List<CorruptFile> corruptFiles,
-            long refusedWrites) {
-        this(
-                sequence,
-                buckets,
-                segments,
-                logBytes,
-                diskBytes,
-                freeBytes,
-                entries,
-                indexBytes,
-                memoryBudget,
-                unsyncedBytes,
-                syncs,
-                syncedWrites,
-                rollStallMicrosMax,
-                snapshots,
-                oldestSnapshotAgeMillis,
-                cursors,
-                oldestCursorAgeMillis,
-                tree,
-                tasks,
-                readOnlyReason,
-                corruptFiles,
-                refusedWrites,
-                0);
-    }
-
-    /** Creates metrics without corrupt files or refused writes. */
-    public Stats(
-            long sequence,
-            int buckets,
-            List<SegmentStats> segments,
-            long logBytes,
-            long diskBytes,
-            long freeBytes,
-            long entries,
-            long indexBytes,
-            long memoryBudget,
-            long unsyncedBytes,
-            long syncs,
-            long syncedWrites,
-            long rollStallMicrosMax,
-            int snapshots,
-            long oldestSnapshotAgeMillis,
-            int cursors,
-            long oldestCursorAgeMillis,
-            TreeStats tree,
-            List<TaskStats> tasks,
-            Optional<String> readOnlyReason) {
-        this(
-                sequence,
-                buckets,
-                segments,
-                logBytes,
-                diskBytes,
-                freeBytes,
-                entries,
-                indexBytes,
-                memoryBudget,
-                unsyncedBytes,
-                syncs,
-                syncedWrites,
-                rollStallMicrosMax,
-                snapshots,
-                oldestSnapshotAgeMillis,
-                cursors,
-                oldestCursorAgeMillis,
-                tree,
-                tasks,
-                readOnlyReason,
-                List.of(),
-                0);
-    }
-
     /**
      * The metrics of the block cache, which has decompressed blocks, and blocks and values of
      * stores that exceed memory. All stores with the same {@link Resources} share it and report the
@@ -232,7 +83,7 @@ public record Stats(
      * @param capacityBytes the current limit for {@code bytes}
      * @param diskReadsInFlight the number of {@code diskReads} in progress
      * @param diskReads the reads for misses that the page cache could not serve either. Compactions
-     *     are not included, nor are long scans outside {@link CacheOnly}
+     *     are not included, nor are long scans that may wait for the disk
      * @param compressorBytes the estimated native memory of Zstandard's dictionaries and contexts
      *     in the whole process; not part of {@code bytes}
      */
@@ -243,19 +94,7 @@ public record Stats(
             long capacityBytes,
             int diskReadsInFlight,
             Latencies.Latency diskReads,
-            long compressorBytes) {
-
-        /** Creates metrics without {@code compressorBytes}. */
-        public Cache(
-                long hits,
-                long misses,
-                long bytes,
-                long capacityBytes,
-                int diskReadsInFlight,
-                Latencies.Latency diskReads) {
-            this(hits, misses, bytes, capacityBytes, diskReadsInFlight, diskReads, 0);
-        }
-    }
+            long compressorBytes) {}
 
     /**
      * A table or value segment that does not match its checksums. The store stays writable. It
@@ -391,21 +230,7 @@ public record Stats(
             long liveBytes,
             long entries,
             long tombstones,
-            long uncompressedBytes) {
-
-        /** Creates metrics with a compression ratio of 1. */
-        public LevelStats(
-                int level,
-                boolean bottom,
-                int runs,
-                int tables,
-                long bytes,
-                long liveBytes,
-                long entries,
-                long tombstones) {
-            this(level, bottom, runs, tables, bytes, liveBytes, entries, tombstones, bytes);
-        }
-    }
+            long uncompressedBytes) {}
 
     /**
      * The metrics of one value segment: a file of the value log. It is retained until no table

@@ -76,8 +76,7 @@ public interface Transaction extends Batch, AutoCloseable {
 
     /**
      * Returns a view that reads a bucket through this transaction. Its reads see the transaction's
-     * writes, and are validated at the commit. Unlike {@link Bucket#peekAll}, the view's {@code
-     * peekAll} may wait for the disk.
+     * writes, and are validated at the commit.
      */
     default BucketReader reader(Bucket bucket) {
         return new BucketReaders.OfTransaction(this, bucket);
@@ -90,14 +89,10 @@ public interface Transaction extends Batch, AutoCloseable {
     byte @Nullable [] get(Bucket bucket, byte[] key);
 
     /** Returns an entry of the default bucket with its expiry, or null if the key is absent. */
-    default @Nullable Entry entry(byte[] key) {
-        throw new UnsupportedOperationException("entry");
-    }
+    @Nullable Entry entry(byte[] key);
 
     /** Returns an entry with its expiry, or null if the key is absent. */
-    default @Nullable Entry entry(Bucket bucket, byte[] key) {
-        throw new UnsupportedOperationException("entry");
-    }
+    @Nullable Entry entry(Bucket bucket, byte[] key);
 
     /** Returns copies of the values of several keys; see {@link Bucket#getAll}. */
     List<byte @Nullable []> getAll(Bucket bucket, List<byte[]> keys);
@@ -145,10 +140,8 @@ public interface Transaction extends Batch, AutoCloseable {
      * Returns a map like {@link #asMap(Bucket, KeyCodec, Codec)} whose writes set or keep an
      * expiry.
      */
-    default <K, V> ConcurrentNavigableMap<K, V> asMap(
-            Bucket bucket, KeyCodec<K> keys, Codec<V> values, Expiry expiry) {
-        throw new UnsupportedOperationException("asMap");
-    }
+    <K, V> ConcurrentNavigableMap<K, V> asMap(
+            Bucket bucket, KeyCodec<K> keys, Codec<V> values, Expiry expiry);
 
     @Override
     Transaction put(byte[] key, byte[] value);
@@ -179,6 +172,9 @@ public interface Transaction extends Batch, AutoCloseable {
 
     @Override
     Transaction deleteRange(Bucket bucket, Range range);
+
+    @Override
+    Transaction useDeletionReserve();
 
     /**
      * Commits all writes atomically, with the store's default durability, and ends the transaction.

@@ -97,9 +97,7 @@ public interface TypedBucket<K, V> {
      * @throws UnsupportedOperationException unless the key codec is {@link KeyCodec#ofLong}, or is
      *     mapped from it
      */
-    default K insert(V value) {
-        throw new UnsupportedOperationException("insert");
-    }
+    K insert(V value);
 
     /**
      * Returns an id that is greater than all earlier ids of this bucket, starting with 1. If the
@@ -109,9 +107,7 @@ public interface TypedBucket<K, V> {
      *
      * @throws ArithmeticException if the bucket has had the key {@link Long#MAX_VALUE}
      */
-    default long nextId() {
-        throw new UnsupportedOperationException("nextId");
-    }
+    long nextId();
 
     /** Deletes a key. Deleting an absent key has no effect. {@link Query#delete} deletes many. */
     void delete(K key);
@@ -177,8 +173,7 @@ public interface TypedBucket<K, V> {
      *
      * <p>These writes are applied when the batch's callback has returned, after the batch's untyped
      * writes. The whole batch is then committed as a transaction, and {@link LogKV#write} throws
-     * any {@link DuplicateKey}. Like any transaction, it ignores {@link Batch#useDeletionReserve}
-     * and {@link Batch#deferThrottling}.
+     * any {@link DuplicateKey}.
      */
     TypedBucket<K, V> in(Batch batch);
 

@@ -46,11 +46,6 @@ public record Verification(
             OptionalLong operations,
             Optional<String> keys) {
 
-        /** Creates a problem whose affected operations and keys are unknown. */
-        public Problem(String file, long offset, String problem) {
-            this(file, offset, problem, OptionalLong.empty(), Optional.empty());
-        }
-
         /** Returns a one-line, human-readable description. */
         public String message() {
             String damage = file + " is corrupt at offset " + offset + ": " + problem;

@@ -30,10 +30,6 @@
  * dev.logkv.Migration} to convert records, {@link dev.logkv.ChangeFeed} to stream writes, {@link
  * dev.logkv.Backup}, and {@link dev.logkv.Stats} and {@link dev.logkv.Event} for monitoring.
  *
- * <p>These parts are for servers, whose threads must not wait and whose stores are replicated:
- * {@link dev.logkv.CacheOnly}, {@link dev.logkv.BucketReader#peekAll}, {@link
- * dev.logkv.LogKV#writeDelay} and {@link dev.logkv.Backup#startAsReplica}.
- *
  * <p>In this documentation, a <em>segment</em> is one log file, a <em>memtable</em> is the
  * in-memory index of one segment, and a <em>table</em> is an SSTable. Parameters and results are
  * never null unless they are annotated {@code @Nullable}. Storage failures are reported as

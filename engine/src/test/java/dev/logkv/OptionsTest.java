@@ -41,20 +41,6 @@ class OptionsTest {
     @Test
     void resources_notChosen_areThoseOfAllStores() {
         Options defaults = Options.defaults();
-        Options asBefore =
-                new Options(
-                        defaults.durability(),
-                        defaults.syncInterval(),
-                        defaults.segmentBytes(),
-                        defaults.memoryBudget(),
-                        defaults.tableBytes(),
-                        defaults.valueSeparationBytes(),
-                        defaults.compression(),
-                        defaults.freeSpaceFloor(),
-                        defaults.stallTimeout(),
-                        defaults.eventListener());
-
-        assertThat(asBefore.resources()).isSameAs(Resources.shared());
         assertThat(defaults.resources()).isSameAs(Resources.shared());
     }
 

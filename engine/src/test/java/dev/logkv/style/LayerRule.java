@@ -24,7 +24,7 @@ final class LayerRule {
     private static final List<Set<String>> LAYERS =
             List.of(
                     Set.of(API),
-                    Set.of("fs", "codec", "task"),
+                    Set.of("fs", "codec", "task", "serving"),
                     Set.of("measure"),
                     Set.of("typed", "cache"),
                     Set.of("entry", "index"),
@@ -65,6 +65,8 @@ final class LayerRule {
                     Set.of("dev.logkv.engine.typed"),
                     "dev.logkv.KeyCodec",
                     Set.of("dev.logkv.engine.typed"),
+                    "dev.logkv.Migration",
+                    Set.of("dev.logkv.engine.index.MigrationStep"),
                     "dev.logkv.Resources",
                     Set.of("dev.logkv.engine.store.StoreResources"));
 

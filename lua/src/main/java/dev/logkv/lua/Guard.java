@@ -1,6 +1,5 @@
 package dev.logkv.lua;
 
-import dev.logkv.CacheMiss;
 import dev.logkv.server.spi.Interpreter;
 import dev.logkv.server.spi.Postponed;
 import dev.logkv.server.spi.ScriptException;
@@ -136,8 +135,7 @@ final class Guard implements AutoCloseable {
             running = 0;
             invocation = null;
             interruptedNanos = 0;
-            boolean isRoutine = failure instanceof CacheMiss || failure instanceof Postponed;
-            aborted = failure != null && !isRoutine;
+            aborted = failure != null && !Postponed.isRetried(failure);
             failure = null;
             clearHook(main);
         }

@@ -6,6 +6,7 @@ import dev.logkv.server.spi.Interpreter;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.UnaryOperator;
 
 /** An interpreter without a server, whose replies are strings with a character for each byte. */
@@ -44,6 +45,14 @@ final class TestInterpreter implements AutoCloseable {
     }
 
     private final class Input implements Interpreter.Invocation {
+        @Override
+        public long randomSeed() {
+            return ThreadLocalRandom.current().nextLong();
+        }
+
+        @Override
+        public void whileRunning(Duration elapsed) {}
+
         @Override
         public List<byte[]> keys() {
             return List.of();

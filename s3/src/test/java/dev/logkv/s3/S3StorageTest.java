@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.sts.model.StsException;
+import software.amazon.awssdk.utils.DateUtils;
 
 /**
  * Tests the replies that S3 documents but a healthy server seldom sends, with a scripted one on
@@ -127,6 +129,23 @@ class S3StorageTest {
         assertThat(storage.get("a", 9, 1)).isEmpty();
         assertThat(storage.get("a", 2, 3)).hasSize(3);
         assertThat(requests.getLast().getRequestHeaders().getFirst("Range")).isEqualTo("bytes=2-4");
+    }
+
+    @Test
+    void age_isMeasuredByTheClockOfTheServer() throws IOException {
+        String listing =
+                "<ListBucketResult><Contents><Key>p/a</Key><LastModified>%s</LastModified></Contents></ListBucketResult>";
+        ok(listing.formatted("2001-01-01T00:00:00.000Z"));
+        ok(listing.formatted("2999-01-01T00:00:00.000Z"));
+        ok("<ListBucketResult></ListBucketResult>");
+
+        Duration age = storage.age("a");
+
+        String date = requests.getFirst().getResponseHeaders().getFirst("Date");
+        assertThat(Instant.parse("2001-01-01T00:00:00Z").plus(age))
+                .isEqualTo(DateUtils.parseRfc1123Date(date));
+        assertThat(storage.age("a")).as("in the future").isZero();
+        assertThat(storage.age("a")).as("missing").isZero();
     }
 
     @Test

@@ -72,4 +72,14 @@ final class LineInterpreter implements Interpreter {
         }
         return last;
     }
+
+    @Override
+    public List<Function> load(byte[] source) {
+        throw new ScriptException("ERR this interpreter does not support functions");
+    }
+
+    @Override
+    public long functionBytes() {
+        return 0;
+    }
 }

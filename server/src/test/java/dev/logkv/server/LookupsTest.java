@@ -2,8 +2,8 @@ package dev.logkv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.Bucket;
 import dev.logkv.LogKV;
+import dev.logkv.engine.serving.ServingBucket;
 import dev.logkv.testkit.RespClient;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -189,7 +189,7 @@ class LookupsTest {
                                     && result != null
                                     && Set.of("redis.keys", "redis.elements")
                                             .contains(arguments[0]);
-                    return isCounted ? counted(Bucket.class, result) : result;
+                    return isCounted ? counted(ServingBucket.class, result) : result;
                 };
         return type.cast(
                 Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));

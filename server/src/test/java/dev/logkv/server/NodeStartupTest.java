@@ -35,6 +35,9 @@ class NodeStartupTest {
     private final ClusterProvider provider =
             new ClusterProvider() {
                 @Override
+                public void warmUp(Path scratch) {}
+
+                @Override
                 public Optional<NodeAddress> recordedAddress(Path directory) {
                     return Optional.ofNullable(recorded);
                 }

@@ -1,5 +1,6 @@
 package dev.logkv.cli.admin;
 
+import dev.logkv.Latencies;
 import dev.logkv.Stats;
 import dev.logkv.Stats.LevelStats;
 import dev.logkv.Stats.SegmentStats;
@@ -47,7 +48,11 @@ final class SampleStats {
                 0,
                 tree,
                 List.of(new TaskStats("flush", "idle", 3, 0, Optional.empty())),
-                Optional.empty());
+                Optional.empty(),
+                List.of(),
+                0,
+                0,
+                new Stats.Cache(0, 0, 0, 0, 0, new Latencies.Latency(0, 0, 0, List.of()), 0));
     }
 
     static SegmentStats segment(int number, long usedBytes, long entries) {

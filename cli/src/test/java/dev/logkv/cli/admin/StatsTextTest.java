@@ -35,7 +35,7 @@ class StatsTextTest {
     void workAndStalls_areSaidInWords() {
         var levels =
                 List.of(
-                        new LevelStats(0, false, 2, 2, 3 * MIB, 3 * MIB, 300, 3),
+                        new LevelStats(0, false, 2, 2, 3 * MIB, 3 * MIB, 300, 3, 3 * MIB),
                         new LevelStats(7, true, 1, 4, 9 * MIB, 9 * MIB, 900, 0, 36 * MIB));
         String text =
                 text(

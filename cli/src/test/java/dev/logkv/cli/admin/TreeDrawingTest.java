@@ -28,10 +28,21 @@ class TreeDrawingTest {
                         log,
                         SampleStats.idle(
                                 new LevelStats(
-                                        0, false, 3, 3, 160 * MIB, 160 * MIB, 1_200_000, 120),
-                                new LevelStats(1, false, 2, 9, 640 * MIB, 320 * MIB, 2_500_000, 8),
+                                        0, false, 3, 3, 160 * MIB, 160 * MIB, 1_200_000, 120,
+                                        160 * MIB),
                                 new LevelStats(
-                                        7, true, 1, 20, 1280 * MIB, 1280 * MIB, 9_500_000, 0)));
+                                        1, false, 2, 9, 640 * MIB, 320 * MIB, 2_500_000, 8,
+                                        640 * MIB),
+                                new LevelStats(
+                                        7,
+                                        true,
+                                        1,
+                                        20,
+                                        1280 * MIB,
+                                        1280 * MIB,
+                                        9_500_000,
+                                        0,
+                                        1280 * MIB)));
 
         assertThat(new TreeDrawing(stats).lines(Style.PLAIN))
                 .containsExactlyElementsOf(
@@ -57,7 +68,7 @@ class TreeDrawingTest {
                                 SampleStats.segment(1, 1023 * MIB, 99_999_999),
                                 SampleStats.segment(2, 1023 * MIB, 99_999_999)),
                         SampleStats.idle(
-                                new LevelStats(0, false, 12, 12, MIB, MIB, 1, 1),
+                                new LevelStats(0, false, 12, 12, MIB, MIB, 1, 1, MIB),
                                 new LevelStats(
                                         7,
                                         true,
@@ -66,7 +77,8 @@ class TreeDrawingTest {
                                         1000L << 30,
                                         999L << 30,
                                         12_345_678_901L,
-                                        1_234_567_890)));
+                                        1_234_567_890,
+                                        1000L << 30)));
 
         assertThat(new TreeDrawing(stats).lines(Style.PLAIN))
                 .anyMatch(line -> line.contains("12,345,678,901"))
@@ -79,8 +91,8 @@ class TreeDrawingTest {
                 SampleStats.of(
                         0,
                         0,
-                        new LevelStats(0, false, 1, 1, 10, 10, 1, 0),
-                        new LevelStats(7, true, 1, 20, 1L << 40, 1L << 40, 1, 0));
+                        new LevelStats(0, false, 1, 1, 10, 10, 1, 0, 10),
+                        new LevelStats(7, true, 1, 20, 1L << 40, 1L << 40, 1, 0, 1L << 40));
 
         List<String> lines = new TreeDrawing(stats).lines(Style.PLAIN);
 
@@ -98,7 +110,7 @@ class TreeDrawingTest {
 
     @Test
     void colour_changesNoText() {
-        Stats stats = SampleStats.of(4096, 3, new LevelStats(7, true, 1, 1, 100, 50, 1, 0));
+        Stats stats = SampleStats.of(4096, 3, new LevelStats(7, true, 1, 1, 100, 50, 1, 0, 100));
 
         List<String> colored = new TreeDrawing(stats).lines(Style.COLORED);
 

@@ -7,8 +7,12 @@ import dev.logkv.Backup;
 import dev.logkv.BackupCipher;
 import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKV;
+import dev.logkv.build.LeadingReplica;
 import dev.logkv.cli.Cli;
 import dev.logkv.cli.command.NodeLayout;
+import dev.logkv.engine.backup.BackupAccess;
+import dev.logkv.engine.backup.continuous.BackgroundBackup;
+import dev.logkv.engine.serving.Leader;
 import dev.logkv.server.ClusterBackups;
 import dev.logkv.server.ClusterBackups.StaleSlots;
 import dev.logkv.server.spi.ReplicaReader;
@@ -18,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -36,7 +41,6 @@ class ClusterRestoreTest {
         backUp(root.resolve("store" + shard), cluster, shard, first, last);
     }
 
-    @SuppressWarnings("deprecation") // it needs no running replica
     private void backUp(Path store, int cluster, int shard, int first, int last) {
         try (LogKV db = LogKV.open(store)) {
             db.bucket("cluster.state")
@@ -50,14 +54,15 @@ class ClusterRestoreTest {
                                     .putInt(73, last)
                                     .array());
         }
-        ContinuousBackup backup =
-                keyed.apply(Backup.in(root.resolve("backups")))
-                        .startAsLeader(
-                                store,
-                                ContinuousBackup.Policy.DEFAULT,
-                                new ContinuousBackup.Leader(
-                                        new UUID(0, cluster), shard, 1, first, last));
-        backup.close();
+        BackgroundBackup backup =
+                BackupAccess.repositoryOf(keyed.apply(Backup.in(root.resolve("backups"))))
+                        .asReplica(
+                                new LeadingReplica(
+                                        new Leader(new UUID(0, cluster), shard, 1, first, last),
+                                        InstantSource.system()))
+                        .unstarted(store, ContinuousBackup.Policy.DEFAULT);
+        var _ = backup.cycle();
+        backup.finish();
         assertThat(backup.status().problem()).isEmpty();
     }
 

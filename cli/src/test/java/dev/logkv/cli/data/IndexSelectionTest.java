@@ -125,7 +125,11 @@ class IndexSelectionTest {
     void failedMigrationTrial_leavesNoIndexThatIsWrongInSilence() {
         var clashing = Index.of("zero", KeyCodec.ofInt(), User::age).unique();
         Migration<User> renaming =
-                Migration.of(1, USERS, user -> new User("new" + user.name, user.day, 0, user.tags));
+                Migration.step(
+                        1,
+                        USERS,
+                        USERS,
+                        user -> new User("new" + user.name, user.day, 0, user.tags));
         try (LogKV db = LogKV.open(store)) {
             assertThatThrownBy(() -> open(db, List.of(NAME, clashing), List.of(renaming)))
                     .isInstanceOf(DuplicateKey.class);

@@ -422,7 +422,7 @@ class TypedCommandsTest {
     void unfinishedMigration_leavesOnlyRawAccess() {
         ok("counts", "put", "a", 1);
         Migration<String> failing =
-                Migration.<Long, String>of(1, Codec.ofLong(), String::valueOf)
+                Migration.<Long, String>step(1, Codec.ofLong(), Codec.ofString(), String::valueOf)
                         .withProgress(
                                 (done, total) -> {
                                     if (2 * done > total) {

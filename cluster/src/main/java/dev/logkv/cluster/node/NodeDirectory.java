@@ -61,9 +61,15 @@ final class NodeDirectory implements Closeable {
         return bytes == null ? null : new Decoder(bytes, "the node's id").getString();
     }
 
-    /** Returns whether a node without an identity has begun to create replicas from a charter. */
+    /**
+     * Returns whether a node without an identity has begun to create replicas from a charter, or
+     * has {@linkplain #installStaged installed} restored ones.
+     */
     static boolean isFounding(Path root) {
-        return Files.exists(candidateFile(root)) && Files.exists(charterFile(root));
+        Path staging = root.resolve("node", "restore");
+        return Files.exists(candidateFile(root))
+                && (Files.exists(charterFile(root))
+                        || (Files.exists(staging) && Files.notExists(staging.resolve("shards"))));
     }
 
     static Path progressFile(Path root) {

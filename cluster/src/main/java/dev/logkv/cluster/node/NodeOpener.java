@@ -147,7 +147,7 @@ public final class NodeOpener {
         if (recorded != null && settings.start() instanceof NodeSettings.Found) {
             throw new IllegalStateException(
                     directory
-                            + " already belongs to a member of a cluster; start it without --cluster-init. With that flag, the node would create a new, empty cluster if it lost its disk");
+                            + " already belongs to a member of a cluster; start it without --cluster-init. With that flag, the node would create another cluster if it lost its disk");
         }
         if (recorded != null && !recovers && !recorded.address().equals(settings.address())) {
             throw new IllegalStateException(

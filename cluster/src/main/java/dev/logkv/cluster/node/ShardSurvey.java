@@ -1,8 +1,8 @@
 package dev.logkv.cluster.node;
 
 import dev.logkv.Backup;
-import dev.logkv.ContinuousBackup;
 import dev.logkv.server.ClusterBackups;
+import dev.logkv.server.spi.ShardOwner;
 import dev.logkv.server.spi.Topology;
 import java.nio.file.Path;
 import java.security.KeyException;
@@ -32,7 +32,7 @@ public final class ShardSurvey implements ClusterBackups {
         // store's backups may be newer, or encrypted with a key that has since been removed.
         boolean isReplaced =
                 shards.contains(0)
-                        && repository.shard(0).cluster().isPresent()
+                        && ShardOwner.of(repository.shard(0)).isPresent()
                         && (time == null || lacksKey(repository))
                         && lastUse(repository.shard(0), time).isAfter(Instant.MIN);
         if (shards.isEmpty() || isReplaced || repository.isEmpty()) {
@@ -55,11 +55,11 @@ public final class ShardSurvey implements ClusterBackups {
         if (!problems(repository).isEmpty()) {
             return List.of();
         }
-        Optional<UUID> cluster = repository.shard(0).cluster();
+        Optional<UUID> cluster = ShardOwner.of(repository.shard(0)).map(ShardOwner::cluster);
         List<Period> common = List.of(new Period(Instant.MIN, Instant.MAX));
         for (int shard : readableShards(repository)) {
             Backup source = repository.shard(shard);
-            if (source.cluster().equals(cluster)) {
+            if (ShardOwner.of(source).map(ShardOwner::cluster).equals(cluster)) {
                 common = intersection(common, source.isEmpty() ? List.of() : source.list().spans());
             }
         }
@@ -76,7 +76,7 @@ public final class ShardSurvey implements ClusterBackups {
         UUID cluster = null;
         for (int shard : readableShards(repository)) {
             Backup source = repository.shard(shard);
-            ContinuousBackup.Leader leader = source.leader().orElse(null);
+            ShardOwner leader = ShardOwner.of(source).orElse(null);
             if (leader == null) {
                 continue;
             }
@@ -176,7 +176,7 @@ public final class ShardSurvey implements ClusterBackups {
     /** Implements {@link #needsAnotherKey}. */
     static boolean lacksKey(Backup repository) {
         try {
-            var _ = repository.leader();
+            var _ = ShardOwner.of(repository);
             return false;
         } catch (IllegalArgumentException e) {
             if (e.getCause() instanceof KeyException) {

@@ -103,7 +103,9 @@ public final class RaftWarmUp {
                                 _ -> Options.builder(),
                                 0,
                                 clock.wall(),
-                                _ -> {}));
+                                _ -> {},
+                                new NodeAddress(host.getHostAddress(), port, port).raftPort(),
+                                NodeSettings.Policy.DEFAULT));
             }
             return nodes;
         }

@@ -182,9 +182,8 @@ public final class ShardReplica implements Replica {
     }
 
     @Override
-    public boolean observe(Observer observer) {
+    public void observe(Observer observer) {
         store.observe(observer);
-        return true;
     }
 
     @Override

@@ -144,7 +144,9 @@ class RecoveryTest {
                         plain.storeOptions(),
                         plain.memoryBytes(),
                         plain.clock(),
-                        _ -> crashPoint.run());
+                        _ -> crashPoint.run(),
+                        plain.address().raftPort(),
+                        NodeSettings.Policy.DEFAULT);
         try (var directory = new NodeDirectory(node.directory);
                 var network = new PeerNetwork(null)) {
             new Recovery(directory, settings, crashPoint)

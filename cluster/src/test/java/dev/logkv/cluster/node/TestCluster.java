@@ -75,7 +75,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     public TestNode leader(int shard) {
-        return commit(shard, new Effects(List.of(), 0, false));
+        return commit(shard, new Effects(List.of(), 0, false, true));
     }
 
     List<TestNode> followers(int shard) {

@@ -99,6 +99,7 @@ public final class TestNode implements Cluster.Observer, AutoCloseable {
         return new Effects(
                 List.of(new Effects.Changes(BUCKET, List.of(), List.of(write))),
                 write.bytes(),
+                true,
                 true);
     }
 
@@ -203,7 +204,7 @@ public final class TestNode implements Cluster.Observer, AutoCloseable {
         ShardReplica replica = shard(shard);
         Objects.requireNonNull(replica.beginRound(millis()));
         replica.splitting().splitWithRound(replica.slots().upperHalf(), List.of());
-        replica.commit(new Effects(List.of(), 0, false)).join();
+        replica.commit(new Effects(List.of(), 0, false, true)).join();
     }
 
     /** Reads the local store. */
@@ -290,5 +291,10 @@ public final class TestNode implements Cluster.Observer, AutoCloseable {
                 // Try the next.
             }
         }
+    }
+
+    @Override
+    public String objectionToSplit() {
+        return null;
     }
 }

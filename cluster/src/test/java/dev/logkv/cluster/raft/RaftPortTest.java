@@ -56,11 +56,11 @@ class RaftPortTest {
         TestIdentity identity = TestIdentity.server();
         List<X509Certificate> chain = List.of(identity.certificate());
         node = new TestNode(root);
-        latest = new NodeSettings.Credentials(identity.privateKey(), chain, chain);
+        latest = new NodeSettings.Credentials(identity.privateKey(), chain, chain, null);
         node.credentials =
                 new NodeSettings.Credentials(identity.privateKey(), chain, chain, () -> latest);
         node.start(new NodeSettings.Found(1));
-        TestNode.await(() -> node.tryCommit(0, new Effects(List.of(), 0, false)));
+        TestNode.await(() -> node.tryCommit(0, new Effects(List.of(), 0, false, true)));
     }
 
     @AfterAll
@@ -74,7 +74,7 @@ class RaftPortTest {
         NodeSettings.Credentials before = latest;
         TestIdentity renewed = TestIdentity.client();
         List<X509Certificate> chain = List.of(renewed.certificate());
-        latest = new NodeSettings.Credentials(renewed.privateKey(), chain, chain);
+        latest = new NodeSettings.Credentials(renewed.privateKey(), chain, chain, null);
         try {
             assertThat(firstByte(renewed, renewed)).isNotNegative();
             assertThat(requestVote(node.id()).getTerm()).isEqualTo(1);

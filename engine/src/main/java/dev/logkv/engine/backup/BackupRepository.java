@@ -34,6 +34,8 @@ import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.fs.Entropy;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.log.retention.Hold;
+import dev.logkv.engine.serving.BackupReplica;
+import dev.logkv.engine.serving.Leader;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.ThreadScheduler;
 import java.io.IOException;
@@ -144,13 +146,8 @@ public final class BackupRepository {
         return with(places.shard(number));
     }
 
-    /** Returns the repository of a shard, for {@link Backup#startAsReplica}. */
-    public BackupRepository asLeader(ContinuousBackup.Leader leader) {
-        return asReplica(new ShardRole.Leading(leader));
-    }
-
-    /** Returns the repository of a shard, for {@link Backup#startAsReplica}. */
-    public BackupRepository asReplica(ContinuousBackup.Replica replica) {
+    /** Returns the repository of a replica's shard. */
+    public BackupRepository asReplica(BackupReplica replica) {
         return with(
                 places.shard(replica.identity().shard()).inRole(new ShardRole(places, replica)));
     }
@@ -166,7 +163,7 @@ public final class BackupRepository {
     }
 
     /** See {@link Backup#leader}. */
-    public Optional<ContinuousBackup.Leader> leader() {
+    public Optional<Leader> leader() {
         return inspect((from, ignored) -> from.lastLeader());
     }
 
@@ -212,6 +209,13 @@ public final class BackupRepository {
         if (shards().stream().anyMatch(number -> !shard(number).isEmpty())) {
             throw new IllegalArgumentException(location() + " has the backups of a cluster");
         }
+    }
+
+    /** Returns the repository's directory, or nothing if it is in an object store. */
+    public Optional<Path> directory() {
+        return places.site() instanceof RepositorySite.Local(Path path)
+                ? Optional.of(path)
+                : Optional.empty();
     }
 
     /** Returns whether a directory has a store, other than an interrupted restore. */
@@ -348,7 +352,7 @@ public final class BackupRepository {
                     Takeover.prepare(
                             places, store, repository, MANUAL, predecessor, clock.millis()),
                     new BackupFollower.Schedule(every, keep, null, heldBytes, CYCLE_MILLIS),
-                    new FullRepository(places, store),
+                    new FullRepository(places, store, predecessor),
                     () -> BackupFollower.Order.RUN);
         } catch (Throwable failure) {
             Cleanup.after(failure, repository::close);

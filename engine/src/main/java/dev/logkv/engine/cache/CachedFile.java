@@ -1,10 +1,10 @@
 package dev.logkv.engine.cache;
 
-import dev.logkv.CacheMiss;
-import dev.logkv.CacheOnly;
 import dev.logkv.DictionaryCompressor.Dictionary;
 import dev.logkv.engine.codec.StoredChecksum;
 import dev.logkv.engine.fs.PageSize;
+import dev.logkv.engine.serving.CacheMiss;
+import dev.logkv.engine.serving.CacheOnly;
 import java.io.Serial;
 import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;

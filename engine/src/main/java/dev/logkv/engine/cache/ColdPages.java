@@ -1,6 +1,6 @@
 package dev.logkv.engine.cache;
 
-import dev.logkv.CacheOnly;
+import dev.logkv.engine.serving.CacheOnly;
 
 /**
  * Readahead for a memory-mapped file: loads pages with read calls before they are accessed through
@@ -51,8 +51,8 @@ public final class ColdPages {
     /**
      * Loads a range and its surroundings, unless they are in the page cache.
      *
-     * @throws dev.logkv.CacheMiss if the range itself is not in the page cache, and the thread must
-     *     not wait for the disk
+     * @throws dev.logkv.engine.serving.CacheMiss if the range itself is not in the page cache, and
+     *     the thread must not wait for the disk
      */
     public void load(long offset, long bytes) {
         Window known = last;

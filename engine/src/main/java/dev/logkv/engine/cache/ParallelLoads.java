@@ -1,6 +1,6 @@
 package dev.logkv.engine.cache;
 
-import dev.logkv.CacheMiss;
+import dev.logkv.engine.serving.CacheMiss;
 import java.io.Serial;
 import java.util.List;
 import java.util.concurrent.Executor;

@@ -14,8 +14,8 @@
  *   <li>Long scans and compactions read ahead ({@link dev.logkv.engine.cache.ColdPages}).
  * </ul>
  *
- * <p>If the thread must not wait for the disk, all three methods throw {@link dev.logkv.CacheMiss}
- * instead of waiting.
+ * <p>If the thread must not wait for the disk, all three methods throw {@link
+ * dev.logkv.engine.serving.CacheMiss} instead of waiting.
  *
  * <p>Nothing here can change a result. Files are immutable, a cached block has matched its
  * checksum, and a positional read that fails or does not match is repeated through the mapping,

@@ -193,6 +193,13 @@ public final class DiskFileSystem implements FileSystem {
         return inode == null ? 0 : inode.number();
     }
 
+    @Override
+    public String mount(Path path) throws IOException {
+        Path boot = Path.of("/proc/sys/kernel/random/boot_id");
+        return (Files.isReadable(boot) ? Files.readString(boot) : "")
+                + Files.readAttributes(path, BasicFileAttributes.class).fileKey();
+    }
+
     /** Returns a description of the process that has a store open for writing, or null if none. */
     public @Nullable String writerOf(Path store) throws IOException {
         return DirectoryLock.holderOf(store);

@@ -1,7 +1,8 @@
 package dev.logkv.engine.index;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.logkv.KeyCodec;
-import dev.logkv.Migration;
 import dev.logkv.engine.typed.Resolution;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class Conversion<K> {
 
     /** One migration, with the codecs of the records before and after it. */
-    record Link<K>(Migration<?> migration, RecordCodecs<K, ?> from, RecordCodecs<K, Object> to) {
+    record Link<K>(MigrationStep migration, RecordCodecs<K, ?> from, RecordCodecs<K, Object> to) {
 
         /** Returns the converted value, or null if the migration drops the record. */
         byte @Nullable [] convert(byte[] key, byte[] stored) {
@@ -27,9 +28,13 @@ final class Conversion<K> {
                 // migration would otherwise silently lose that component.
                 old = from.values.decode(stored.clone());
             }
-            KeyCodec<?> keys = migration.keyCodec();
-            return migration
-                    .apply(keys == null ? key : keys.decode(key.clone()), old)
+            MigrationStep.Converter converter = requireNonNull(migration.converter());
+            KeyCodec<?> keys = converter.keys();
+            return requireNonNull(
+                            converter
+                                    .function()
+                                    .apply(keys == null ? key : keys.decode(key.clone()), old),
+                            MigrationStep.NULL_RESULT)
                     .map(to.values::encode)
                     .orElse(null);
         }

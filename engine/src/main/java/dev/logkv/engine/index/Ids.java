@@ -1,7 +1,6 @@
 package dev.logkv.engine.index;
 
 import dev.logkv.Bucket;
-import dev.logkv.CacheOnly;
 import dev.logkv.Codec;
 import dev.logkv.Cursor;
 import dev.logkv.Durability;
@@ -9,6 +8,7 @@ import dev.logkv.KeyCodec;
 import dev.logkv.LogKVException;
 import dev.logkv.Range;
 import dev.logkv.engine.index.Host.WriteKind;
+import dev.logkv.engine.serving.CacheOnly;
 import dev.logkv.engine.typed.Schema;
 import java.util.Arrays;
 import java.util.Map;

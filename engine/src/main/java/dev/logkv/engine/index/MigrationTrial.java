@@ -1,7 +1,6 @@
 package dev.logkv.engine.index;
 
 import dev.logkv.Entry;
-import dev.logkv.Migration;
 import dev.logkv.Transaction;
 import dev.logkv.engine.index.Conversion.Link;
 import dev.logkv.engine.typed.Resolution;
@@ -27,7 +26,7 @@ final class MigrationTrial<K> implements Steps.Work {
     private final Conversion<K> conversion;
 
     /** For each migration, a check that converts its first record again at the end of the trial. */
-    private final Map<Migration<?>, Runnable> finalChecks = new LinkedHashMap<>();
+    private final Map<MigrationStep, Runnable> finalChecks = new LinkedHashMap<>();
 
     private boolean isFirst = true;
 
@@ -54,12 +53,6 @@ final class MigrationTrial<K> implements Steps.Work {
             transaction.put(bucket.writable(), key, value);
         } catch (RuntimeException e) {
             throw plan.current.refusal("migrate", key, isFirst, " to the bucket's codecs", e);
-        }
-        String skipped = isFirst ? plan.skipped(conversion, value) : null;
-        if (skipped != null) {
-            throw new IllegalArgumentException(
-                    skipped
-                            + "; declare the migrations with Migration.step, which runs them one after the other");
         }
         isFirst = false;
         return value.length;

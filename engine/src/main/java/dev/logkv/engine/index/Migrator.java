@@ -99,17 +99,6 @@ final class Migrator<K, V> {
         } finally {
             bucket.reload();
         }
-        // If LogKV release 0.4.0 began this rewrite, it may have skipped a migration. Warn about
-        // that instead of refusing to finish the rewrite, because no release can read a half-
-        // converted bucket.
-        Entry first = bucket.writable().first();
-        String skipped = first == null ? null : plan.skipped(conversion, first.value());
-        if (skipped != null) {
-            bucket.host()
-                    .warn(
-                            skipped
-                                    + "; an earlier release of LogKV had begun this run, so it was finished without the second. Check the records");
-        }
     }
 
     private byte @Nullable [] convert(Entry record) {

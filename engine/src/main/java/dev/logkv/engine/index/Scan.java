@@ -141,7 +141,7 @@ final class Scan<K, V> implements AutoCloseable {
         return range.isReversed() ? entries.reversed() : entries;
     }
 
-    private static byte[] join(byte[] first, byte[] second) {
+    static byte[] join(byte[] first, byte[] second) {
         byte[] both = Arrays.copyOf(first, first.length + second.length);
         System.arraycopy(second, 0, both, first.length, second.length);
         return both;

@@ -91,8 +91,13 @@ public final class StoredIndex {
      * Returns a cursor over the index entries in a range of encoded index keys. Ignores the range's
      * limit.
      */
-    public Cursor scan(Range terms) {
-        return entries.scan(Scan.within(row.prefix(), terms));
+    public Cursor scan(Range terms, long limit) {
+        return entries.scan(Scan.within(row.prefix(), terms).limit(limit));
+    }
+
+    /** Returns the key at which the entries of an encoded index key begin. */
+    public byte[] entryKey(byte[] term) {
+        return Scan.join(row.prefix(), term);
     }
 
     /** Returns the key of the record that a cursor's current entry points to. */

@@ -1,9 +1,9 @@
 package dev.logkv.engine.read;
 
-import dev.logkv.CacheMiss;
-import dev.logkv.CacheOnly;
 import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.serving.CacheMiss;
+import dev.logkv.engine.serving.CacheOnly;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

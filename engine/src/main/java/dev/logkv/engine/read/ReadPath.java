@@ -1,9 +1,6 @@
 package dev.logkv.engine.read;
 
-import dev.logkv.CacheMiss;
-import dev.logkv.CacheOnly;
 import dev.logkv.Entry;
-import dev.logkv.Peek;
 import dev.logkv.Range;
 import dev.logkv.engine.cache.Residency;
 import dev.logkv.engine.codec.Bytes;
@@ -16,6 +13,9 @@ import dev.logkv.engine.log.values.ValueSegments;
 import dev.logkv.engine.measure.Measures;
 import dev.logkv.engine.measure.Meter;
 import dev.logkv.engine.measure.Recorded;
+import dev.logkv.engine.serving.CacheMiss;
+import dev.logkv.engine.serving.CacheOnly;
+import dev.logkv.engine.serving.Peek;
 import java.lang.foreign.MemorySegment;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -251,7 +251,7 @@ public final class ReadPath {
         return values;
     }
 
-    /** Implements {@link dev.logkv.Bucket#peekAll} at one sequence number. */
+    /** Implements {@link dev.logkv.engine.serving.ServingBucket#peekAll} at one sequence number. */
     public List<Peek> peekAll(int bucket, List<byte[]> keys, long sequence, int valueBytesMax) {
         var onDisk = new Peek(Peek.Status.ON_DISK, null);
         List<Peek> peeks = new ArrayList<>(Collections.nCopies(keys.size(), onDisk));

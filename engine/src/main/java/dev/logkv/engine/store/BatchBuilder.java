@@ -9,6 +9,7 @@ import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.entry.CatalogLayout;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
+import dev.logkv.engine.serving.ServingBatch;
 import dev.logkv.engine.write.Mutation;
 import dev.logkv.engine.write.WritePath;
 import java.lang.foreign.Arena;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * The implementation of {@link Batch}: encodes operations in the log format as they are added.
  * Thread-safe. An operation that throws is not added.
  */
-final class BatchBuilder implements Batch {
+final class BatchBuilder implements ServingBatch {
 
     private static final int FIRST_CAPACITY = 1 << 8;
 
@@ -318,6 +319,9 @@ final class BatchBuilder implements Batch {
 
     /** Adds all operations of this finished batch to a transaction, and returns their number. */
     int replay(Transaction transaction, Bucket defaultBucket) {
+        if (usesReserve) {
+            transaction.useDeletionReserve();
+        }
         Map<Integer, Bucket> byId = new HashMap<>();
         buckets.forEach(bucket -> byId.put(bucket.id(), bucket));
         // Copy the batch off the heap, because Operation must only be used with native memory.

@@ -32,7 +32,6 @@ import dev.logkv.engine.write.Faults;
 import dev.logkv.engine.write.Mutation;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -317,12 +316,6 @@ final class Store extends StoreBucket implements LogKV {
     public Stats stats() {
         checkOpen();
         return StatsReport.of(parts, catalog.count());
-    }
-
-    @Override
-    public Duration writeDelay() {
-        checkOpen();
-        return Duration.ofMillis(parts.pressure().throttle().delayMillis());
     }
 
     @Override

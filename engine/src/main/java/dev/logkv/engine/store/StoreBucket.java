@@ -11,7 +11,6 @@ import dev.logkv.Expiry;
 import dev.logkv.KeyCodec;
 import dev.logkv.Load;
 import dev.logkv.LogKV;
-import dev.logkv.Peek;
 import dev.logkv.ProgressListener;
 import dev.logkv.Range;
 import dev.logkv.engine.entry.CatalogLayout;
@@ -20,12 +19,15 @@ import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.index.KeyObserver;
 import dev.logkv.engine.load.Loads;
 import dev.logkv.engine.read.ReadPath;
+import dev.logkv.engine.serving.Peek;
+import dev.logkv.engine.serving.ServingBucket;
 import dev.logkv.engine.task.Events;
 import dev.logkv.engine.typed.BucketMap;
 import dev.logkv.engine.write.GroupCommit;
 import dev.logkv.engine.write.Mutation;
 import dev.logkv.engine.write.StarvationGuard;
 import dev.logkv.engine.write.Take;
+import dev.logkv.engine.write.Throttle;
 import dev.logkv.engine.write.Update;
 import dev.logkv.engine.write.WritePath;
 import java.lang.foreign.MemorySegment;
@@ -47,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * The implementation of {@link Bucket}. It validates arguments, rejects use after the bucket is
  * dropped, and delegates to the write path and the read path. Thread-safe.
  */
-class StoreBucket implements Bucket {
+class StoreBucket implements ServingBucket {
 
     /**
      * How this handle treats writes. If the bucket is also a typed bucket, writes through this
@@ -77,6 +79,7 @@ class StoreBucket implements Bucket {
     private final StarvationGuard starvationGuard;
     private final Events events;
     private final Loads loads;
+    private final Throttle throttle;
     private final InstantSource clock;
     private final Durability durability;
     private final String name;
@@ -134,6 +137,7 @@ class StoreBucket implements Bucket {
         this.starvationGuard = parts.isolation().starvationGuard();
         this.events = parts.events();
         this.loads = parts.loads();
+        this.throttle = parts.pressure().throttle();
         this.clock = parts.expiryClock();
         this.durability = parts.options().durability();
         this.name = name;
@@ -642,6 +646,12 @@ class StoreBucket implements Bucket {
         keys.forEach(Arguments::checkKey);
         checkRead();
         return readPath.getAll(id, keys, ReadPath.LATEST);
+    }
+
+    @Override
+    public Duration writeDelay() {
+        readPath.checkOpen();
+        return Duration.ofMillis(throttle.delayMillis());
     }
 
     @Override

@@ -3,7 +3,6 @@ package dev.logkv.engine.store;
 import dev.logkv.Bucket;
 import dev.logkv.Cursor;
 import dev.logkv.Entry;
-import dev.logkv.Peek;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.engine.entry.CatalogLayout;
@@ -11,6 +10,8 @@ import dev.logkv.engine.read.Leaks;
 import dev.logkv.engine.read.Pin;
 import dev.logkv.engine.read.ReadPath;
 import dev.logkv.engine.read.StoreCursor;
+import dev.logkv.engine.serving.Peek;
+import dev.logkv.engine.serving.ServingSnapshot;
 import dev.logkv.engine.write.WritePath;
 import java.lang.foreign.MemorySegment;
 import java.time.Instant;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The implementation of {@link Snapshot}: reads at a fixed sequence number, whose versions
  * compactions keep until the snapshot is closed. Thread-safe.
  */
-final class StoreSnapshot implements Snapshot {
+final class StoreSnapshot implements ServingSnapshot {
 
     /** The name under which {@link Leaks} tracks snapshots. */
     static final String KIND = "snapshot";

@@ -1,7 +1,6 @@
 package dev.logkv.engine.store;
 
 import dev.logkv.Bucket;
-import dev.logkv.CacheOnly;
 import dev.logkv.Codec;
 import dev.logkv.Cursor;
 import dev.logkv.Durability;
@@ -21,6 +20,7 @@ import dev.logkv.engine.read.Pin;
 import dev.logkv.engine.read.ReadPath;
 import dev.logkv.engine.read.ReadSet;
 import dev.logkv.engine.read.StoreCursor;
+import dev.logkv.engine.serving.CacheOnly;
 import dev.logkv.engine.typed.BucketMap;
 import dev.logkv.engine.write.Commit;
 import dev.logkv.engine.write.Invitation;
@@ -435,6 +435,11 @@ final class StoreTransaction implements Transaction {
             operation.run();
         }
         return this;
+    }
+
+    @Override
+    public Transaction useDeletionReserve() {
+        return write(batch::useDeletionReserve);
     }
 
     @Override

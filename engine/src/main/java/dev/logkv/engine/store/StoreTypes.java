@@ -2,7 +2,6 @@ package dev.logkv.engine.store;
 
 import dev.logkv.Batch;
 import dev.logkv.Bucket;
-import dev.logkv.CacheOnly;
 import dev.logkv.Durability;
 import dev.logkv.Expiry;
 import dev.logkv.Load;
@@ -16,6 +15,7 @@ import dev.logkv.engine.index.Host;
 import dev.logkv.engine.index.KeyObserver;
 import dev.logkv.engine.index.Rows;
 import dev.logkv.engine.index.TypedBuckets;
+import dev.logkv.engine.serving.CacheOnly;
 import dev.logkv.engine.version.TokenFile;
 import dev.logkv.engine.write.Faults;
 import dev.logkv.engine.write.Mutation;

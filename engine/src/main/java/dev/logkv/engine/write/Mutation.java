@@ -56,7 +56,7 @@ public sealed interface Mutation permits Mutation.Single, Mutation.Several, Upda
 
     /**
      * Returns whether the writer waits out throttling delays itself, instead of pausing inside the
-     * write; see {@link dev.logkv.Batch#deferThrottling}.
+     * write; see {@link dev.logkv.engine.serving.ServingBatch#deferThrottling}.
      */
     default boolean defersThrottling() {
         return false;

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Writers stall when another memtable would not fit the memory budget, until one is flushed.
  * They also stall briefly while a bulk load is installed.
  *
- * <p>A writer that {@linkplain dev.logkv.Batch#deferThrottling defers throttling} is told the
- * {@linkplain #delayMillis delay} instead, and waits elsewhere.
+ * <p>A writer that {@linkplain dev.logkv.engine.serving.ServingBatch#deferThrottling defers
+ * throttling} is told the {@linkplain #delayMillis delay} instead, and waits elsewhere.
  */
 public final class Throttle {
 
@@ -245,7 +245,7 @@ public final class Throttle {
 
     /**
      * Returns how long a writer that defers throttling should wait before its next write; see
-     * {@link dev.logkv.LogKV#writeDelay}.
+     * {@link dev.logkv.engine.serving.ServingBucket#writeDelay}.
      */
     public long delayMillis() {
         if (stopped != null) {

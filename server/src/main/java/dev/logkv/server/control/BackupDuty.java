@@ -1,6 +1,7 @@
 package dev.logkv.server.control;
 
-import dev.logkv.ContinuousBackup;
+import dev.logkv.engine.serving.BackupReplica;
+import dev.logkv.engine.serving.Leader;
 import dev.logkv.server.spi.BackupState;
 import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.spi.Topology;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * or failing for about as long as a full upload takes. The repository fences off old writers, so
  * replicas may safely disagree about the successor. Thread-safe.
  */
-final class BackupDuty implements ContinuousBackup.Replica {
+final class BackupDuty implements BackupReplica {
     private static final long UPLOAD_BYTES_PER_SECOND = 10 << 20;
     private static final long GRACE_SECONDS_MIN = 10;
     private static final long GRACE_SECONDS_MAX = 600;
@@ -126,8 +127,8 @@ final class BackupDuty implements ContinuousBackup.Replica {
     }
 
     @Override
-    public synchronized ContinuousBackup.Leader identity() {
-        return new ContinuousBackup.Leader(
+    public synchronized Leader identity() {
+        return new Leader(
                 topology.clusterId(), index, term.getAsLong(), slots.first(), slots.last());
     }
 
@@ -144,8 +145,8 @@ final class BackupDuty implements ContinuousBackup.Replica {
     }
 
     @Override
-    public synchronized Optional<Instant> completeUntil() {
-        return Optional.of(Instant.ofEpochMilli(completeMillis));
+    public synchronized Instant completeUntil() {
+        return Instant.ofEpochMilli(completeMillis);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.logkv.server.control;
 import dev.logkv.Backup;
 import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKV;
+import dev.logkv.engine.tool.ServerBackups;
 import dev.logkv.server.node.Stores;
 import dev.logkv.server.spi.BackupState;
 import dev.logkv.server.spi.Cluster;
@@ -347,8 +348,11 @@ public final class Backups implements AutoCloseable {
                     add(
                             source,
                             new Running(
-                                    to.repository.startAsReplica(
-                                            directory(source.store), to.policy, duty),
+                                    ServerBackups.startAsReplica(
+                                            to.repository,
+                                            directory(source.store),
+                                            to.policy,
+                                            duty),
                                     duty));
                 }
             } catch (RuntimeException | OutOfMemoryError e) {

@@ -1,6 +1,6 @@
 package dev.logkv.server.lane;
 
-import dev.logkv.CacheMiss;
+import dev.logkv.engine.serving.CacheMiss;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Wait;

@@ -1,6 +1,6 @@
 package dev.logkv.server.lane;
 
-import dev.logkv.CacheMiss;
+import dev.logkv.engine.serving.CacheMiss;
 import dev.logkv.server.rank.Division;
 import dev.logkv.server.spi.Shortage;
 import dev.logkv.server.storage.Overlay;

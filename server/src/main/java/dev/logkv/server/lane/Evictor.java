@@ -1,8 +1,8 @@
 package dev.logkv.server.lane;
 
-import dev.logkv.CacheOnly;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
+import dev.logkv.engine.serving.CacheOnly;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.keyspace.Recency;
 import dev.logkv.server.keyspace.Victim;

@@ -1,6 +1,6 @@
 package dev.logkv.server.lane;
 
-import dev.logkv.CacheMiss;
+import dev.logkv.engine.serving.CacheMiss;
 import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Keyspace;

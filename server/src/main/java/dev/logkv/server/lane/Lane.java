@@ -1,7 +1,7 @@
 package dev.logkv.server.lane;
 
-import dev.logkv.CacheOnly;
 import dev.logkv.Range;
+import dev.logkv.engine.serving.CacheOnly;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.connection.Outbox;
 import dev.logkv.server.connection.WatchedKeys;

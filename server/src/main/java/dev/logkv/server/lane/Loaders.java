@@ -1,6 +1,6 @@
 package dev.logkv.server.lane;
 
-import dev.logkv.CacheOnly;
+import dev.logkv.engine.serving.CacheOnly;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.logkv.server.lane;
 
-import dev.logkv.CacheOnly;
+import dev.logkv.engine.serving.CacheOnly;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.connection.Branch;

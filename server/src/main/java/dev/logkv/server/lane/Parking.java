@@ -1,7 +1,7 @@
 package dev.logkv.server.lane;
 
-import dev.logkv.CacheMiss;
-import dev.logkv.CacheOnly;
+import dev.logkv.engine.serving.CacheMiss;
+import dev.logkv.engine.serving.CacheOnly;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;

@@ -1,7 +1,7 @@
 package dev.logkv.server.lane;
 
-import dev.logkv.CacheMiss;
 import dev.logkv.LogKV;
+import dev.logkv.engine.serving.CacheMiss;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;

@@ -2,8 +2,8 @@ package dev.logkv.server.lane;
 
 import static dev.logkv.server.measure.Statistics.CommandCounter.FAILED_CALLS;
 
-import dev.logkv.CacheMiss;
-import dev.logkv.CacheOnly;
+import dev.logkv.engine.serving.CacheMiss;
+import dev.logkv.engine.serving.CacheOnly;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;

@@ -1,7 +1,7 @@
 package dev.logkv.server.lane;
 
-import dev.logkv.CacheOnly;
 import dev.logkv.LogKV;
+import dev.logkv.engine.serving.CacheOnly;
 import dev.logkv.server.keyspace.Census;
 import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.keyspace.ForeignData;

@@ -1,9 +1,9 @@
 package dev.logkv.server.lane;
 
 import dev.logkv.Bucket;
-import dev.logkv.CacheOnly;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
+import dev.logkv.engine.serving.CacheOnly;
 import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.keyspace.Layout;
 import dev.logkv.server.node.Failures;

@@ -118,8 +118,8 @@
  * reads. Pending writes take precedence over cached results.
  *
  * <p><b>Disk reads: park, load, retry.</b> The method is H-Store's anti-caching (DeBrabant et al.,
- * VLDB 2013). A round runs in {@link dev.logkv.CacheOnly}, so a read that would wait for the disk
- * throws {@link dev.logkv.CacheMiss} instead.
+ * VLDB 2013). A round runs in {@link dev.logkv.engine.serving.CacheOnly}, so a read that would wait
+ * for the disk throws {@link dev.logkv.engine.serving.CacheMiss} instead.
  *
  * <ol>
  *   <li>If the lookups have found a request's data on disk, its client <i>parks</i> ({@code

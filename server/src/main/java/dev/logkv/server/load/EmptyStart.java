@@ -1,11 +1,13 @@
 package dev.logkv.server.load;
 
 import dev.logkv.Backup;
+import dev.logkv.engine.tool.ServerBackups;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -71,10 +73,11 @@ public record EmptyStart(Backup repository, @Nullable Consumer<Path> restore) {
      * Refuses a missing directory, unless no restore is wanted and it cannot be on a missing disk.
      */
     private void checkMounted(Path directory) {
-        if (repository.location().contains("://")) {
+        Optional<Path> local = ServerBackups.directory(repository);
+        if (local.isEmpty()) {
             return;
         }
-        Path path = Path.of(repository.location()).toAbsolutePath().normalize();
+        Path path = local.get().toAbsolutePath().normalize();
         if (!Files.isDirectory(path)
                 && !(restore == null
                         && Files.notExists(path)

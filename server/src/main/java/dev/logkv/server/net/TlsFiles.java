@@ -134,7 +134,8 @@ public final class TlsFiles {
                 identity.chain(),
                 authorities == null
                         ? List.of()
-                        : List.copyOf(new PemFile(authorities).certificates()));
+                        : List.copyOf(new PemFile(authorities).certificates()),
+                null);
     }
 
     private long checksum() {

@@ -85,7 +85,7 @@ public final class Stores {
     /** Returns the statistics of the block cache, which all stores of a server share. */
     public static Stats.Cache cache(List<Stats> stores) {
         return stores.isEmpty()
-                ? new Stats.Cache(0, 0, 0, 0, 0, new Latency(0, 0, 0, List.of()))
+                ? new Stats.Cache(0, 0, 0, 0, 0, new Latency(0, 0, 0, List.of()), 0)
                 : stores.getFirst().cache();
     }
 

@@ -1,6 +1,6 @@
 package dev.logkv.server.rank;
 
-import dev.logkv.CacheMiss;
+import dev.logkv.engine.serving.CacheMiss;
 import dev.logkv.server.storage.Overlay;
 import dev.logkv.server.storage.Scan;
 import java.io.Serial;

@@ -1,7 +1,7 @@
 package dev.logkv.server.rank;
 
-import dev.logkv.CacheOnly;
 import dev.logkv.Range;
+import dev.logkv.engine.serving.CacheOnly;
 import dev.logkv.server.spi.Postponed;
 import dev.logkv.server.spi.Postponed.Reason;
 import dev.logkv.server.spi.Replica;
@@ -84,7 +84,8 @@ public final class RankIndex extends RankView implements Overlay.Journal {
      */
     public void follow(Replica replica, String bucket, Runnable onBacklog) {
         var changes = new ReplicatedChanges(trees, replica.store(), bucket, onBacklog);
-        replicated = replica.observe(changes) ? changes : null;
+        replica.observe(changes);
+        replicated = changes;
     }
 
     /**

@@ -22,7 +22,7 @@ public interface Cluster extends AutoCloseable {
      * Sets the function that returns this node's {@link BackupState} for a shard index. The
      * function must not block.
      */
-    default void reportBackups(IntFunction<BackupState> states) {}
+    void reportBackups(IntFunction<BackupState> states);
 
     /** Sends a message to the observers of all other nodes, at most once and in order. */
     void publish(Publication publication);
@@ -34,9 +34,7 @@ public interface Cluster extends AutoCloseable {
      * Raises the format to {@link Topology#JSON_FORMAT}, after which no node of an earlier release
      * can join. The result fails unless every member is reachable and supports that format.
      */
-    default CompletableFuture<@Nullable Void> allowJson() {
-        return CompletableFuture.failedFuture(new IllegalStateException("not supported"));
-    }
+    CompletableFuture<@Nullable Void> allowJson();
 
     /**
      * Reassigns a member's replicas. They then move in the background, after which the member
@@ -48,14 +46,10 @@ public interface Cluster extends AutoCloseable {
      * Cancels a member's removal. The member keeps the replicas that no other member has taken over
      * yet.
      */
-    default CompletableFuture<@Nullable Void> cancelRemoval(String memberId) {
-        return CompletableFuture.failedFuture(new IllegalStateException("not supported"));
-    }
+    CompletableFuture<@Nullable Void> cancelRemoval(String memberId);
 
     /** Makes one of a shard's assigned members its preferred leader, which then takes over. */
-    default CompletableFuture<@Nullable Void> moveLeader(int shard, String memberId) {
-        return CompletableFuture.failedFuture(new IllegalStateException("not supported"));
-    }
+    CompletableFuture<@Nullable Void> moveLeader(int shard, String memberId);
 
     /**
      * Reassigns one replica or leader, which then moves in the background. Call it again when all
@@ -72,14 +66,10 @@ public interface Cluster extends AutoCloseable {
      *
      * @return describes the split; empty if there are enough shards
      */
-    default CompletableFuture<Optional<String>> split(int shards) {
-        return CompletableFuture.failedFuture(new IllegalStateException("not supported"));
-    }
+    CompletableFuture<Optional<String>> split(int shards);
 
     /** Restarts a shard that has lost its majority for good, from one member's replica. */
-    default CompletableFuture<@Nullable Void> recover(int shard, String memberId) {
-        return CompletableFuture.failedFuture(new IllegalStateException("not supported"));
-    }
+    CompletableFuture<@Nullable Void> recover(int shard, String memberId);
 
     /**
      * Reads all data of this node's replicas, and returns their digests. Unlike the other futures,
@@ -114,9 +104,7 @@ public interface Cluster extends AutoCloseable {
         /**
          * Returns why this server could not serve one more shard, or null. It may read the disk.
          */
-        default @Nullable String objectionToSplit() {
-            return null;
-        }
+        @Nullable String objectionToSplit();
 
         /** Receives a message that another node has published. */
         void received(Publication publication);

@@ -22,7 +22,7 @@ public interface ClusterProvider {
      * Runs an election and some replication on loopback ports, so that the JVM has that code ready
      * for a real node. It leaves files in a scratch directory.
      */
-    default void warmUp(Path scratch) throws IOException {}
+    void warmUp(Path scratch) throws IOException;
 
     /**
      * Returns the address recorded in a member's directory, or empty if the directory is not a

@@ -19,10 +19,6 @@ import java.util.List;
  *     use an earlier time, at which that data would reappear
  */
 public record Effects(List<Changes> buckets, long bytes, boolean grows, boolean sawExpiry) {
-    /** Creates effects with {@code sawExpiry} set to true. */
-    public Effects(List<Changes> buckets, long bytes, boolean grows) {
-        this(buckets, bytes, grows, true);
-    }
 
     /** The changes to one bucket. The ranges are deleted first; each key has at most one write. */
     public record Changes(String bucket, List<Range> deletedRanges, Collection<Write> writes) {

@@ -3,7 +3,6 @@ package dev.logkv.server.spi;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -72,9 +71,7 @@ public interface Interpreter extends AutoCloseable {
         boolean isResp3();
 
         /** Returns the seed of {@code math.random}, which is the same if the run is repeated. */
-        default long randomSeed() {
-            return ThreadLocalRandom.current().nextLong();
-        }
+        long randomSeed();
 
         /**
          * Runs a command, and returns its encoded reply, which may be an error. The buffer is
@@ -97,7 +94,7 @@ public interface Interpreter extends AutoCloseable {
          * @param elapsed how long the script has run, which is less than its time limit
          * @throws ScriptException to abort the script
          */
-        default void whileRunning(Duration elapsed) {}
+        void whileRunning(Duration elapsed);
     }
 
     /**
@@ -116,17 +113,13 @@ public interface Interpreter extends AutoCloseable {
      * @param source as for {@link #compile}
      * @throws ScriptException if it does not compile, fails, or exceeds a limit
      */
-    default List<Function> load(byte[] source) {
-        throw new ScriptException("ERR this interpreter does not support functions");
-    }
+    List<Function> load(byte[] source);
 
     /** Returns the native memory of scripts. */
     long usedBytes();
 
     /** Returns the native memory of functions. */
-    default long functionBytes() {
-        return 0;
-    }
+    long functionBytes();
 
     @Override
     void close();

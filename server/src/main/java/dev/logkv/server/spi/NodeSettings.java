@@ -39,30 +39,6 @@ public record NodeSettings(
         Consumer<LogKV> preparer,
         int raftPort,
         Policy policy) {
-    /** Creates settings that bind the advertised Raft port, with the default policy. */
-    public NodeSettings(
-            Path directory,
-            Start start,
-            InetAddress bind,
-            NodeAddress address,
-            @Nullable Credentials credentials,
-            Function<Path, Options.Builder> storeOptions,
-            long memoryBytes,
-            InstantSource clock,
-            Consumer<LogKV> preparer) {
-        this(
-                directory,
-                start,
-                bind,
-                address,
-                credentials,
-                storeOptions,
-                memoryBytes,
-                clock,
-                preparer,
-                address.raftPort(),
-                Policy.DEFAULT);
-    }
 
     /**
      * How the node guards against failures.
@@ -136,11 +112,6 @@ public record NodeSettings(
             List<X509Certificate> chain,
             List<X509Certificate> authorities,
             @Nullable Supplier<Credentials> renewal) {
-        /** Creates credentials that never change. */
-        public Credentials(
-                PrivateKey key, List<X509Certificate> chain, List<X509Certificate> authorities) {
-            this(key, chain, authorities, null);
-        }
 
         /** Returns the version that a new connection should use. */
         public Credentials latest() {

@@ -1,6 +1,6 @@
 package dev.logkv.server.spi;
 
-import dev.logkv.CacheMiss;
+import dev.logkv.engine.serving.CacheMiss;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +62,11 @@ public final class Postponed extends RuntimeException {
     public Postponed(Reason reason, @Nullable RuntimeException cause) {
         super(null, cause, false, false);
         this.reason = reason;
+    }
+
+    /** Returns whether a failure only means that its request will run again. */
+    public static boolean isRetried(Throwable failure) {
+        return failure instanceof Postponed || failure instanceof CacheMiss;
     }
 
     public Reason reason() {

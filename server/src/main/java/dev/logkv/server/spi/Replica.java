@@ -36,12 +36,10 @@ public interface Replica extends Committer {
      * Advances the current round's commit timestamp to {@code millis}, because a request of the
      * round has run at that later time.
      */
-    default void advanceRound(long millis) {}
+    void advanceRound(long millis);
 
     /** Brings a follower up to date. The result completes on any thread. Calls do not overlap. */
-    default CompletableFuture<Freshness> catchUp() {
-        return CompletableFuture.completedFuture(Freshness.CURRENT);
-    }
+    CompletableFuture<Freshness> catchUp();
 
     /** Returns the time of the last applied round, for the reads of a follower. */
     long appliedMillis();
@@ -50,47 +48,35 @@ public interface Replica extends Committer {
      * Returns a time of the cluster's clock before which the store has every acknowledged write, in
      * epoch milliseconds, or 0 if none is known now. Any thread may call this.
      */
-    default long completeMillis() {
-        return appliedMillis();
-    }
+    long completeMillis();
 
     /**
      * Returns a number that grows with the term of the last applied entry, and with each recovery
      * of the shard. Any thread may call this.
      */
-    default long appliedTerm() {
-        return 0;
-    }
+    long appliedTerm();
 
     /**
      * Returns the shard's hash slots as of the last applied entry, or null if they always match the
      * topology. Any thread may call this.
      */
-    default @Nullable SlotRange slots() {
-        return null;
-    }
+    @Nullable SlotRange slots();
 
     /**
      * Notes this replica's applied log position, and returns a supplier of the number of other
      * replicas known to have fsynced and applied the log up to there. The supplier is cheap to
      * call.
      */
-    default IntSupplier trackReplication() {
-        return () -> 0;
-    }
+    IntSupplier trackReplication();
 
     /**
      * Reports the commits from now on to an observer. A commit that may already be in progress is
-     * reported at once, without its changes. Returns false if this is not supported.
+     * reported at once, without its changes.
      */
-    default boolean observe(Observer observer) {
-        return false;
-    }
+    void observe(Observer observer);
 
     /** Returns the interface for splitting this shard, or null if the shard never splits. */
-    default @Nullable Splitting splitting() {
-        return null;
-    }
+    @Nullable Splitting splitting();
 
     /**
      * The leadership under which a round runs.

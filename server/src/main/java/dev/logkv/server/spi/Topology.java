@@ -93,27 +93,6 @@ public record Topology(
         /** The duration of an unfinished fsync from which a disk counts as hung. */
         public static final long HUNG_FSYNC_MILLIS = 5_000;
 
-        /** Creates a member without a zone, whose disk and connections work. */
-        public Member(
-                String id,
-                NodeAddress address,
-                boolean isReachable,
-                boolean isLeaving,
-                long headroomBytes,
-                long clockOffsetMillis) {
-            this(
-                    id,
-                    address,
-                    isReachable,
-                    isLeaving,
-                    headroomBytes,
-                    clockOffsetMillis,
-                    "",
-                    false,
-                    0,
-                    List.of());
-        }
-
         public boolean hasHungDisk() {
             return fsyncMillis >= HUNG_FSYNC_MILLIS;
         }
@@ -141,19 +120,6 @@ public record Topology(
             boolean isSettled,
             long splitProgress) {
         public static final long NO_SPLIT = -1;
-
-        /** Creates a shard that is not part of a split. */
-        public Shard(
-                int index,
-                int firstSlot,
-                int lastSlot,
-                long term,
-                @Nullable String leader,
-                List<String> assigned,
-                List<Copy> copies,
-                boolean isSettled) {
-            this(index, firstSlot, lastSlot, term, leader, assigned, copies, isSettled, NO_SPLIT);
-        }
 
         public SlotRange slots() {
             return new SlotRange(firstSlot, lastSlot);
@@ -193,43 +159,6 @@ public record Topology(
             long snapshotBytes,
             boolean isCurrent,
             BackupState backup) {
-        /** Creates a replica whose backup state is unknown. */
-        public Copy(
-                String member,
-                Role role,
-                long appliedIndex,
-                long lag,
-                long bytes,
-                long snapshotBytes,
-                boolean isCurrent) {
-            this(
-                    member,
-                    role,
-                    appliedIndex,
-                    lag,
-                    bytes,
-                    snapshotBytes,
-                    isCurrent,
-                    BackupState.UNKNOWN);
-        }
-
-        /** Creates a replica that counts as current if it is a leader or a follower. */
-        public Copy(
-                String member,
-                Role role,
-                long appliedIndex,
-                long lag,
-                long bytes,
-                long snapshotBytes) {
-            this(
-                    member,
-                    role,
-                    appliedIndex,
-                    lag,
-                    bytes,
-                    snapshotBytes,
-                    role == Role.LEADER || role == Role.FOLLOWER);
-        }
 
         /** Returns whether the replica is opening or awaits a snapshot; the two look the same. */
         public boolean isStarting() {

@@ -1,9 +1,11 @@
 package dev.logkv.server.storage;
 
 import dev.logkv.Bucket;
-import dev.logkv.Peek;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
+import dev.logkv.engine.serving.Peek;
+import dev.logkv.engine.serving.ServingBucket;
+import dev.logkv.engine.serving.ServingSnapshot;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.Write;
 import java.lang.foreign.MemorySegment;
@@ -66,10 +68,10 @@ public final class BucketView {
 
     private final Overlay overlay;
     private final String name;
-    private @Nullable Bucket stored;
+    private @Nullable ServingBucket stored;
 
     /** The snapshot to read from, or null to read the latest data. */
-    private final @Nullable Snapshot snapshot;
+    private final @Nullable ServingSnapshot snapshot;
 
     /**
      * The keys with a pending write or a kept read. A write is newer than any deleted range that
@@ -127,10 +129,10 @@ public final class BucketView {
     private @Nullable Instant liveAt;
 
     BucketView(Overlay overlay, String name, @Nullable Bucket stored, @Nullable Snapshot snapshot) {
-        this.snapshot = snapshot;
+        this.snapshot = (ServingSnapshot) snapshot;
         this.overlay = overlay;
         this.name = name;
-        this.stored = stored;
+        setStored(stored);
     }
 
     /**
@@ -514,7 +516,7 @@ public final class BucketView {
     }
 
     void setStored(@Nullable Bucket bucket) {
-        stored = bucket;
+        stored = (ServingBucket) bucket;
     }
 
     /**

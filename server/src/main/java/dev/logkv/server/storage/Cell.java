@@ -1,6 +1,6 @@
 package dev.logkv.server.storage;
 
-import dev.logkv.Peek;
+import dev.logkv.engine.serving.Peek;
 import dev.logkv.server.spi.Write;
 import java.util.Arrays;
 import java.util.Objects;

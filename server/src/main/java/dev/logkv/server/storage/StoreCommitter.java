@@ -3,6 +3,8 @@ package dev.logkv.server.storage;
 import dev.logkv.Bucket;
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
+import dev.logkv.engine.serving.ServingBatch;
+import dev.logkv.engine.serving.ServingBucket;
 import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.Headroom;
@@ -41,7 +43,7 @@ public final class StoreCommitter implements Committer {
     @Override
     public long writeDelayMillis() {
         try {
-            return store.writeDelay().toMillis();
+            return ((ServingBucket) store.bucket("")).writeDelay().toMillis();
         } catch (IllegalStateException _) {
             return 0; // the store is closed, which the commands report
         }
@@ -68,7 +70,7 @@ public final class StoreCommitter implements Committer {
         }
         store.write(
                 batch -> {
-                    batch.deferThrottling();
+                    ((ServingBatch) batch).deferThrottling();
                     if (!effects.grows()) {
                         batch.useDeletionReserve();
                     }

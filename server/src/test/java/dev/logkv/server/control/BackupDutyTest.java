@@ -113,7 +113,7 @@ class BackupDutyTest {
         observe(7);
 
         assertThat(duty.staleness()).isEqualTo(Duration.ofSeconds(7));
-        assertThat(duty.completeUntil()).contains(Instant.ofEpochMilli(5_000));
+        assertThat(duty.completeUntil()).isEqualTo(Instant.ofEpochMilli(5_000));
     }
 
     @Test
@@ -188,7 +188,15 @@ class BackupDutyTest {
     private Topology topology(String self) {
         var shard =
                 new Topology.Shard(
-                        0, 0, 16_383, 1, leader, List.of(), List.copyOf(copies.values()), true);
+                        0,
+                        0,
+                        16_383,
+                        1,
+                        leader,
+                        List.of(),
+                        List.copyOf(copies.values()),
+                        true,
+                        Topology.Shard.NO_SPLIT);
         return new Topology(new UUID(1, 1), 1, self, List.of(), List.of(shard), Map.of());
     }
 

@@ -172,7 +172,9 @@ class CompactionCommandsTest {
             closeDuringItsCompaction(node.replica(1));
 
             Topology old = node.cluster().topology();
-            var gone = new Topology.Shard(1, 0, 0, 1, null, List.of(), List.of(), true);
+            var gone =
+                    new Topology.Shard(
+                            1, 0, 0, 1, null, List.of(), List.of(), true, Topology.Shard.NO_SPLIT);
             node.cluster()
                     .setTopology(
                             new Topology(

@@ -5,11 +5,14 @@ import dev.logkv.BucketReader;
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.Snapshot;
+import dev.logkv.engine.serving.ServingBucket;
+import dev.logkv.engine.serving.ServingSnapshot;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -19,13 +22,22 @@ import org.jspecify.annotations.Nullable;
  * each seek, and each step of a cursor. Thread-safe.
  */
 final class ReadCounter {
+    private static final Map<Class<?>, Class<?>> SERVING =
+            Map.of(Bucket.class, ServingBucket.class, Snapshot.class, ServingSnapshot.class);
+
     private static final Set<Class<?>> READERS =
-            Set.of(Bucket.class, BucketReader.class, Snapshot.class, Cursor.class);
+            Set.of(
+                    Bucket.class,
+                    ServingBucket.class,
+                    ServingSnapshot.class,
+                    BucketReader.class,
+                    Snapshot.class,
+                    Cursor.class);
 
     /** The methods of these types that read no further entry. */
     private static final Set<String> FREE =
             Set.of(
-                    "close name reader sequence expiry key keySegment value valueSegment estimateCount put delete deleteRange load"
+                    "close name writeDelay reader sequence expiry key keySegment value valueSegment estimateCount put delete deleteRange load"
                             .split(" "));
 
     private final LongAdder entries = new LongAdder();
@@ -40,7 +52,9 @@ final class ReadCounter {
 
     private Object wrap(Class<?> type, Object target) {
         return Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, new View(target));
+                type.getClassLoader(),
+                new Class<?>[] {SERVING.getOrDefault(type, type)},
+                new View(target));
     }
 
     /** Returns 0. An unknown way to read must not pass as a saving. */

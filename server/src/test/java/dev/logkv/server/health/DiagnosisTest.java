@@ -110,7 +110,16 @@ class DiagnosisTest {
 
     private void assertFinds(String ready, Kind... kinds) {
         var shard =
-                new Shard(0, 0, 16_383, 1, leader, assigned, List.copyOf(copies.values()), true);
+                new Shard(
+                        0,
+                        0,
+                        16_383,
+                        1,
+                        leader,
+                        assigned,
+                        List.copyOf(copies.values()),
+                        true,
+                        Shard.NO_SPLIT);
         var diagnosis = new Diagnosis(List.copyOf(members.values()), List.of(shard));
         assertThat(diagnosis.warnings()).map(Warning::kind).containsExactly(kinds);
         assertThat(diagnosis.verdict() == Diagnosis.Verdict.HEALTHY)
@@ -140,6 +149,6 @@ class DiagnosisTest {
     }
 
     private void setCopy(String id, Role role, boolean isCurrent) {
-        copies.put(id, new Copy(id, role, 7, 0, 0, 0, isCurrent));
+        copies.put(id, new Copy(id, role, 7, 0, 0, 0, isCurrent, BackupState.UNKNOWN));
     }
 }

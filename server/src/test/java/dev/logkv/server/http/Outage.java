@@ -1,10 +1,12 @@
 package dev.logkv.server.http;
 
+import dev.logkv.server.spi.BackupState;
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.spi.Topology.Copy;
 import dev.logkv.server.spi.Topology.Member;
 import dev.logkv.server.spi.Topology.Role;
 import dev.logkv.server.spi.Topology.Shard;
+import java.util.List;
 
 /** Derives the topology in which one member is down, and twelve entries behind. */
 final class Outage {
@@ -22,12 +24,12 @@ final class Outage {
 
     private static Member of(Member member, String id) {
         return member.id().equals(id)
-                ? new Member(id, member.address(), false, false, 0, 0)
+                ? new Member(id, member.address(), false, false, 0, 0, "", false, 0, List.of())
                 : member;
     }
 
     private static Shard of(Shard shard, String id) {
-        var down = new Copy(id, Role.DOWN, 1, 12, 0, 0);
+        var down = new Copy(id, Role.DOWN, 1, 12, 0, 0, false, BackupState.UNKNOWN);
         return new Shard(
                 shard.index(),
                 shard.firstSlot(),
@@ -38,6 +40,7 @@ final class Outage {
                 shard.copies().stream()
                         .map(copy -> copy.member().equals(id) ? down : copy)
                         .toList(),
-                shard.isSettled());
+                shard.isSettled(),
+                Topology.Shard.NO_SPLIT);
     }
 }

@@ -174,7 +174,8 @@ class OffloadTest {
                 shard.leader(),
                 shard.assigned(),
                 shard.copies(),
-                true);
+                true,
+                Topology.Shard.NO_SPLIT);
     }
 
     /** Sends a pipeline, and returns once a shard thread is inside its first write. */

@@ -3,6 +3,7 @@ package dev.logkv.server.testing;
 import dev.logkv.server.DecoratedServer;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
+import dev.logkv.server.spi.BackupState;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.NodeAddress;
 import dev.logkv.server.spi.Topology;
@@ -14,6 +15,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -155,7 +157,8 @@ public class FakeCluster implements Cluster {
 
     private static Topology.Member member(int index) {
         var address = new NodeAddress("127.0.0.1", 7000 + index, 17_000 + index);
-        return new Topology.Member(IDS.get(index), address, true, false, 1L << 30, 0);
+        return new Topology.Member(
+                IDS.get(index), address, true, false, 1L << 30, 0, "", false, 0, List.of());
     }
 
     private Topology.Shard shard(int index) {
@@ -167,11 +170,42 @@ public class FakeCluster implements Cluster {
                 leaders[index],
                 IDS,
                 IDS.stream().map(id -> copy(id, id.equals(leaders[index]))).toList(),
-                true);
+                true,
+                Topology.Shard.NO_SPLIT);
     }
 
     private static Topology.Copy copy(String id, boolean leads) {
         return new Topology.Copy(
-                id, leads ? Topology.Role.LEADER : Topology.Role.FOLLOWER, 1, 0, 0, 0);
+                id,
+                leads ? Topology.Role.LEADER : Topology.Role.FOLLOWER,
+                1,
+                0,
+                0,
+                0,
+                true,
+                BackupState.UNKNOWN);
+    }
+
+    @Override
+    public void reportBackups(IntFunction<BackupState> states) {}
+
+    @Override
+    public CompletableFuture<Void> cancelRemoval(String memberId) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Void> moveLeader(int shard, String memberId) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Optional<String>> split(int shards) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Void> recover(int shard, String memberId) {
+        throw new UnsupportedOperationException();
     }
 }

@@ -11,6 +11,7 @@ import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.NotCommittedException;
 import dev.logkv.server.spi.Replica;
 import dev.logkv.server.spi.SlotRange;
+import dev.logkv.server.spi.Splitting;
 import dev.logkv.server.storage.StoreCommitter;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -139,9 +140,8 @@ public final class FakeReplica implements Replica {
     }
 
     @Override
-    public boolean observe(Observer newObserver) {
+    public void observe(Observer newObserver) {
         observer = newObserver;
-        return true;
     }
 
     @Override
@@ -233,5 +233,23 @@ public final class FakeReplica implements Replica {
         public void fail(boolean isUndecided) {
             result.completeExceptionally(new NotCommittedException("no quorum", isUndecided));
         }
+    }
+
+    @Override
+    public void advanceRound(long millis) {}
+
+    @Override
+    public long completeMillis() {
+        return appliedMillis();
+    }
+
+    @Override
+    public long appliedTerm() {
+        return 0;
+    }
+
+    @Override
+    public Splitting splitting() {
+        return null;
     }
 }

@@ -5,6 +5,7 @@ import dev.logkv.Cursor;
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
+import dev.logkv.engine.serving.ServingBucket;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Caller;
 import dev.logkv.server.command.CommandTable;
@@ -157,7 +158,7 @@ final class CountedRounds implements AutoCloseable {
                         default -> {}
                     }
                     return switch (method.invoke(target, arguments)) {
-                        case Bucket bucket -> counted(Bucket.class, bucket);
+                        case Bucket bucket -> counted(ServingBucket.class, bucket);
                         case Cursor cursor -> counted(Cursor.class, cursor);
                         case Object other -> other;
                         case null -> null;

@@ -1,12 +1,14 @@
 package dev.logkv.build;
 
 import dev.logkv.Bucket;
-import dev.logkv.CacheMiss;
-import dev.logkv.CacheOnly;
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
-import dev.logkv.Peek;
 import dev.logkv.Snapshot;
+import dev.logkv.engine.serving.CacheMiss;
+import dev.logkv.engine.serving.CacheOnly;
+import dev.logkv.engine.serving.Peek;
+import dev.logkv.engine.serving.ServingBucket;
+import dev.logkv.engine.serving.ServingSnapshot;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -14,6 +16,7 @@ import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,6 +32,9 @@ public final class ColdStore {
     public static final double SHARE = Double.parseDouble(System.getProperty("logkv.misses", "0"));
 
     private static final Set<String> READS = Set.of("read", "scan", "next", "valueSegment");
+
+    private static final Map<Class<?>, Class<?>> SERVING =
+            Map.of(Bucket.class, ServingBucket.class, Snapshot.class, ServingSnapshot.class);
 
     private ColdStore() {}
 
@@ -113,7 +119,7 @@ public final class ColdStore {
                             || type == Snapshot.class
                             || (type == Bucket.class && name.equals("findBucket"));
             return isCovered && result != null
-                    ? new View(result, misses, load, onDisk).as(type)
+                    ? new View(result, misses, load, onDisk).as(SERVING.getOrDefault(type, type))
                     : result;
         }
 

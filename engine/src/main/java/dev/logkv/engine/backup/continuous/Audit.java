@@ -42,6 +42,11 @@ final class Audit {
         return repository.catalog().chain().losses() != auditedLosses;
     }
 
+    /** Makes an audit due. */
+    void request() {
+        auditedLosses = -1;
+    }
+
     /** Returns whether the newest backup lacks objects, which the next base uploads. */
     boolean lacksObjects() {
         return lacksObjects;

@@ -96,7 +96,9 @@ public final class BackgroundBackup implements ContinuousBackup {
     private final Predecessor predecessor;
 
     // The following fields are accessed only by the backup's thread.
-    private BackupFollower.@Nullable CatchUp caughtUp;
+    /** The time up to which a replica had all writes when it first caught up with its leader. */
+    private @Nullable Long caughtUpMillis;
+
     private final FullRepository whenFull;
 
     /**
@@ -118,8 +120,8 @@ public final class BackgroundBackup implements ContinuousBackup {
         this.policy = policy;
         this.standby = new Standby(places, clock, store, policy.interval());
         this.predecessor = new Predecessor(scheduler);
-        this.whenFull = new FullRepository(places, store);
-        this.isStandingBy = isReplica();
+        this.whenFull = new FullRepository(places, store, predecessor);
+        this.isStandingBy = places.role() != null;
     }
 
     /** Runs cycles until {@link #close}. */
@@ -193,6 +195,12 @@ public final class BackgroundBackup implements ContinuousBackup {
             return 0;
         } catch (Predecessor.Waiting waiting) {
             describe(waiting);
+            if (isLast) {
+                SystemLog.logNow(
+                        Level.WARNING,
+                        "the backup to %s was still waiting, and lacks the writes of this run. Keep the store until its next run"
+                                .formatted(places.site().text()));
+            }
             return Predecessor.POLL_MILLIS;
         } catch (IOException | RuntimeException | VirtualMachineError | LinkageError e) {
             mustResume = true;
@@ -220,30 +228,21 @@ public final class BackgroundBackup implements ContinuousBackup {
         }
     }
 
-    /**
-     * Returns whether the store is one of several replicas, of which one at a time backs up the
-     * shard.
-     */
-    private boolean isReplica() {
-        ShardRole role = places.role();
-        return role != null && role.replica().node() != null;
-    }
-
     private boolean isPaused(boolean isLast) throws IOException {
-        if (!isReplica()) {
+        ShardRole role = places.role();
+        if (role == null) {
             return false;
         }
-        ShardRole role = Objects.requireNonNull(places.role());
         BackupFollower current = follower;
         if (role.isBehind()) {
-            if (isLast && current != null && role.hasLeaderTimes()) {
+            if (isLast && current != null) {
                 return false;
             }
             if (isLast && !isStandingBy) {
                 closeProblem =
                         "the replica is behind its leader, so its backup may lack the latest writes";
             }
-            caughtUp = role.hasLeaderTimes() ? caughtUp : null;
+
             if (current != null && current.isLocal()) {
                 closeFollower(); // Unlocks the directory for the replica that takes over.
             }
@@ -252,13 +251,8 @@ public final class BackgroundBackup implements ContinuousBackup {
             }
             return true;
         }
-        long lapses = role.lapses();
-        if (caughtUp == null || caughtUp.lapses() != lapses) {
-            caughtUp = new BackupFollower.CatchUp(role.completeMillis(clock), lapses);
-            if (current != null) {
-                current.fork(caughtUp);
-                mustResume = true;
-            }
+        if (caughtUpMillis == null) {
+            caughtUpMillis = role.completeMillis();
         }
         if (current == null && !(isLast && isStandingBy)) {
             isStandingBy = !standby.isDueAt(role.replica());
@@ -326,8 +320,8 @@ public final class BackgroundBackup implements ContinuousBackup {
                                     policy.interval().toMillis()),
                             whenFull,
                             this::order);
-            if (caughtUp != null) {
-                begun.fork(caughtUp);
+            if (caughtUpMillis != null) {
+                begun.fork(caughtUpMillis);
                 SystemLog.logNow(
                         Level.INFO,
                         "this node backs up to %s from now on, and uploads the files that are not there"

@@ -40,7 +40,6 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -92,14 +91,6 @@ public final class BackupFollower implements AutoCloseable {
      */
     record Reach(StoredBackup backup, long millis) {}
 
-    /**
-     * The time at which a cluster replica last caught up with its leader.
-     *
-     * @param lapses how often the replica has caught up after falling behind; see {@link
-     *     dev.logkv.ContinuousBackup.Replica#lapses}
-     */
-    record CatchUp(long millis, long lapses) {}
-
     private final RepositoryPaths places;
     private final InstantSource clock;
     private final Path store;
@@ -121,6 +112,9 @@ public final class BackupFollower implements AutoCloseable {
 
     /** The upload that the last failure has interrupted. */
     private Upload failed = Upload.LOG;
+
+    /** Whether the repository has been full since the last {@link #resume}. */
+    private boolean wasFull;
 
     /** The base while the work is uploading or uploaded; otherwise null. */
     private @Nullable Base base;
@@ -153,8 +147,6 @@ public final class BackupFollower implements AutoCloseable {
 
     /** Whether all writes from before the order to stop are committed. */
     private volatile boolean isCovered;
-
-    private long lapses;
 
     /**
      * The replica's catch-up time while the next commit must start a new timeline, otherwise empty.
@@ -239,6 +231,7 @@ public final class BackupFollower implements AutoCloseable {
 
     private void dropUnfinished(Throwable failure) {
         boolean wasUploading = work == Work.UPLOADING || work == Work.UPLOADED;
+        wasFull |= ObjectStore.isFull(failure);
         if (!ObjectStore.isFull(failure)) {
             whenFull.reset();
         } else if (wasUploading && logCopy() == null) {
@@ -332,7 +325,7 @@ public final class BackupFollower implements AutoCloseable {
     private void copy() throws IOException {
         LogTail present = Objects.requireNonNull(tail);
         boolean isLast = Objects.requireNonNull(present.logCopy()).isLast();
-        checkCurrent();
+
         long before = present.newBytes();
         long offset = offsetMillis();
         boolean hasCommitted;
@@ -385,7 +378,7 @@ public final class BackupFollower implements AutoCloseable {
             Takeover.accept(places, store, repository.contents(), clock.millis(), forkMillis);
             hold.begin(schedule.heldBytes, clock.millis());
         }
-        checkCurrent();
+
         boolean lists = reach != null && !repository.isSlowToList();
         var request =
                 new BackupWriter.Request(
@@ -523,23 +516,8 @@ public final class BackupFollower implements AutoCloseable {
      * Makes the next {@link #resume} start a new timeline, which is a separate history of restore
      * points. The replica's log is not used to restore a time before the timeline's start.
      */
-    void fork(CatchUp since) {
-        forkMillis = OptionalLong.of(since.millis);
-        lapses = since.lapses;
-    }
-
-    /**
-     * Cancels the cycle if the store is a replica that is behind its leader, or has been behind
-     * since the last {@link #fork}. A log with the leader's timestamps can be copied at any time.
-     */
-    private void checkCurrent() {
-        ShardRole role = places.role();
-        if (role != null
-                && !role.hasLeaderTimes()
-                && (role.isBehind() || role.lapses() != lapses)) {
-            // The caller must call fork before the next cycle.
-            throw new CancellationException();
-        }
+    void fork(long caughtUpMillis) {
+        forkMillis = OptionalLong.of(caughtUpMillis);
     }
 
     /** Returns whether the repository is a directory, which this follower has locked. */
@@ -553,7 +531,7 @@ public final class BackupFollower implements AutoCloseable {
      */
     private long completeMillis() {
         ShardRole role = places.role();
-        return role == null ? clock.millis() : role.completeMillis(clock);
+        return role == null ? clock.millis() : role.completeMillis();
     }
 
     /**
@@ -563,7 +541,7 @@ public final class BackupFollower implements AutoCloseable {
      */
     private long offsetMillis() {
         ShardRole role = places.role();
-        return role == null || !role.hasLeaderTimes()
+        return role == null
                 ? 0
                 : clock.millis() - role.replica().staleness().toMillis() - completeMillis();
     }
@@ -592,6 +570,11 @@ public final class BackupFollower implements AutoCloseable {
         closeTail();
         repository.expectLeftovers();
         RepositoryListing contents = repository.reload();
+        if (wasFull && !isLocal()) {
+            repository.forgetUnreferenced();
+            audit.request();
+        }
+        wasFull = false;
         Ownership.Accepted accepted =
                 Takeover.accept(places, store, contents, clock.millis(), forkMillis);
         StoredBackup previous = accepted.previous();

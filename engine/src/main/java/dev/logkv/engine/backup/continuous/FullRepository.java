@@ -2,6 +2,7 @@ package dev.logkv.engine.backup.continuous;
 
 import dev.logkv.engine.backup.format.RepositoryFiles;
 import dev.logkv.engine.backup.format.StoredBackup;
+import dev.logkv.engine.backup.repository.Predecessor;
 import dev.logkv.engine.backup.repository.Repository;
 import dev.logkv.engine.backup.repository.RepositoryPaths;
 import dev.logkv.engine.backup.writer.RetentionRule;
@@ -54,12 +55,14 @@ public final class FullRepository {
 
     private final RepositoryPaths places;
     private final Path store;
+    private final Predecessor predecessor;
     private @Nullable Situation last;
     private long repeatMillis;
     private boolean prefersBase;
     private boolean omitsLog;
 
-    public FullRepository(RepositoryPaths places, Path store) {
+    public FullRepository(RepositoryPaths places, Path store, Predecessor predecessor) {
+        this.predecessor = predecessor;
         this.places = places;
         this.store = store;
     }
@@ -80,9 +83,16 @@ public final class FullRepository {
         omitsLog = false;
     }
 
-    /** Prunes a repository that has had no room for a claim, and returns whether it did. */
+    /**
+     * Prunes a repository that has had no room for a claim, and returns whether it did. A mere copy
+     * may have the wrong retention, so one backup goes at a time until the writer has room to show
+     * that it is alive.
+     */
     boolean reclaimForClaim(Repository repository, RetentionRule rule) throws IOException {
-        return prune(repository, rule, Set.of());
+        return prune(
+                repository,
+                predecessor.isWatching() ? new RetentionRule.OldestOf(rule) : rule,
+                Set.of());
     }
 
     /** Prunes a repository that has had no room for an upload. */

@@ -1,6 +1,5 @@
 package dev.logkv.engine.backup.continuous;
 
-import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.Head;
 import dev.logkv.engine.backup.repository.HeadChain;
@@ -9,6 +8,7 @@ import dev.logkv.engine.backup.repository.Predecessor;
 import dev.logkv.engine.backup.repository.Repository;
 import dev.logkv.engine.backup.repository.RepositoryPaths;
 import dev.logkv.engine.backup.repository.ShardRole;
+import dev.logkv.engine.serving.BackupReplica;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -99,7 +99,7 @@ final class Standby {
      * Returns whether the replica should back up its shard now. If not, removes the hold that
      * retains the store's log for backups.
      */
-    boolean isDueAt(ContinuousBackup.Replica replica) throws IOException {
+    boolean isDueAt(BackupReplica replica) throws IOException {
         long term = replica.identity().term();
         if (places.scheduler().millis() < pollMillis && term == polledTerm && !wants(replica)) {
             return false;
@@ -139,7 +139,7 @@ final class Standby {
         }
     }
 
-    private boolean wants(ContinuousBackup.Replica replica) throws IOException {
+    private boolean wants(BackupReplica replica) throws IOException {
         UUID writer = head.node(replica.identity().cluster());
         // If the head was lost, only the hold on its log tells which replica has written last.
         boolean isWriter =

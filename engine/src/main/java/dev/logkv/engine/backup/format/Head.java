@@ -1,10 +1,10 @@
 package dev.logkv.engine.backup.format;
 
-import dev.logkv.ContinuousBackup.Leader;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.Envelope;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.codec.NumberedName;
+import dev.logkv.engine.serving.Leader;
 import dev.logkv.engine.version.StoreIds;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;

@@ -73,7 +73,7 @@ public final class HeadChain {
 
     private final ObjectStore objects;
     private final BackupStorage storage;
-    private final UUID writer = Entropy.uuid();
+    private UUID writer = Entropy.uuid();
     private Link current = Link.NONE;
     private @Nullable Link pending;
     private boolean isFenced;
@@ -113,6 +113,16 @@ public final class HeadChain {
      */
     public @Nullable UUID author() {
         return author;
+    }
+
+    /** Makes the upper half of this writer's id a hash of its store's location. */
+    void sign(long signature) {
+        writer = new UUID(signature, writer.getLeastSignificantBits());
+    }
+
+    /** Returns whether the {@link #author} has {@linkplain #sign signed} like this writer. */
+    boolean hasOwnSignature() {
+        return author != null && author.getMostSignificantBits() == writer.getMostSignificantBits();
     }
 
     /** Returns how often this writer has found its head missing. */

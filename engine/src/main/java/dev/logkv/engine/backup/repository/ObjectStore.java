@@ -26,6 +26,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -119,7 +120,7 @@ public final class ObjectStore {
         return new Transfers(scheduler, progress);
     }
 
-    Scheduler scheduler() {
+    public Scheduler scheduler() {
         return scheduler;
     }
 
@@ -226,6 +227,13 @@ public final class ObjectStore {
     void assume(ObjectSizes expected) {
         sizes = expected;
         nextSizes = expected;
+    }
+
+    /** Treats all other objects as deleted, until the next listing. */
+    void retain(Stream<String> names) {
+        var kept = new ObjectSizes();
+        names.forEach(name -> kept.put(name, sizes.get(name)));
+        assume(kept);
     }
 
     /** Returns whether all objects of a file are known to exist. */

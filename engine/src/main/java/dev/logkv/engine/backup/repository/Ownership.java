@@ -1,6 +1,5 @@
 package dev.logkv.engine.backup.repository;
 
-import dev.logkv.ContinuousBackup.Leader;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.Head;
 import dev.logkv.engine.backup.format.Lineage;
@@ -9,6 +8,7 @@ import dev.logkv.engine.backup.format.RepositoryListing;
 import dev.logkv.engine.backup.format.Series;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.Timeline;
+import dev.logkv.engine.serving.Leader;
 import dev.logkv.engine.version.StoreIds;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param repository the repository's path or URL; for a shard, that of the cluster's root
  *     repository
- * @param hasLeaderTimes see {@link ShardRole#hasLeaderTimes}
  * @param adopts whether the store's series includes all earlier backups
  * @param continuity whether the store's log continues its newest backup in each series, by backup
  *     number
@@ -36,7 +35,6 @@ public record Ownership(
         RepositoryListing contents,
         Store store,
         boolean isReplica,
-        boolean hasLeaderTimes,
         boolean adopts,
         Map<Long, Continuity> continuity,
         Map<Location, Store> others) {
@@ -244,18 +242,43 @@ public record Ownership(
     }
 
     /** Returns whether the repository has received no write since the store was restored. */
-    boolean isUnchanged() {
+    private boolean isUnchanged() {
         return StoreIds.isRestoredAt(store.id.branch(), contents.fingerprint());
+    }
+
+    /** Returns whether the store has every write that the repository has. */
+    boolean hasAllWrites() {
+        return isUnchanged() || isContinued();
+    }
+
+    /**
+     * Returns whether another store's backup ran for more than this long after this store was
+     * restored.
+     */
+    boolean wasOutlived(long millis) {
+        long restored = store.id.restoredMillis();
+        return restored > 0
+                && !contents.backups().isEmpty()
+                && !isOwn(contents.backups().getLast())
+                && contents.backups().getLast().madeMillis() > restored + millis;
     }
 
     /**
      * Returns whether a claim would take the repository from another store or cluster, which its
      * {@link Predecessor} must then show to be gone.
+     *
+     * @param isFromHere whether the head was written for this very directory since the machine's
+     *     start
+     * @param isHeld whether its writer has neither released it, nor lost a lock
      */
-    boolean displaces(Role role, Head found) {
+    boolean displaces(Role role, Head found, boolean isFromHere, boolean isHeld) {
         return switch (role) {
             case Standalone(Mode mode, boolean ignored) ->
-                    !adopts && mode != Mode.RETURNING && isOfAnotherStore(found, mode);
+                    !adopts
+                            && mode != Mode.RETURNING
+                            && !isFromHere
+                            && ((isHeld && mode == Mode.CONTINUOUS)
+                                    || isOfAnotherStore(found, mode));
             case Replica replica ->
                     !replica.adopts
                             && replica.identity.shard() == 0
@@ -476,9 +499,9 @@ public record Ownership(
     private Lineage.Fork newFork(OptionalLong caughtUpMillis, boolean isContinued) {
         Lineage.Fork after = Lineage.Fork.after(contents.nextNumber(), contents.backups());
         if (caughtUpMillis.isPresent()) {
-            // A log with the leader's timestamps also covers the period in which its node was down.
-            long millis =
-                    hasLeaderTimes && isContinued ? after.millis() : caughtUpMillis.getAsLong();
+            // The log has the leader's timestamps, so it also covers the period in which its node
+            // was down.
+            long millis = isContinued ? after.millis() : caughtUpMillis.getAsLong();
             return new Lineage.Fork(after.number(), Math.max(millis, after.millis()), true);
         }
         OptionalLong restored = StoreIds.restoredMillis(store.id.branch());

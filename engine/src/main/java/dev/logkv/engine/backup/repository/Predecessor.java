@@ -3,6 +3,7 @@ package dev.logkv.engine.backup.repository;
 import dev.logkv.engine.backup.format.Head;
 import dev.logkv.engine.task.Scheduler;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Watches the writer that another store or cluster would displace, so that a copy cannot take the
@@ -32,7 +33,10 @@ public final class Predecessor {
     private long firstMillis;
     private long dueMillis = Long.MIN_VALUE;
 
-    /** Whether the writer was seen with an unreleased head or a lock, or has committed. */
+    /**
+     * Whether the writer was seen with an unreleased head or a lock, has committed, or has run
+     * beside the watcher earlier.
+     */
     private boolean wasRunning;
 
     private boolean hasCommitted;
@@ -58,6 +62,11 @@ public final class Predecessor {
         this.scheduler = scheduler;
     }
 
+    /** Returns whether a claim would have displaced another writer. */
+    public boolean isWatching() {
+        return number >= 0;
+    }
+
     /** Notes that another process has locked the repository's directory. */
     public void noteLock() {
         wasRunning = true;
@@ -73,11 +82,11 @@ public final class Predecessor {
     /**
      * Checks that the writer of the head that a repository has just read may be displaced.
      *
-     * @param isUnchanged whether the watcher was restored from that writer's newest state
+     * @param watcher the watcher's relation to that writer's backups, or null if there are none
      * @throws Waiting if the writer may be alive
      * @throws IllegalArgumentException if the watcher is a mere copy
      */
-    void check(Repository repository, boolean isUnchanged) throws IOException {
+    void check(Repository repository, @Nullable Ownership watcher) throws IOException {
         Head head = repository.head();
         HeadChain chain = repository.catalog().chain();
         boolean isRemote = !repository.objects().isLocal();
@@ -92,9 +101,11 @@ public final class Predecessor {
             hasCommitted = true;
         }
         number = chain.number();
-        wasRunning |= isHeld || hasCommitted;
+        wasRunning |=
+                isHeld || hasCommitted || (watcher != null && watcher.wasOutlived(SILENCE_MILLIS));
         long overlapMillis = (isHeld ? now : dueMillis - SILENCE_MILLIS) - firstMillis;
-        if (hasCommitted && (!isUnchanged || overlapMillis > SILENCE_MILLIS)) {
+        if (hasCommitted
+                && (watcher == null || !watcher.hasAllWrites() || overlapMillis > SILENCE_MILLIS)) {
             throw Ownership.inUse(repository.objects().storage().location());
         }
         if (wasRunning && isRemote) {

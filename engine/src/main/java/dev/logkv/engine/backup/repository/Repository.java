@@ -269,6 +269,14 @@ public final class Repository implements AutoCloseable {
         }
     }
 
+    /**
+     * Stops relying on the objects that no backup refers to. While there is no room for a commit, a
+     * prune deletes them without fencing this writer off.
+     */
+    public void forgetUnreferenced() throws IOException {
+        objects.retain(referencedNames());
+    }
+
     /** Notes that an upload may have been interrupted, by a failure or the end of a process. */
     public void expectLeftovers() {
         leftovers = objects.isLocal() ? null : new HashMap<>();

@@ -2,7 +2,6 @@ package dev.logkv.engine.backup.repository;
 
 import dev.logkv.BackupCipher;
 import dev.logkv.BackupStorage;
-import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.admin.CallerProgress;
@@ -12,6 +11,7 @@ import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.log.retention.LostFeeds;
+import dev.logkv.engine.serving.Leader;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.version.StoredManifest;
 import java.io.IOException;
@@ -109,7 +109,7 @@ public record RepositoryPaths(
     }
 
     /** See {@link dev.logkv.Backup#leader}. */
-    public Optional<ContinuousBackup.Leader> lastLeader() throws IOException {
+    public Optional<Leader> lastLeader() throws IOException {
         try (Repository repository = openForHead()) {
             return repository == null ? Optional.empty() : repository.intactHead().leader();
         }

@@ -1,6 +1,5 @@
 package dev.logkv.engine.backup.repository;
 
-import dev.logkv.ContinuousBackup.Leader;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.Head;
 import dev.logkv.engine.backup.format.Location;
@@ -8,12 +7,15 @@ import dev.logkv.engine.backup.format.RepositoryListing;
 import dev.logkv.engine.backup.format.Series;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.copy.StoredState;
+import dev.logkv.engine.serving.Leader;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 
 /** Collects the facts for {@link Ownership}. Engine threads only. */
 public final class Takeover {
@@ -52,14 +54,27 @@ public final class Takeover {
                     && seen.leaders().isEmpty()) {
                 fenceOffFounder(shard.root(), replica, predecessor);
             }
+            HeadChain chain = repository.catalog().chain();
+            chain.sign(signature(places, facts.store().location()));
             return found -> {
                 Head next = facts.claim(role, found);
-                if (facts.displaces(role, found)) {
-                    predecessor.check(repository, facts.isUnchanged());
+                boolean isHeld =
+                        !repository.objects().isLocal()
+                                && chain.number() > 0
+                                && !found.isReleased();
+                if (facts.displaces(role, found, chain.hasOwnSignature(), isHeld)) {
+                    predecessor.check(repository, facts);
                 }
                 return next;
             };
         }
+    }
+
+    /** Returns a hash that a store shares with none of its copies, even with a cloned disk. */
+    private static long signature(RepositoryPaths places, Location store) throws IOException {
+        String instance = store.text() + places.fileSystem().mount(places.parse(store.path()));
+        return UUID.nameUUIDFromBytes(instance.getBytes(StandardCharsets.UTF_8))
+                .getMostSignificantBits();
     }
 
     /** Accepts the current state of a store; see {@link Ownership#accept}. */
@@ -99,7 +114,6 @@ public final class Takeover {
                 contents,
                 describe(state, location),
                 shard != null,
-                shard != null && shard.hasLeaderTimes(),
                 places.isAdopting(),
                 continuity,
                 hasSeries ? Map.of() : others(places, contents, location));
@@ -178,7 +192,7 @@ public final class Takeover {
             Head.Claim claim =
                     found -> {
                         if (!replica.adopts() && !found.isOf(replica.identity().cluster())) {
-                            predecessor.check(founder, facts != null && facts.isUnchanged());
+                            predecessor.check(founder, facts);
                         }
                         return found.ledBy(replica.identity(), null);
                     };

@@ -117,6 +117,12 @@ public final class LogTail implements AutoCloseable {
     private int lastChecksum;
     private long lastMillis;
 
+    /**
+     * How far the clock was ahead of the scheduler's when the last batch was read, or at the first
+     * log copy.
+     */
+    private @Nullable Long offsetMillis;
+
     /** Whether a batch has been read since this object was opened. */
     private boolean hasRead;
 
@@ -204,9 +210,14 @@ public final class LogTail implements AutoCloseable {
                 return false;
             }
             long reachedMillis = Math.max(completeMillis, backup.madeMillis());
-            if (isBackdated || nowMillis < reachedMillis - STEP_MILLIS) {
+            long offset = nowMillis - repository.objects().scheduler().millis();
+            // A clock that returns from a jump, during which nothing was written, repeats no time.
+            boolean hasReturned =
+                    offsetMillis != null && Math.abs(offset - offsetMillis) <= STEP_MILLIS;
+            if (isBackdated || (nowMillis < reachedMillis - STEP_MILLIS && !hasReturned)) {
                 endBackupAt(reachedMillis);
             }
+            offsetMillis = isLonger || offsetMillis == null ? offset : offsetMillis;
             boolean isBeatDue =
                     Math.abs(nowMillis - backup.madeMillis()) >= heartbeatMillis(nowMillis);
             increment = plan(isLonger, nowMillis, present.recordsTime || isBeatDue);

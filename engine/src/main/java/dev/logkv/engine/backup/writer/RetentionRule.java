@@ -114,4 +114,17 @@ public sealed interface RetentionRule {
             return needsPrevious ? first - 1 : first;
         }
     }
+
+    /** Removes at most the oldest backup that another rule removes. */
+    record OldestOf(RetentionRule rule) implements RetentionRule {
+        @Override
+        public long oldestKept(List<Dated> backups) {
+            return Math.min(rule.oldestKept(backups), backups.getFirst().number + 1);
+        }
+
+        @Override
+        public boolean isOutdated(Dated backup) {
+            return rule.isOutdated(backup);
+        }
+    }
 }

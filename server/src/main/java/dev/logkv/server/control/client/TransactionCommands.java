@@ -9,7 +9,7 @@ import static dev.logkv.server.command.Flag.WATCHES;
 import static dev.logkv.server.command.Flag.WHILE_BUSY;
 import static dev.logkv.server.command.Permission.ANY;
 
-import dev.logkv.CacheMiss;
+import dev.logkv.engine.serving.CacheMiss;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Caller;
 import dev.logkv.server.command.CommandTable;

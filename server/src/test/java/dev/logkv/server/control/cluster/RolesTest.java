@@ -3,6 +3,7 @@ package dev.logkv.server.control.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.routing.Roles;
+import dev.logkv.server.spi.BackupState;
 import dev.logkv.server.spi.NodeAddress;
 import dev.logkv.server.spi.Topology;
 import dev.logkv.server.spi.Topology.Copy;
@@ -78,7 +79,18 @@ class RolesTest {
         for (int i = 0; i < IDS.length(); i++) {
             String id = IDS.substring(i, i + 1);
             var address = new NodeAddress("h", i, 10 + i);
-            members.add(new Member(id, address, reachable.contains(id), false, 0, 0));
+            members.add(
+                    new Member(
+                            id,
+                            address,
+                            reachable.contains(id),
+                            false,
+                            0,
+                            0,
+                            "",
+                            false,
+                            0,
+                            List.of()));
         }
         var shards = new ArrayList<Shard>();
         for (String layout : layouts) {
@@ -93,7 +105,17 @@ class RolesTest {
         for (int i = 0; i < layout.length(); i++) {
             int role = "LFCD".indexOf(layout.charAt(i));
             if (role >= 0) {
-                copies.add(new Copy(IDS.substring(i, i + 1), roles.get(role), 5, 0, 0, 0));
+                copies.add(
+                        new Copy(
+                                IDS.substring(i, i + 1),
+                                roles.get(role),
+                                5,
+                                0,
+                                0,
+                                0,
+                                roles.get(role) == Topology.Role.LEADER
+                                        || roles.get(role) == Topology.Role.FOLLOWER,
+                                BackupState.UNKNOWN));
             }
         }
         int leader = layout.indexOf('L');
@@ -105,6 +127,7 @@ class RolesTest {
                 leader < 0 ? null : IDS.substring(leader, leader + 1),
                 copies.stream().map(Copy::member).toList(),
                 copies,
-                true);
+                true,
+                Topology.Shard.NO_SPLIT);
     }
 }

@@ -69,7 +69,6 @@ class BucketReaderTest {
         var last = new Entry(C, C, null);
         assertThat(reader.get(A)).isEqualTo(B);
         assertThat(reader.getAll(List.of(A, B))).containsExactly(B, null);
-        assertThat(reader.peekAll(List.of(A, B), 8)).hasSize(2);
         assertThat(reader.entry(B)).isNull();
         assertThat(new Entry[] {reader.entry(A), reader.first(), reader.floor(B)})
                 .containsOnly(first);
@@ -77,7 +76,6 @@ class BucketReaderTest {
                 .containsOnly(last);
         assertThat(reader.stream(Range.all().reversed())).containsExactly(last, first);
         assertThat(reader.stream(Range.all().through(A))).containsExactly(first);
-        assertThat(reader.<Long>read(A, END.minusMillis(1), MemorySegment::byteSize)).isEqualTo(1);
-        assertThat(reader.<Long>read(A, END, MemorySegment::byteSize)).isNull();
+        assertThat(reader.<Long>read(A, MemorySegment::byteSize)).isEqualTo(1);
     }
 }

@@ -15,6 +15,8 @@ import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.Transaction;
+import dev.logkv.engine.serving.ServingBucket;
+import dev.logkv.engine.serving.ServingSnapshot;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
@@ -190,14 +192,15 @@ class ExpiryClockTest {
         store.put(KEY, VALUE, EXPIRY);
         store.put(lasting, VALUE);
 
-        try (Snapshot snapshot = store.snapshot()) {
-            assertThat(store.read(KEY, EXPIRY.minusNanos(1), MemorySegment::byteSize)).isOne();
-            assertThat(store.read(KEY, EXPIRY, MemorySegment::byteSize)).isNull();
-            assertThat(store.read(lasting, Instant.MAX, MemorySegment::byteSize)).isOne();
+        var serving = (ServingBucket) store;
+        try (var snapshot = (ServingSnapshot) store.snapshot()) {
+            assertThat(serving.read(KEY, EXPIRY.minusNanos(1), MemorySegment::byteSize)).isOne();
+            assertThat(serving.read(KEY, EXPIRY, MemorySegment::byteSize)).isNull();
+            assertThat(serving.read(lasting, Instant.MAX, MemorySegment::byteSize)).isOne();
             assertThat(snapshot.read(store, KEY, Instant.MIN, MemorySegment::byteSize)).isOne();
             assertThat(snapshot.read(store, KEY, EXPIRY, MemorySegment::byteSize)).isNull();
         }
         expiryClock.set(HOUR_MILLIS);
-        assertThat(store.read(KEY, Instant.EPOCH, MemorySegment::byteSize)).isNull();
+        assertThat(serving.read(KEY, Instant.EPOCH, MemorySegment::byteSize)).isNull();
     }
 }

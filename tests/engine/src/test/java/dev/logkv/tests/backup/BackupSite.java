@@ -8,10 +8,12 @@ import static java.util.Objects.requireNonNull;
 import dev.logkv.Backup;
 import dev.logkv.BackupStorage;
 import dev.logkv.LogKV;
+import dev.logkv.build.LeadingReplica;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.continuous.BackgroundBackup;
 import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.serving.Leader;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedScheduler;
 import dev.logkv.testkit.SimulatedStore;
@@ -155,5 +157,12 @@ public final class BackupSite {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /**
+     * Returns the repository of a shard's leader that is always up to date, and always backs up.
+     */
+    BackupRepository leading(BackupRepository root, Leader leader) {
+        return root.asReplica(new LeadingReplica(leader, clock));
     }
 }

@@ -13,6 +13,7 @@ import dev.logkv.LogKV;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.continuous.BackgroundBackup;
 import dev.logkv.engine.backup.restore.RestorePoint;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -261,5 +262,23 @@ class BackupTimesTest {
                 .results()
                 .map(match -> Instant.parse(match.group(1)).toEpochMilli())
                 .toList();
+    }
+
+    @Test
+    void restore_afterTheClockOfAnIdleStoreHasJumpedAndReturned_hasTheLaterTimes() {
+        BackupRepository remote = site.backups(new MemoryBucket().client());
+        site.put(STORE, "before");
+        BackgroundBackup backup = remote.unstarted(STORE, Policy.DEFAULT);
+        site.run(backup, 5);
+        for (long days : new long[] {3, -3}) {
+            site.shiftClock(Duration.ofDays(days).toMillis());
+            site.run(backup, 1);
+        }
+
+        long between = site.put(STORE, "after");
+        site.put(STORE, "last");
+        backup.finish();
+
+        assertThat(site.textAt(remote, between)).isEqualTo("after");
     }
 }

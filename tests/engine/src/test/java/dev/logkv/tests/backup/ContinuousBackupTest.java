@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.BackupStorage;
-import dev.logkv.ContinuousBackup.Leader;
 import dev.logkv.ContinuousBackup.Policy;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
@@ -17,6 +16,7 @@ import dev.logkv.build.Effort;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.continuous.BackgroundBackup;
 import dev.logkv.engine.backup.restore.RestorePoint;
+import dev.logkv.engine.serving.Leader;
 import dev.logkv.testkit.FileOperation;
 import dev.logkv.tests.backup.MemoryBucket.Fault;
 import dev.logkv.tests.support.Interception;
@@ -306,20 +306,22 @@ class ContinuousBackupTest {
         for (int term = 1; term <= 4; term++) {
             Path replica = term % 2 == 0 ? COPY : STORE;
             BackgroundBackup backup =
-                    writer.asLeader(leader(new UUID(0, term / 4), 0, term))
+                    site.leading(writer, leader(new UUID(0, term / 4), 0, term))
                             .unstarted(replica, Policy.DEFAULT);
             site.run(backup, 1);
             points.put(site.put(replica, "term " + term), "term " + term);
             backup.finish();
             BackgroundBackup stale =
-                    writer.asLeader(leader(new UUID(0, 0), 0, term < 4 ? term - 1 : 99))
+                    site.leading(writer, leader(new UUID(0, 0), 0, term < 4 ? term - 1 : 99))
                             .unstarted(STORE, Policy.DEFAULT);
+            var ignored = stale.cycle();
             stale.finish();
             assertThat(stale.status().problem().orElseThrow()).contains("fenced off");
         }
         points.forEach((millis, text) -> assertThat(site.textAt(shard, millis)).isEqualTo(text));
         BackgroundBackup foreign =
-                writer.asLeader(leader(new UUID(7, 7), 1, 1)).unstarted(STORE, Policy.DEFAULT);
+                site.leading(writer, leader(new UUID(7, 7), 1, 1)).unstarted(STORE, Policy.DEFAULT);
+        var unused = foreign.cycle();
         foreign.finish();
         assertThat(foreign.status().problem().orElseThrow()).contains("another cluster");
         assertThat(reader.shards()).containsExactly(0);
@@ -335,7 +337,8 @@ class ContinuousBackupTest {
         faults = () -> bucket.objects.containsKey(head) ? Fault.NONE : Fault.THROTTLED;
 
         BackgroundBackup next =
-                writer.asLeader(leader(new UUID(1, 0), 0, 2)).unstarted(COPY, Policy.DEFAULT);
+                site.leading(writer, leader(new UUID(1, 0), 0, 2)).unstarted(COPY, Policy.DEFAULT);
+        var ignored = next.cycle();
         next.finish();
 
         assertThat(next.status().hasBackup()).isFalse();
@@ -361,8 +364,13 @@ class ContinuousBackupTest {
         assertThat(backup.status().problem()).isEmpty();
     }
 
-    private static String lead(BackupRepository repository, int cluster, int shard, Path store) {
-        return once(repository.asLeader(leader(new UUID(cluster, 0), shard, 1)), store);
+    private String lead(BackupRepository repository, int cluster, int shard, Path store) {
+        BackgroundBackup backup =
+                site.leading(repository, leader(new UUID(cluster, 0), shard, 1))
+                        .unstarted(store, Policy.DEFAULT);
+        var ignored = backup.cycle();
+        backup.finish();
+        return backup.status().problem().orElse("");
     }
 
     @Test
@@ -383,7 +391,7 @@ class ContinuousBackupTest {
         BackgroundBackup old = repository.unstarted(STORE, Policy.DEFAULT);
         site.run(old, 1);
         repository.restore(COPY, new RestorePoint.Newest(), NONE);
-        outwait(repository.asLeader(leader(new UUID(1, 0), 0, 1)), COPY);
+        outwait(site.leading(repository, leader(new UUID(1, 0), 0, 1)), COPY);
         site.put(STORE, "stale");
         site.run(old, 3);
         old.finish();
@@ -437,7 +445,7 @@ class ContinuousBackupTest {
         site.put(STORE, "text");
         lead(writer, 1, 0, STORE);
         BackgroundBackup waiting =
-                writer.asLeader(leader(new UUID(2, 0), 1, 1)).unstarted(STORE, Policy.DEFAULT);
+                site.leading(writer, leader(new UUID(2, 0), 1, 1)).unstarted(STORE, Policy.DEFAULT);
 
         site.run(waiting, 5);
         assertThat(waiting.status().failures()).isZero();

@@ -7,10 +7,7 @@ import static dev.logkv.tests.backup.BackupSite.STORE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.logkv.Backup;
 import dev.logkv.BackupStorage;
-import dev.logkv.ContinuousBackup;
-import dev.logkv.ContinuousBackup.Leader;
 import dev.logkv.ContinuousBackup.Policy;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
@@ -18,6 +15,8 @@ import dev.logkv.encryption.TinkCipher;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.continuous.BackgroundBackup;
 import dev.logkv.engine.backup.restore.RestorePoint;
+import dev.logkv.engine.serving.BackupReplica;
+import dev.logkv.engine.serving.Leader;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.tests.support.Interception;
 import dev.logkv.tests.support.QuietLog;
@@ -29,7 +28,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
@@ -50,17 +48,16 @@ class ReplicaBackupTest {
     private long entryMillis;
 
     /** A leader replaces a writer that is unknown or lost. */
-    private static final class Node implements ContinuousBackup.Replica {
+    private final class Node implements BackupReplica {
         final UUID id = UUID.randomUUID();
         final int shard;
         long term = 1;
-        long lapses;
+
         boolean leads;
         boolean hasLostWriter;
         Duration staleness = Duration.ZERO;
 
-        /** The shard's clock, if the log has the leader's timestamps. */
-        InstantSource shardClock;
+        InstantSource shardClock = site.clock;
 
         Node(int shard) {
             this.shard = shard;
@@ -82,14 +79,8 @@ class ReplicaBackupTest {
         }
 
         @Override
-        @SuppressWarnings("deprecation") // released replicas may still count them
-        public long lapses() {
-            return lapses;
-        }
-
-        @Override
-        public Optional<Instant> completeUntil() {
-            return Optional.ofNullable(shardClock).map(clock -> clock.instant().minus(staleness));
+        public Instant completeUntil() {
+            return shardClock.instant().minus(staleness);
         }
 
         @Override
@@ -132,7 +123,7 @@ class ReplicaBackupTest {
     }
 
     @Test
-    void writer_continuesAsAFollowerAndAfterARestart_butRefusesTheTimeBetween() {
+    void writer_continuesAsAFollowerAndAfterARestart() {
         BackgroundBackup writer = startAndDepose(root);
         BackgroundBackup leader = start(root, second, COPY);
         long before = site.put(STORE, "as a follower");
@@ -140,7 +131,7 @@ class ReplicaBackupTest {
         writer.finish();
 
         site.clock.advance(20_000);
-        long between = site.clock.millis() - 10_000;
+
         site.run(leader, 1);
         site.put(STORE, "caught up");
         first.term = 2;
@@ -154,32 +145,15 @@ class ReplicaBackupTest {
         assertThat(bucket.objects.keySet()).filteredOn(name -> name.endsWith(".table")).hasSize(1);
         assertThat(site.textAt(root.shard(0), before)).isEqualTo("as a follower");
         assertThat(site.textAt(root.shard(0), after)).isEqualTo("restarted");
-        assertRefused(between);
     }
 
     @Test
-    void writer_thatWasBehindBetweenTwoCycles_refusesThatTime() {
-        BackgroundBackup writer = startAndDepose(root);
-        site.clock.advance(50_000);
-        long behind = site.clock.millis() - 20_000;
-        site.put(STORE, "caught up");
-        first.lapses++;
-
-        site.run(writer, 1);
-
-        assertRefused(behind);
-        writer.finish();
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void successor_coversTheTimeSinceItsPredecessor_onlyIfItWasCurrent(boolean wasBehind) {
+    void successor_coversTheTimeSinceItsPredecessor() {
         BackgroundBackup writer = startAndDepose(root);
         BackgroundBackup leader = start(root, second, COPY);
         long earlier = site.put(STORE, "only the writer has it");
         writer.finish();
         long between = site.put(COPY, "without a writer");
-        second.lapses += wasBehind ? 1 : 0;
         second.hasLostWriter = true;
 
         site.run(leader, 1);
@@ -188,11 +162,8 @@ class ReplicaBackupTest {
         assertThat(site.textAt(root.shard(0), earlier)).isEqualTo("only the writer has it");
         assertThatThrownBy(() -> site.text(root.shard(0), new RestorePoint.AtTime(earlier), 2))
                 .hasMessageContaining("may have been behind");
-        if (wasBehind) {
-            assertRefused(between);
-        } else {
-            assertThat(site.textAt(root.shard(0), between)).isEqualTo("without a writer");
-        }
+
+        assertThat(site.textAt(root.shard(0), between)).isEqualTo("without a writer");
     }
 
     @Test
@@ -251,21 +222,6 @@ class ReplicaBackupTest {
         assertThat(standby.status().isStandingBy()).isTrue();
         standby.finish();
         writer.finish();
-    }
-
-    /** Checks that a time is in no span, and is restored from no timeline. */
-    private void assertRefused(long millis) {
-        BackupRepository shard = root.shard(0);
-        assertThatThrownBy(() -> site.textAt(shard, millis))
-                .hasMessageContaining("do not cover")
-                .hasMessageNotContaining("--line");
-        assertThat(shard.list().spans()).hasSize(2);
-        for (Backup.Span span : shard.list().spans()) {
-            assertThat(span.first().toEpochMilli() < millis && millis < span.last().toEpochMilli())
-                    .isFalse();
-            assertThatThrownBy(() -> site.text(shard, new RestorePoint.AtTime(millis), span.line()))
-                    .hasMessageContaining("not cover");
-        }
     }
 
     /** Opens a replica's store, whose log has the timestamps of {@link #entryMillis}. */
@@ -346,7 +302,7 @@ class ReplicaBackupTest {
 
     @Test
     void idleReplica_keepsItsReachAtARecordOfItsOwn_andCopiesItWhenItStopsWithoutALeader() {
-        first.shardClock = site.clock;
+
         first.leads = true;
         try (LogKV store = openReplica(STORE)) {
             apply(store, site.clock.millis(), "idle");
@@ -392,10 +348,10 @@ class ReplicaBackupTest {
     }
 
     @Test
-    void writer_thatIsBehind_neitherCopiesNorClaimsTheTime() {
+    void writer_thatIsBehind_pausesUntilItHasCaughtUp() {
         BackgroundBackup writer = startAndDepose(root);
         first.staleness = Duration.ofSeconds(6);
-        long behind = site.clock.millis() + 30_000;
+
         site.run(writer, 70);
         site.put(STORE, "caught up");
         assertThat(writer.status().lag()).isGreaterThan(Duration.ofSeconds(70));
@@ -405,7 +361,7 @@ class ReplicaBackupTest {
 
         assertThat(writer.status().lag()).isLessThan(Duration.ofSeconds(2));
         assertThat(site.textAt(root.shard(0), site.clock.millis() - 2_000)).isEqualTo("caught up");
-        assertRefused(behind);
+
         writer.finish();
     }
 

@@ -8,13 +8,14 @@ import static dev.logkv.tests.backup.BackupSite.STORE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.logkv.ContinuousBackup.Leader;
+import dev.logkv.BackupStorage;
 import dev.logkv.ContinuousBackup.Policy;
 import dev.logkv.LogKV;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.continuous.BackgroundBackup;
 import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.serving.Leader;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.tests.backup.MemoryBucket.Fault;
 import dev.logkv.tests.corruption.SmallTrees;
@@ -336,6 +337,119 @@ class TakeoverTest {
         assertThat(site.newestText(remote)).isEqualTo("restarted");
     }
 
+    @Test
+    void clonedDisk_withTheSameHostAndPath_isNoRestart() {
+        BackgroundBackup production = start(production(remote, Kind.RESTORED_STORE), STORE);
+
+        BackgroundBackup clone = start(seeing("mount", "another disk", bucket.client()), STORE);
+        run(200, production, clone);
+
+        assertThat(clone.status().hasBackup()).isFalse();
+        assertThat(production.status().failures()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"host", "mount"})
+    void rescheduledPod_afterAKill_beginsAlthoughAPruneRunsMeanwhile(String changed) {
+        start(production(remote, Kind.RESTORED_STORE), STORE);
+        BackgroundBackup next = start(seeing(changed, "new", bucket.client()), STORE);
+        run(20, next);
+
+        remote.prune(30);
+        run(100, next);
+
+        assertThat(next.status().hasBackup()).isTrue();
+    }
+
+    @Test
+    void movedStore_whicheverRequestFails_doesNotWaitForItself() {
+        write(STORE, "production");
+        for (int request = 0; request < 16; request++) {
+            int[] left = {request};
+            BackupStorage flaky =
+                    bucket.client(() -> left[0]-- == 0 ? Fault.THROTTLED : Fault.NONE);
+            BackgroundBackup moved = start(seeing("host", "pod " + request, flaky), STORE);
+            run(5, moved);
+
+            assertThat(moved.status().hasBackup()).as("request %s", request).isTrue();
+            left[0] = -1;
+            stop(moved);
+        }
+    }
+
+    @Test
+    void refusedCopy_thatRestartsBeforeProduction_staysRefused() {
+        BackgroundBackup production = start(production(remote, Kind.RESTORED_STORE), STORE);
+        BackgroundBackup drill = start(copy(remote, Kind.RESTORED_STORE), COPY);
+        write(COPY, "drill");
+        run(300, production, drill);
+        stop(production);
+        stop(drill);
+
+        drill = start(remote, COPY);
+        production = start(remote, STORE);
+        run(200, production, drill);
+
+        assertThat(drill.status().hasBackup()).isFalse();
+        assertThat(site.newestText(remote)).isEqualTo("production");
+    }
+
+    @Test
+    void copy_withAShortRetention_expiresOneBackupOfAFullRepositoryAtMost() {
+        bucket.clock = site.clock;
+        for (int i = 0; i < 5; i++) {
+            try (LogKV store = site.open(STORE)) {
+                site.put(store, Integer.toString(i).repeat(400));
+                store.compact();
+            }
+            remote.create(STORE, NONE);
+            site.scheduler.advance(180 * MINUTE);
+        }
+        BackgroundBackup production = start(remote, STORE);
+        bucket.bytesMax = bucket.bytes();
+        run(200, production);
+        copy(remote, Kind.RESTORED_STORE);
+        BackgroundBackup drill =
+                remote.unstarted(COPY, Policy.DEFAULT.withRetention(Duration.ofHours(1)));
+        started.add(drill);
+
+        run(200, drill, production);
+
+        assertThat(drill.status().hasBackup()).isFalse();
+        assertThat(remote.list().backups().getFirst().number()).isLessThanOrEqualTo(2);
+    }
+
+    @Test
+    void prune_withoutRoomForItsClaim_takesNoUploadFromARunningBackup() {
+        BackgroundBackup production = start(production(remote, Kind.RESTORED_STORE), STORE);
+        run(5, production);
+        bucket.bytesMax = bucket.bytes() + 1_100; // room for the log, but not for its commit
+        write(STORE, "x".repeat(1_000));
+        run(120, production);
+        bucket.bytesMax = bucket.bytes() - 1;
+        bucket.recount();
+
+        remote.prune(5);
+        bucket.countedBytes = -1;
+        bucket.bytesMax = Long.MAX_VALUE;
+        run(30, production);
+
+        assertThat(site.newestText(remote)).hasSize(1_000);
+    }
+
+    /** Returns a repository whose file system has another answer to one method. */
+    private BackupRepository seeing(String method, String answer, BackupStorage storage) {
+        FileSystem other =
+                Interception.of(
+                        FileSystem.class,
+                        (ignored, called, arguments) ->
+                                called.getName().equals(method)
+                                        ? answer
+                                        : Interception.call(site.fs, called, arguments));
+        return new BackupRepository(
+                other, site.scheduler, site.clock, new SplittableRandom(1), storage);
+    }
+
     private BackupRepository production(BackupRepository root, Kind kind) {
         write(STORE, "production");
         site.scheduler.advance(1_000);
@@ -378,8 +492,8 @@ class TakeoverTest {
                         bucket.client());
     }
 
-    private static BackupRepository leading(BackupRepository root, UUID cluster) {
-        return root.asLeader(new Leader(cluster, 0, 1, 0, 16_383));
+    private BackupRepository leading(BackupRepository root, UUID cluster) {
+        return site.leading(root, new Leader(cluster, 0, 1, 0, 16_383));
     }
 
     private void write(Path path, String text) {

@@ -12,6 +12,8 @@ import dev.logkv.Options;
 import dev.logkv.Resources;
 import dev.logkv.build.Effort;
 import dev.logkv.engine.fs.DiskFileSystem;
+import dev.logkv.engine.serving.ServingBatch;
+import dev.logkv.engine.serving.ServingBucket;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreAccess;
 import dev.logkv.engine.store.StoreOpener;
@@ -101,25 +103,28 @@ class StoreSlowDeviceTest {
     @Test
     @Tag("long")
     void write_defersThrottling_isToldToWaitAndThenRefusedAtOnce() {
-        assertThat(db.writeDelay()).isZero();
+        assertThat(((ServingBucket) db).writeDelay()).isZero();
         boolean[] wasDelayed = {false};
 
         assertThatThrownBy(
                         () -> {
                             for (; written < ENDLESS; written++) {
-                                while (db.writeDelay().isPositive()) {
+                                while (((ServingBucket) db).writeDelay().isPositive()) {
                                     wasDelayed[0] = true;
                                     Thread.yield();
                                 }
                                 db.write(
-                                        b -> b.deferThrottling().put(key(written), value(written)));
+                                        b ->
+                                                ((ServingBatch) b)
+                                                        .deferThrottling()
+                                                        .put(key(written), value(written)));
                             }
                         })
                 .isInstanceOf(LogKVException.Io.class)
                 .hasMessageContaining("stallTimeout");
 
         assertThat(wasDelayed[0]).isTrue();
-        assertThat(db.writeDelay()).as("after the timeout").isZero();
+        assertThat(((ServingBucket) db).writeDelay()).as("after the timeout").isZero();
         assertThat(db.stats().tree().pausedMicros()).isPositive();
         device.permit(ENDLESS);
         db.flush();

@@ -3,19 +3,21 @@ package dev.logkv.tests.space;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.logkv.CacheMiss;
-import dev.logkv.CacheOnly;
 import dev.logkv.Compression;
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
-import dev.logkv.Peek;
 import dev.logkv.Range;
 import dev.logkv.Resources;
 import dev.logkv.Snapshot;
 import dev.logkv.Stats;
 import dev.logkv.Transaction;
 import dev.logkv.engine.fs.DiskFileSystem;
+import dev.logkv.engine.serving.CacheMiss;
+import dev.logkv.engine.serving.CacheOnly;
+import dev.logkv.engine.serving.Peek;
+import dev.logkv.engine.serving.ServingBucket;
+import dev.logkv.engine.serving.ServingSnapshot;
 import dev.logkv.testkit.SlowDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -226,7 +228,7 @@ class ColdReadsTest {
             db.get(key(3));
             long reads = disk.diskReads();
 
-            List<Peek> peeks = db.peekAll(keys, valueBytes);
+            List<Peek> peeks = ((ServingBucket) db).peekAll(keys, valueBytes);
 
             assertThat(peeks)
                     .map(Peek::status)
@@ -234,7 +236,7 @@ class ColdReadsTest {
             assertThat(peeks.getFirst().value()).isEqualTo(value(3, valueBytes));
             try (Snapshot snapshot = db.snapshot()) {
                 db.delete(key(3));
-                assertThat(snapshot.peekAll(db, keys, valueBytes - 1))
+                assertThat(((ServingSnapshot) snapshot).peekAll(db, keys, valueBytes - 1))
                         .map(Peek::status)
                         .containsExactly(
                                 Peek.Status.TOO_LONG, Peek.Status.ON_DISK, Peek.Status.ABSENT);

@@ -1,7 +1,6 @@
 package dev.logkv.tests.typed;
 
 import static dev.logkv.Migration.step;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -20,7 +19,6 @@ import dev.logkv.TypedBucket;
 import dev.logkv.TypedChange;
 import dev.logkv.TypedEntry;
 import dev.logkv.build.GoldenArchive;
-import dev.logkv.tests.support.LoggedMessages;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.nio.file.Path;
@@ -31,7 +29,6 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -155,8 +152,6 @@ class MigrationChainTest {
         assertRefused(
                 "other keys",
                 step(1, KeyCodec.ofDouble(), EUROS, CENTS, (key, old) -> Optional.empty()));
-        assertRefused(
-                "cannot be chained", Migration.of(1, EUROS, MigrationChainTest::inCents), PLUS_ONE);
     }
 
     @Test
@@ -189,7 +184,6 @@ class MigrationChainTest {
                         return inCents(old);
                     };
             assertRefused("must not write", step(1, EUROS, CENTS, writing));
-            assertRefused("must not write", Migration.of(1, EUROS, writing));
         }
         assertThat(rates.query().count()).isOne();
         assertThat(
@@ -272,12 +266,8 @@ class MigrationChainTest {
                 .isInstanceOf(CancellationException.class);
 
         assertThatIllegalArgumentException()
-                .isThrownBy(
-                        () ->
-                                open(
-                                        Migration.of(1, EUROS, MigrationChainTest::inCents),
-                                        Migration.completed(2)))
-                .withMessageContaining("declared with Migration.step");
+                .isThrownBy(() -> open(TO_CENTS, Migration.completed(2)))
+                .withMessageContaining("the same migrations");
         assertThat(
                         prices(
                                 TO_CENTS,
@@ -286,113 +276,43 @@ class MigrationChainTest {
                 .isEqualTo(LongStream.range(0, 600).mapToObj(key -> 200 * key + 2).toList());
     }
 
-    @Test
-    void unchainedForm_thatWouldSkipAMigrationOfTheCurrentType_isRefused() {
-        record Copy(long price) {}
-        Migration<Cents> first = Migration.of(1, EUROS, MigrationChainTest::inCents);
-        Migration<Cents> second = Migration.of(2, CENTS, old -> new Cents(old.price + 1));
-
-        assertRefused("Migration.step", first, second);
-        assertRefused(
-                "Migration.step",
-                first,
-                Migration.of(
-                        2,
-                        Codec.ofNamedRecord(MethodHandles.lookup(), Copy.class),
-                        old -> new Cents(old.price + 1)));
-        open(first);
-        assertThat(prices(first, second)).containsExactly(101L, 201L, 301L);
-    }
-
-    @Test
-    void unchainedForm_withCustomCodecs_isJudgedByTheTypeOfItsValues() {
-        Supplier<Codec<String>> texts =
-                () -> Codec.of(text -> text.getBytes(UTF_8), bytes -> new String(bytes, UTF_8));
-        Codec<Integer> lengths = Codec.of(length -> new byte[length], bytes -> bytes.length);
-        Migration<String> first = Migration.of(1, texts.get(), String::trim);
-        db.bucket("c", KEYS, texts.get()).put(1L, " a ");
-
-        assertThatIllegalArgumentException()
-                .isThrownBy(
-                        () ->
-                                db.bucket(
-                                        "c",
-                                        KEYS,
-                                        texts.get(),
-                                        List.of(),
-                                        first,
-                                        Migration.of(2, texts.get(), old -> old + "!")))
-                .withMessageContaining("Migration.step");
-        assertThat(
-                        db.bucket(
-                                        "c",
-                                        KEYS,
-                                        texts.get(),
-                                        List.of(),
-                                        first,
-                                        Migration.of(2, lengths, "x"::repeat))
-                                .get(1L))
-                .isEqualTo("a");
-    }
-
     /**
      * Release 0.4.0 wrote the archive. Each bucket has 600 records, whose prices in euros equal
      * their keys, and the index of prices. Its migration was paused after 512 records. The bucket
-     * "skipping" had two pending migrations.
+     * "skipping" had two pending migrations, of which the first did the work of both.
      */
     @Test
     void run_thatRelease0cce96beBegan_isFinishedOnlyWithTheSameFunctions(@TempDir Path store)
             throws IOException {
         GoldenArchive.unpack("typed-migrating-0cce96be.zip", store);
-        Migration<Cents> first = Migration.of(1, EUROS, MigrationChainTest::inCents);
         Map<String, List<Migration<Cents>>> programs =
                 Map.of(
                         "same",
-                        List.of(first),
-                        "chained",
                         List.of(TO_CENTS),
                         "skipping",
-                        List.of(first, Migration.of(2, CENTS, old -> old)));
+                        List.of(TO_CENTS, Migration.completed(2)));
 
-        List<String> warnings =
-                LoggedMessages.containing(
-                        "finished without the second",
-                        () -> {
-                            try (LogKV old = LogKV.open(store)) {
-                                assertThatIllegalArgumentException()
-                                        .isThrownBy(
-                                                () ->
-                                                        old.bucket(
-                                                                "skipping",
-                                                                KEYS,
-                                                                CENTS,
-                                                                List.of(),
-                                                                TO_CENTS,
-                                                                PLUS_ONE))
-                                        .withMessageContaining("declared with Migration.of");
-                                programs.forEach(
-                                        (name, migrations) ->
-                                                assertThat(
-                                                                old
-                                                                        .bucket(
-                                                                                name,
-                                                                                KEYS,
-                                                                                CENTS,
-                                                                                List.of(BY_PRICE),
-                                                                                migrations)
-                                                                        .query(BY_PRICE)
-                                                                        .stream())
-                                                        .hasSize(600)
-                                                        .allMatch(
-                                                                each ->
-                                                                        each.value().price
-                                                                                == 100
-                                                                                        * each
-                                                                                                .key()));
-                            }
-                        });
-
-        assertThat(warnings).singleElement().asString().contains("'skipping'");
+        try (LogKV old = LogKV.open(store)) {
+            for (var wrong : List.of(List.of(TO_CENTS), List.of(TO_CENTS, PLUS_ONE))) {
+                assertThatIllegalArgumentException()
+                        .isThrownBy(() -> old.bucket("skipping", KEYS, CENTS, List.of(), wrong))
+                        .withMessageContaining("Migration.completed(2)");
+            }
+            programs.forEach(
+                    (name, migrations) ->
+                            assertThat(
+                                            old
+                                                    .bucket(
+                                                            name,
+                                                            KEYS,
+                                                            CENTS,
+                                                            List.of(BY_PRICE),
+                                                            migrations)
+                                                    .query(BY_PRICE)
+                                                    .stream())
+                                    .hasSize(600)
+                                    .allMatch(each -> each.value().price == 100 * each.key()));
+        }
     }
 
     @Test

@@ -58,7 +58,11 @@ class RecordChangeTest {
     record Cents(long price) {}
 
     private static final Migration<Cents> TO_CENTS =
-            Migration.of(1, named(Euros.class), old -> new Cents(Math.round(100 * old.price)));
+            Migration.step(
+                    1,
+                    named(Euros.class),
+                    named(Cents.class),
+                    old -> new Cents(Math.round(100 * old.price)));
 
     private LogKV db = LogKV.inMemory(Users.small().build());
 
@@ -451,7 +455,8 @@ class RecordChangeTest {
     void migration_ofTheSameComponents_refusesAReleaseWithoutIt_andItsReaders(
             @TempDir Path directory) {
         Migration<Cents> doubled =
-                Migration.of(1, named(Cents.class), old -> new Cents(2 * old.price));
+                Migration.step(
+                        1, named(Cents.class), named(Cents.class), old -> new Cents(2 * old.price));
         reopen(directory);
         open(Cents.class).put(1, new Cents(1));
 
@@ -481,8 +486,10 @@ class RecordChangeTest {
     }
 
     @Test
-    void migrations_runOnlyTheFirstThatIsDue_andNoneOnANewBucket() {
-        Migration<Cents> later = Migration.of(2, named(Mail.class), ignored -> new Cents(-1));
+    void migrations_runOnlyIfDue_andNoneOnANewBucket() {
+        Migration<Cents> later =
+                Migration.step(
+                        2, named(Cents.class), named(Cents.class), old -> new Cents(-old.price));
         open(Euros.class).put(1, new Euros(1));
 
         for (String name : List.of("b", "new")) {
@@ -491,7 +498,7 @@ class RecordChangeTest {
         }
 
         assertThat(migrate(later, List.of()).query().values())
-                .containsExactly(new Cents(100), new Cents(7));
+                .containsExactly(new Cents(-100), new Cents(7));
         assertThat(db.bucket("new", KEYS, named(Cents.class), List.of(), List.of(later)).get(2))
                 .isEqualTo(new Cents(7));
         assertThatIllegalArgumentException()
@@ -507,8 +514,11 @@ class RecordChangeTest {
         old.put(1, new Euros(1.001));
         old.put(2, new Euros(1.002));
         Migration<Cents> failing =
-                Migration.of(
-                        1, named(Euros.class), each -> new Cents(1 / (each.price > 1.001 ? 0 : 1)));
+                Migration.step(
+                        1,
+                        named(Euros.class),
+                        named(Cents.class),
+                        each -> new Cents(1 / (each.price > 1.001 ? 0 : 1)));
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> migrate(failing, List.of()))
@@ -550,9 +560,10 @@ class RecordChangeTest {
 
         for (int twin : List.of(599, 1)) { // after the first step of a build, and within it
             Migration<Cents> clashing =
-                    Migration.of(
+                    Migration.step(
                             1,
                             named(Euros.class),
+                            named(Cents.class),
                             each -> new Cents(each.price == twin ? 0 : 100 * (long) each.price));
             assertThatThrownBy(() -> migrate(clashing, indexes)).isInstanceOf(DuplicateKey.class);
         }
@@ -659,7 +670,10 @@ class RecordChangeTest {
                     .containsExactly(expected);
             assertThatIllegalStateException()
                     .isThrownBy(() -> migrate(Migration.completed(1), List.of()).changes(earlier));
-            var again = migrate(Migration.of(2, named(Cents.class), each -> each), List.of());
+            var again =
+                    migrate(
+                            Migration.step(2, named(Cents.class), named(Cents.class), each -> each),
+                            List.of());
             assertThatIllegalStateException().isThrownBy(() -> again.changes(earlier));
         }
     }

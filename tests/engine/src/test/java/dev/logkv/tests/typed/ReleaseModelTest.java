@@ -130,6 +130,10 @@ class ReleaseModelTest {
     private boolean hasResumed;
     private Class<? extends Record> release;
     private List<Migration<Record>> migrations;
+
+    /** The number of the last migration, in a history that keeps only that one. */
+    private int version;
+
     private Index<Record, String> byName;
     private TypedBucket<Integer, Record> bucket;
 
@@ -266,6 +270,7 @@ class ReleaseModelTest {
             db = environment.open();
             model.clear();
             migrations = List.of();
+            version = 0;
             open(Base.class, migrations);
             scenario.run();
             db.close();
@@ -364,8 +369,9 @@ class ReleaseModelTest {
                     facts.merge("count", 1L, (count, one) -> (Long) count + 1);
                     return fromFacts(to, facts);
                 };
-        int number = migrations.isEmpty() ? 1 : migrations.getFirst().number() + 1;
-        List<Migration<Record>> next = List.of(Migration.of(number, codec(from), convert));
+        int number = version + 1;
+        List<Migration<Record>> next =
+                List.of(Migration.step(number, codec(from), codec(to), convert));
         List<Entry> records = entries(db, "things");
         db.sync();
         Runnable attempt =
@@ -409,6 +415,7 @@ class ReleaseModelTest {
         }
         reached.add("migrated");
         migrations = next;
+        version = number;
         model.replaceAll(
                 (ignored, row) -> {
                     var facts = new HashMap<String, Object>();

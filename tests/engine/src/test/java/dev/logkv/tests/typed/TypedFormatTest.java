@@ -48,7 +48,12 @@ class TypedFormatTest {
     record Task3(State state, int size) {}
 
     private static final Migration<Task2> TO_ENUM =
-            Migration.of(4, codec(Task1.class), old -> new Task2(State.valueOf(old.state)));
+            Migration.step(
+                            4,
+                            codec(Task1.class),
+                            codec(Task2.class),
+                            old -> new Task2(State.valueOf(old.state)))
+                    .after(0);
 
     @TempDir private Path store;
 

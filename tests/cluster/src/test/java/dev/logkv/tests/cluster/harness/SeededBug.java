@@ -88,7 +88,8 @@ public enum SeededBug {
                     real.leader(),
                     real.assigned(),
                     real.copies(),
-                    false);
+                    false,
+                    Topology.Shard.NO_SPLIT);
         }
     };
 
@@ -149,6 +150,9 @@ public enum SeededBug {
                         .findFirst()
                         .orElseThrow();
         private final Map<Replica, Replica> decorated = new ConcurrentHashMap<>();
+
+        @Override
+        public void warmUp(Path scratch) {}
 
         @Override
         public Optional<NodeAddress> recordedAddress(Path directory) {

@@ -3,7 +3,6 @@ package dev.logkv.engine.backup.format;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.SegmentId;
@@ -12,6 +11,7 @@ import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.retention.LostFeeds;
+import dev.logkv.engine.serving.Leader;
 import dev.logkv.engine.table.TableProperties;
 import dev.logkv.engine.version.Run;
 import dev.logkv.engine.version.SegmentMeta;
@@ -128,7 +128,7 @@ class GoldenBackupTest {
                         true,
                         7,
                         new Head.Owner(new UUID(10, 11), new UUID(12, 13)),
-                        List.of(new ContinuousBackup.Leader(new UUID(5, 6), 2, 9, 100, 200)),
+                        List.of(new Leader(new UUID(5, 6), 2, 9, 100, 200)),
                         new TreeMap<>(Map.of(5L, new Chunk(0, 900, new UUID(7, 8), 6))),
                         BackupFormat.growthBytes(sample(3)))
                 .toBytes(12, new UUID(1, 2));

@@ -1,4 +1,4 @@
-package dev.logkv;
+package dev.logkv.engine.serving;
 
 import java.io.Serial;
 

@@ -1,4 +1,4 @@
-package dev.logkv;
+package dev.logkv.engine.serving;
 
 import java.util.Objects;
 
@@ -19,8 +19,8 @@ import java.util.Objects;
  *
  * <p>This applies to the tables and large values of all stores. Reads of the unflushed log never
  * throw {@link CacheMiss}. Writes and commits wait as usual, but an atomic update such as {@link
- * Bucket#add} may miss when it reads, before it has any effect. A read that finds its data in
- * memory costs nothing extra.
+ * dev.logkv.Bucket#add} may miss when it reads, before it has any effect. A read that finds its
+ * data in memory costs nothing extra.
  */
 public final class CacheOnly {
     private static final ScopedValue<Boolean> ACTIVE = ScopedValue.newInstance();

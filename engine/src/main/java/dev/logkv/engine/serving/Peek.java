@@ -1,9 +1,9 @@
-package dev.logkv;
+package dev.logkv.engine.serving;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@link Bucket#peekAll} has learned about one key.
+ * What {@link ServingBucket#peekAll} has learned about one key.
  *
  * @param value a copy of the value if the status is {@link Status#FOUND}, and otherwise null
  */

@@ -1,0 +1,17 @@
+package dev.logkv.engine.serving;
+
+import dev.logkv.Batch;
+
+/** The method that the batch of {@link dev.logkv.LogKV#write} has for the server. */
+public interface ServingBatch extends Batch {
+
+    /**
+     * Declares that the caller throttles its own writes. This suits an event loop, which must not
+     * sleep because it also serves reads. The write then skips any throttling pause, and the caller
+     * must delay further writes by {@link ServingBucket#writeDelay}. During a write stall, that
+     * waiting counts toward the {@linkplain dev.logkv.Options.Builder#stallTimeout stall timeout}.
+     *
+     * <p>The declaration is not checked. A caller that ignores the delay runs into stalls sooner.
+     */
+    Batch deferThrottling();
+}
