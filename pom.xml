@@ -74,6 +74,7 @@
         <picocli.version>4.7.7</picocli.version>
         <jline.version>4.6.0</jline.version>
         <fastcsv.version>4.4.0</fastcsv.version>
+        <commons-io.version>2.22.0</commons-io.version>
         <jackson.version>3.3.0</jackson.version>
         <hash4j.version>0.31.0</hash4j.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -229,6 +230,11 @@
                 <groupId>de.siegmar</groupId>
                 <artifactId>fastcsv</artifactId>
                 <version>${fastcsv.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>commons-io</groupId>
+                <artifactId>commons-io</artifactId>
+                <version>${commons-io.version}</version>
             </dependency>
             <dependency>
                 <groupId>tools.jackson.core</groupId>

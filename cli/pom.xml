@@ -77,6 +77,11 @@
             <groupId>de.siegmar</groupId>
             <artifactId>fastcsv</artifactId>
         </dependency>
+        <!-- Byte order marks and transcoding; depends on nothing. -->
+        <dependency>
+            <groupId>commons-io</groupId>
+            <artifactId>commons-io</artifactId>
+        </dependency>
         <!-- JSON as a stream of tokens: records and statistics need no data binding. Depends on
              nothing. -->
         <dependency>

@@ -3,6 +3,7 @@ module dev.logkv.cli {
     requires de.siegmar.fastcsv;
     requires dev.logkv;
     requires info.picocli;
+    requires org.apache.commons.io;
     requires org.jline.reader;
     requires org.jline.terminal;
     requires tools.jackson.core;

@@ -41,6 +41,7 @@ module dev.logkv {
     exports dev.logkv.engine.read to
             dev.logkv.testkit;
     exports dev.logkv.engine.serving to
+            dev.logkv.cli,
             dev.logkv.server,
             dev.logkv.testkit;
     exports dev.logkv.engine.store to

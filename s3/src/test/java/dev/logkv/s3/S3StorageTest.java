@@ -134,9 +134,9 @@ class S3StorageTest {
     @Test
     void age_isMeasuredByTheClockOfTheServer() throws IOException {
         String listing =
-                "<ListBucketResult><Contents><Key>p/a</Key><LastModified>%s</LastModified></Contents></ListBucketResult>";
-        ok(listing.formatted("2001-01-01T00:00:00.000Z"));
-        ok(listing.formatted("2999-01-01T00:00:00.000Z"));
+                "<ListBucketResult><Contents><Key>p/a</Key><LastModified>TIME</LastModified></Contents></ListBucketResult>";
+        ok(listing.replace("TIME", "2001-01-01T00:00:00.000Z"));
+        ok(listing.replace("TIME", "2999-01-01T00:00:00.000Z"));
         ok("<ListBucketResult></ListBucketResult>");
 
         Duration age = storage.age("a");

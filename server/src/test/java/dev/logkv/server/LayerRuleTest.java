@@ -1,7 +1,9 @@
 package dev.logkv.server;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.TOP_LEVEL_CLASSES;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -131,11 +133,15 @@ class LayerRuleTest {
     }
 
     @Test
-    void server_usesOnlyTheEnginesPublicApi() {
+    void server_usesOnlyThePackagesThatTheEngineExportsToIt() {
         noClasses()
                 .should()
-                .dependOnClassesThat()
-                .resideInAPackage("dev.logkv.engine..")
+                .dependOnClassesThat(
+                        resideInAPackage("dev.logkv.engine..")
+                                .and(
+                                        resideOutsideOfPackages(
+                                                "dev.logkv.engine.serving",
+                                                "dev.logkv.engine.tool")))
                 .check(CLASSES);
     }
 

@@ -18,8 +18,8 @@ import dev.logkv.cli.option.SingleWriterArgument;
 import dev.logkv.cli.option.SizeConverter;
 import dev.logkv.cli.option.StoreDirectory;
 import dev.logkv.engine.tool.EngineTools;
+import dev.logkv.engine.tool.ServerBackups;
 import dev.logkv.server.spi.ReplicaReader;
-import dev.logkv.server.spi.ShardOwner;
 import dev.logkv.server.spi.SlotRange;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -183,7 +183,7 @@ public final class BackupCommand implements Callable<Integer> {
      */
     private int backUp(Path directory, Backup repository, List<Backup> neighbors) {
         Backup backup = adopt ? repository.adopting() : repository;
-        if (ShardOwner.of(repository).isPresent()) {
+        if (ServerBackups.leader(repository).isPresent()) {
             throw CommandFailure.usage(
                     repository.location()
                             + " has the continuous backups of a cluster; use another repository");

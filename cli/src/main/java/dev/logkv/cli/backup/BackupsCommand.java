@@ -10,8 +10,8 @@ import dev.logkv.cli.console.Style;
 import dev.logkv.cli.console.Table;
 import dev.logkv.cli.option.BackupKeyArgument;
 import dev.logkv.cli.option.BackupLocation;
+import dev.logkv.engine.tool.ServerBackups;
 import dev.logkv.server.ClusterBackups;
-import dev.logkv.server.spi.ShardOwner;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -68,7 +68,7 @@ public final class BackupsCommand implements Callable<Integer> {
         if (shards.isEmpty()) {
             return list(repository);
         }
-        boolean isCluster = ShardOwner.of(repository.shard(0)).isPresent();
+        boolean isCluster = ServerBackups.leader(repository.shard(0)).isPresent();
         if (isCluster) {
             shards = shards.stream().filter(shard -> !skips(repository.shard(shard))).toList();
         }

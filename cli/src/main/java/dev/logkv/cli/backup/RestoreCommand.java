@@ -13,7 +13,7 @@ import dev.logkv.cli.option.BackupKeyArgument;
 import dev.logkv.cli.option.BackupLocation;
 import dev.logkv.cli.option.QuietArgument;
 import dev.logkv.cli.option.TimeConverter;
-import dev.logkv.server.spi.ShardOwner;
+import dev.logkv.engine.tool.ServerBackups;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -128,7 +128,7 @@ public final class RestoreCommand implements Callable<Integer> {
                             .formatted(
                                     repository.shard(shards.getFirst()).location(),
                                     NodeLayout.store(target, shards.getFirst())));
-        } else if (ShardOwner.of(repository.shard(shards.getFirst())).isPresent()) {
+        } else if (ServerBackups.leader(repository.shard(shards.getFirst())).isPresent()) {
             restoreCluster(repository, time);
         } else {
             restoreShards(repository, shards);

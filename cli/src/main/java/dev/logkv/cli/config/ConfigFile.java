@@ -4,9 +4,10 @@ import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.InputFile;
 import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.option.Spelling;
-import dev.logkv.cli.record.TextEncoding;
+import dev.logkv.cli.record.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -65,7 +66,7 @@ final class ConfigFile {
             throw CommandFailure.badInput(
                     "the configuration file " + file + " is larger than 1 MiB");
         }
-        String text = TextEncoding.decode(content);
+        String text = new String(TextInput.toUtf8(content), StandardCharsets.UTF_8);
         if (text.contains("\0")) {
             throw CommandFailure.badInput("the configuration file " + file + " is not text");
         }

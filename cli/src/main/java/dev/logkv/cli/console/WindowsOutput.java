@@ -1,8 +1,12 @@
 package dev.logkv.cli.console;
 
+import java.io.CharArrayWriter;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.CodingErrorAction;
+import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
+import org.apache.commons.io.output.WriterOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +24,8 @@ final class WindowsOutput extends OutputStream {
 
     private final OutputStream bytes;
     private final Supplier<@Nullable Console> finder;
-    private final Utf8Decoder decoder = new Utf8Decoder();
+    private final CharArrayWriter characters = new CharArrayWriter();
+    private @Nullable OutputStream decoder;
 
     private boolean hasSearched;
     private @Nullable Console console;
@@ -60,7 +65,20 @@ final class WindowsOutput extends OutputStream {
         if (console == null) {
             bytes.write(text, offset, length);
         } else {
-            console.write(decoder.decode(text, offset, length));
+            if (decoder == null) {
+                decoder =
+                        WriterOutputStream.builder()
+                                .setWriter(characters)
+                                .setCharsetDecoder(
+                                        StandardCharsets.UTF_8
+                                                .newDecoder()
+                                                .onMalformedInput(CodingErrorAction.REPLACE))
+                                .setWriteImmediately(true)
+                                .get();
+            }
+            characters.reset();
+            decoder.write(text, offset, length);
+            console.write(characters.toCharArray());
         }
     }
 }

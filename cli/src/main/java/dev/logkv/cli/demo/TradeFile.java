@@ -6,6 +6,7 @@ import dev.logkv.cli.plan.Plan;
 import dev.logkv.cli.plan.PlanOptions;
 import dev.logkv.cli.record.BadRecordException;
 import dev.logkv.cli.record.BucketText;
+import dev.logkv.cli.record.TextInput;
 import dev.logkv.cli.rows.CsvRows;
 import dev.logkv.cli.rows.ReadOptions;
 import java.io.IOException;
@@ -41,7 +42,7 @@ final class TradeFile {
         }
         var trades = new ArrayList<Trade>();
         try (InputStream in = Files.newInputStream(file)) {
-            var rows = new CsvRows(in, KEY, new ReadOptions());
+            var rows = new CsvRows(TextInput.of(in, null).utf8(), false, KEY, new ReadOptions());
             Plan plan = Plan.of(PlanOptions.withKey(KEY), BucketText.RAW, rows.table());
             var checked = new Conversion(plan, rows, BucketText.RAW);
             while (checked.next() != null) {

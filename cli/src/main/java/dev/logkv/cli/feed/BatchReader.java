@@ -12,6 +12,7 @@ import dev.logkv.cli.record.BucketText.Source;
 import dev.logkv.cli.record.BytesName;
 import dev.logkv.cli.record.Excerpt;
 import dev.logkv.cli.record.KeyBounds;
+import dev.logkv.cli.record.TextInput;
 import dev.logkv.cli.rows.JsonLines;
 import dev.logkv.cli.rows.JsonRow;
 import dev.logkv.cli.rows.JsonRow.Member;
@@ -59,8 +60,8 @@ public final class BatchReader implements Closeable {
 
     /** Creates a reader positioned before the first line. */
     public BatchReader(InputStream in) throws IOException {
-        this.in = in;
-        lines = new JsonLines(in);
+        this.in = TextInput.of(in, null).utf8();
+        lines = new JsonLines(this.in);
     }
 
     /**

@@ -4,7 +4,7 @@ import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.InputFile;
 import dev.logkv.cli.console.KeyText;
 import dev.logkv.cli.console.Streams;
-import dev.logkv.cli.record.TextEncoding;
+import dev.logkv.cli.record.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -66,8 +66,8 @@ public final class PasswordSource {
         if (content.length > BYTES_MAX) {
             throw bad(file, "is larger than 16 KiB");
         }
-        String text = TextEncoding.decode(content);
-        if (text.contains("\0") || (text.contains("\ufffd") && KeyText.utf8(content) == null)) {
+        String text = KeyText.utf8(TextInput.toUtf8(content));
+        if (text == null || text.contains("\0")) {
             throw bad(file, "is not Unicode text; save it as UTF-8");
         }
         List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();

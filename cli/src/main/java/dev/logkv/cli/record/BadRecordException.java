@@ -12,6 +12,7 @@ public final class BadRecordException extends Exception {
 
     private enum Kind {
         SKIPPABLE,
+        NOT_TEXT,
         FINAL,
         MEMORY_SHORTAGE
     }
@@ -78,14 +79,13 @@ public final class BadRecordException extends Exception {
                 "");
     }
 
-    /** Returns a skippable failure for invalid UTF-8, with the advice to try another encoding. */
+    /** Returns the failure for all input that is not text in the assumed encoding. */
     public static BadRecordException notText(String place) {
         return new BadRecordException(
                 place,
-                "not UTF-8 text",
-                Kind.SKIPPABLE,
-                "correct it, or use --encoding if the whole file has another one, such as"
-                        + " windows-1252");
+                "not valid text. If the file is not UTF-8, add its --encoding, such as windows-1252 or UTF-16LE. Save a workbook as CSV, and unpack an archive",
+                Kind.NOT_TEXT,
+                "");
     }
 
     /** Rejects a key that exceeds the store's limit. */
@@ -112,7 +112,15 @@ public final class BadRecordException extends Exception {
 
     /** Returns whether reading cannot continue after this record. */
     public boolean isFinal() {
-        return kind != Kind.SKIPPABLE;
+        return kind != Kind.SKIPPABLE && kind != Kind.NOT_TEXT;
+    }
+
+    /**
+     * Returns whether the record is not text, which suggests that the whole file has another
+     * encoding.
+     */
+    public boolean isNotText() {
+        return kind == Kind.NOT_TEXT;
     }
 
     /** Returns whether the cause is a lack of heap rather than malformed input. */

@@ -33,17 +33,16 @@ public final class CsvRows implements Rows<CsvRow> {
     /**
      * Creates a reader, and reads the file's header.
      *
-     * @param in UTF-8 text
+     * @param isMarked whether the file has had a byte order mark
      * @param key the key columns; if there are none, the header must be that of an export
      * @throws IllegalArgumentException if the key columns are not found
      * @throws BadRecordException if there is no valid header
      */
-    public CsvRows(InputStream in, List<String> key, ReadOptions options)
+    public CsvRows(InputStream in, boolean isMarked, List<String> key, ReadOptions options)
             throws IOException, BadRecordException {
         this.options = options;
-        Beginning marked = Beginning.of(in);
-        isMarked = ByteOrderMark.begins(marked.bytes());
-        Beginning start = Beginning.of(ByteOrderMark.skip(marked.all()));
+        this.isMarked = isMarked;
+        Beginning start = Beginning.of(in);
         var beginning = new CsvBeginning(start, options, key);
         layout = notEmpty(beginning.layout());
         warnings.addAll(beginning.warnings());

@@ -18,7 +18,7 @@ public class JsonLines implements Rows<JsonRow> {
 
     private final LineInput in;
 
-    public JsonLines(InputStream in) throws IOException {
+    public JsonLines(InputStream in) {
         this.in = new LineInput(in);
     }
 
@@ -54,12 +54,6 @@ public class JsonLines implements Rows<JsonRow> {
     }
 
     private Map<String, JsonRow.Member> members(byte[] line) throws BadRecordException {
-        if (isUtf16(line)) {
-            throw bad("UTF-16 text; save the file as UTF-8");
-        }
-        if (line[0] != '{' && place().equals("line 1")) {
-            BinaryFiles.refuseKnown(line);
-        }
         String text = KeyText.utf8(line);
         if (text == null) {
             throw BadRecordException.notText(place());
@@ -86,15 +80,6 @@ public class JsonLines implements Rows<JsonRow> {
     private static String source(JsonParser json, String text) {
         int start = (int) json.currentTokenLocation().getCharOffset();
         return text.substring(start, (int) json.skipChildren().currentLocation().getCharOffset());
-    }
-
-    /** Whether the line starts with a UTF-16 byte order mark or looks like UTF-16 text. */
-    private static boolean isUtf16(byte[] line) {
-        int first = Byte.toUnsignedInt(line[0]);
-        int second = line.length == 1 ? '\n' : Byte.toUnsignedInt(line[1]);
-        return (first == 0) != (second == 0)
-                || (first == 0xfe && second == 0xff)
-                || (first == 0xff && second == 0xfe);
     }
 
     private BadRecordException bad(String problem) {

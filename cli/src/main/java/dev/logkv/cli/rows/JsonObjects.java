@@ -23,7 +23,7 @@ final class JsonObjects extends JsonLines {
     /** The line that the current object begins in. */
     private long number;
 
-    JsonObjects(InputStream in) throws IOException {
+    JsonObjects(InputStream in) {
         super(in);
     }
 

@@ -61,7 +61,7 @@ final class LdbRows implements Rows<Entry> {
      * @param isScan whether the user chose ldb-scan, which has no final count line
      * @param ttl see {@link WriteTimes}
      */
-    LdbRows(InputStream in, boolean isScan, @Nullable Duration ttl) throws IOException {
+    LdbRows(InputStream in, boolean isScan, @Nullable Duration ttl) {
         writeTimes = new WriteTimes(ttl);
         lines = new LineInput(in);
         this.isScan = isScan;

@@ -17,8 +17,8 @@ final class LineInput {
     private long number;
     private boolean isTerminated;
 
-    LineInput(InputStream in) throws IOException {
-        this.in = ByteOrderMark.skip(in);
+    LineInput(InputStream in) {
+        this.in = in;
     }
 
     /**

@@ -37,8 +37,7 @@ public final class ReadOptions {
             paramLabel = "NAME",
             converter = EncodingConverter.class,
             description =
-                    "Encoding of the text, such as windows-1252. Default: UTF-8 or UTF-16, or"
-                            + " another encoding if it can be detected reliably.")
+                    "Encoding of the text, such as windows-1252. Default: UTF-8. A byte order mark takes precedence.")
     @Nullable Charset encoding;
 
     @Option(

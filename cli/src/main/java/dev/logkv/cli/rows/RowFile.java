@@ -6,11 +6,13 @@ import dev.logkv.cli.command.InputFile;
 import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.record.BadRecordException;
 import dev.logkv.cli.record.RecordFormat;
-import java.io.ByteArrayInputStream;
+import dev.logkv.cli.record.TextInput;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,7 +23,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
-/** An open input file whose compression, encoding and format have been detected. */
+/** An open input file whose compression and format have been detected. */
 public final class RowFile implements Closeable {
 
     /** The message for a compressed file that cannot be read to its end. */
@@ -29,6 +31,12 @@ public final class RowFile implements Closeable {
 
     private static final Pattern JSON_ITEMS = Pattern.compile("\\s*\\[\\s*[{\\]]");
     private static final Pattern JSON_OBJECT = Pattern.compile("\\s*\\{\\s*[\"}]");
+
+    /**
+     * Matches most binary files, and UTF-16 without a byte order mark, which are often valid UTF-8.
+     */
+    private static final Pattern ZERO_IN_FIRST_LINE =
+            Pattern.compile("[^\\r\\n\\x00]*+[\\r\\n]?\\x00");
 
     private final InputFile file;
     private final List<String> key;
@@ -38,12 +46,11 @@ public final class RowFile implements Closeable {
     private final List<String> detected = new ArrayList<>();
     private final Rows<?> rows;
 
-    /** The decoded text, whose decompressor has native memory; null for a binary format. */
-    private @Nullable InputStream content;
+    /** The text, whose decompressor has native memory; null for a binary format. */
+    private @Nullable TextInput text;
 
     /**
-     * Opens a file, detects its format and reads its header. A regular file is scanned once in
-     * advance to detect its encoding.
+     * Opens a file, detects its format and reads its header.
      *
      * @param key the key columns, by which a header is recognized; empty if the rows have their own
      *     keys
@@ -62,13 +69,13 @@ public final class RowFile implements Closeable {
         this.takesDuplicates = takesDuplicates;
         this.options = options;
         input = new CountedInput(file.open(streams));
-        boolean scans = file.isReadableAgain() && options.encoding == null;
+
         boolean isOpen = false;
-        try (InputStream again = scans ? file.open(streams) : null) {
+        try {
             rows =
                     options.format == RecordFormat.ELIXIR_LOG
                             ? reader(RecordFormat.ELIXIR_LOG, input)
-                            : openText(again);
+                            : openText();
             isOpen = true;
         } catch (BadRecordException e) {
             throw CommandFailure.of(e, file + ": " + e.getMessage());
@@ -97,6 +104,15 @@ public final class RowFile implements Closeable {
         return Stream.concat(detected.stream(), rows.remarks().stream()).toList();
     }
 
+    /** Returns whether the text has a byte order mark, or an encoding was given. */
+    public boolean hasDeclaredEncoding() {
+        return options.encoding != null || isMarked();
+    }
+
+    private boolean isMarked() {
+        return text != null && text.isMarked();
+    }
+
     /** Returns the name to use in messages. */
     @Override
     public String toString() {
@@ -106,29 +122,25 @@ public final class RowFile implements Closeable {
     @Override
     public void close() throws IOException {
         try (input) {
-            if (content != null) {
-                content.close();
+            if (text != null) {
+                text.utf8().close();
             }
         }
     }
 
-    /**
-     * Opens the reader of a text format.
-     *
-     * @param again a second stream over the same file, or null if it can be read only once
-     */
-    private Rows<?> openText(@Nullable InputStream again) throws IOException, BadRecordException {
-        if (again != null) {
-            BinaryFiles.refuseSst(file.path());
-        }
+    private Rows<?> openText() throws IOException, BadRecordException {
         Beginning raw = Beginning.of(input);
         try {
-            TextInput text = TextInput.open(raw, options.encoding, again);
-            detected.addAll(text.remarks());
-            content = text.utf8();
-            Beginning start = Beginning.of(content);
-            byte[] sample =
-                    ByteOrderMark.skip(new ByteArrayInputStream(start.bytes())).readAllBytes();
+            text = TextInput.of(raw.all(), options.encoding);
+            if (text.isCompressed()) {
+                detected.add("gzip");
+            }
+            if (!text.charset().equals(StandardCharsets.UTF_8)) {
+                detected.add(text.charset().name());
+            }
+            Beginning start = Beginning.of(text.utf8());
+            checkText(start);
+            byte[] sample = start.bytes();
             RecordFormat format =
                     options.format == null ? find(file.path(), sample, options) : options.format;
             if (format != options.format && format != RecordFormat.ofFile(file.path())) {
@@ -141,6 +153,26 @@ public final class RowFile implements Closeable {
                 throw LdbRows.notHex("line 1");
             }
             throw e;
+        }
+    }
+
+    /**
+     * Refuses a binary file, or one in an undeclared encoding, before its bytes are taken for a
+     * header.
+     */
+    private void checkText(Beginning start) throws BadRecordException {
+        String sample = new String(start.bytes(), StandardCharsets.ISO_8859_1);
+        if (ZERO_IN_FIRST_LINE.matcher(sample).lookingAt()) {
+            throw BadRecordException.notText("line 1");
+        }
+        var bytes = ByteBuffer.wrap(start.bytes());
+        if (!hasDeclaredEncoding()
+                && StandardCharsets.UTF_8
+                        .newDecoder()
+                        .decode(bytes, CharBuffer.allocate(bytes.limit()), start.isComplete())
+                        .isError()) {
+            throw BadRecordException.notText(
+                    "line " + sample.substring(0, bytes.position() + 1).lines().count());
         }
     }
 
@@ -165,7 +197,7 @@ public final class RowFile implements Closeable {
                     "--key cannot be used with --format " + format + ", whose entries have keys");
         }
         return switch (format) {
-            case CSV, TSV -> new CsvRows(in, key, options);
+            case CSV, TSV -> new CsvRows(in, isMarked(), key, options);
             case JSONL -> new JsonLines(in);
             case JSON -> new JsonObjects(in);
             case LDB, LDB_SCAN -> new LdbRows(in, format == RecordFormat.LDB_SCAN, options.ldbTtl);

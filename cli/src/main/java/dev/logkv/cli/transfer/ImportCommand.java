@@ -52,7 +52,7 @@ import picocli.CommandLine.ParentCommand;
                     + " entries are timestamp_ms u64 | key_size u16 | value_size u32 | key |"
                     + " value, big-endian. An incomplete last entry is skipped.",
             "",
-            "Separator, encoding, gzip and format are detected, and the summary"
+            "Separator, gzip and format are detected, and the summary"
                     + " reports anything unusual. If a file is ambiguous, the import names the"
                     + " option that decides.",
             "In a typed bucket, columns are the components of its records, and a record"

@@ -155,7 +155,9 @@ final class Importer {
             } catch (EOFException | ZipException e) {
                 throw BadRecordException.finalAt("after " + file.rows().place(), RowFile.CUT_OFF);
             } catch (BadRecordException e) {
-                if (!write.skipBad || e.isFinal()) {
+                if (!write.skipBad
+                        || e.isFinal()
+                        || (e.isNotText() && !file.hasDeclaredEncoding())) {
                     throw e;
                 }
                 if (report.skip(e) % BATCH_RECORDS_MAX == 0) {

@@ -119,7 +119,7 @@ class ConfigurationTest {
     void file_asEditorsSaveIt_hasTheSameSettings() throws IOException {
         String text =
                 "# caf\u00e9\n\n  Max_Disk = 2gb \t\n--zone\u00a0\"\u00e9 \\\"#\" # c\nbind ::1 # c\nport: 1";
-        for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
+        for (String charset : List.of("UTF-8", "x-UTF-16LE-BOM", "UTF-16")) {
             for (String saved :
                     List.of(
                             text,

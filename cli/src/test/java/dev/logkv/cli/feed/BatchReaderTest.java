@@ -9,7 +9,6 @@ import dev.logkv.Range;
 import dev.logkv.cli.record.BadRecordException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -67,18 +66,10 @@ class BatchReaderTest {
     }
 
     @Test
-    void utf16_isNamed() {
-        for (Charset charset :
-                List.of(
-                        StandardCharsets.UTF_16,
-                        StandardCharsets.UTF_16BE,
-                        StandardCharsets.UTF_16LE)) {
-            for (String text : List.of("{\"commit\":1}\n", "\ufeff{\"commit\":1}", "\r\n\r\n{}")) {
-                assertThatThrownBy(() -> read(text.getBytes(charset)))
-                        .isInstanceOf(BadRecordException.class)
-                        .hasMessageEndingWith(": UTF-16 text; save the file as UTF-8");
-            }
-        }
+    void utf16_withAByteOrderMark_isRead() throws Exception {
+        assertThat(read("{\"commit\":1}\r\n".getBytes(StandardCharsets.UTF_16)))
+                .singleElement()
+                .isInstanceOf(BatchLine.Commit.class);
     }
 
     @Test

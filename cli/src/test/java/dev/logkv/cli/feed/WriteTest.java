@@ -3,10 +3,12 @@ package dev.logkv.cli.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.cli.Cli;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -138,11 +140,17 @@ class WriteTest {
     }
 
     @Test
-    void compressedFile_isNamedAsSuch() {
-        byte[] gzip = {0x1f, (byte) 0x8b, 8, 0, 0, 0, 0, 0};
+    void compressedFile_isRead() throws IOException {
+        var zipped = new ByteArrayOutputStream();
+        try (var gzip = new GZIPOutputStream(zipped)) {
+            gzip.write(
+                    "{\"op\":\"put\",\"key\":\"k\",\"value\":\"v\"}"
+                            .getBytes(StandardCharsets.UTF_8));
+        }
 
-        assertThat(Cli.runWithInput(gzip, "write", store, "-").err())
-                .contains("line 1: compressed with gzip; unpack it first");
+        Cli.runWithInput(zipped.toByteArray(), "write", store, "-");
+
+        assertThat(Cli.run("get", store, "k").out()).startsWith("v");
     }
 
     @Test

@@ -72,7 +72,9 @@ class JsonConverterTest {
         bytes[7] = (byte) 0xc0;
 
         assertThat(Readers.drain(Readers.jsonl(bytes, List.of("id"))::next))
-                .containsExactly("!line 1: not UTF-8 text", "y={\"id\":\"y\"}");
+                .containsExactly(
+                        "!" + BadRecordException.notText("line 1").getMessage(),
+                        "y={\"id\":\"y\"}");
     }
 
     @Test
@@ -80,7 +82,7 @@ class JsonConverterTest {
         List<String> seen =
                 read(
                         """
-                        \ufeff{"key":"k","value":"v"}
+                        {"key":"k","value":"v"}
                         {"key_hex":"6b","value":""}
                         {"key":"","value_hex":"76"}
                         {"value":"v"}

@@ -3,6 +3,7 @@ package dev.logkv.cli.plan;
 import dev.logkv.Entry;
 import dev.logkv.cli.record.BadRecordException;
 import dev.logkv.cli.record.BucketText;
+import dev.logkv.cli.record.TextInput;
 import dev.logkv.cli.rows.CsvRows;
 import dev.logkv.cli.rows.JsonLines;
 import dev.logkv.cli.rows.ReadOptions;
@@ -27,7 +28,8 @@ public final class Readers {
 
     public static Conversion csv(byte[] file, List<String> key)
             throws IOException, BadRecordException {
-        return of(new CsvRows(new ByteArrayInputStream(file), key, new ReadOptions()), key);
+        TextInput text = TextInput.of(new ByteArrayInputStream(file), null);
+        return of(new CsvRows(text.utf8(), text.isMarked(), key, new ReadOptions()), key);
     }
 
     public static Conversion jsonl(byte[] file, List<String> key)

@@ -58,7 +58,7 @@ class TableConverterTest {
         assertThat(Readers.drain(Readers.csv(bytes, List.of("k"))::next))
                 .containsExactly(
                         "a={\"k\":\"a\",\"v\":\"1\"}",
-                        "!line 3: not UTF-8 text",
+                        "!" + BadRecordException.notText("line 3").getMessage(),
                         "c={\"k\":\"c\",\"v\":\"3\"}");
     }
 

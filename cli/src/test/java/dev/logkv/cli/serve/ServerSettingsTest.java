@@ -12,6 +12,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,8 +76,8 @@ class ServerSettingsTest {
         for (var charset :
                 List.of(
                         StandardCharsets.UTF_8,
-                        StandardCharsets.UTF_16LE,
-                        StandardCharsets.UTF_16BE)) {
+                        Charset.forName("x-UTF-16LE-BOM"),
+                        StandardCharsets.UTF_16)) {
             for (String form :
                     List.of("gr\u00fcn", "\ufeffgr\u00fcn\r\n", "\r\ngr\u00fcn\r\n \r\n")) {
                 assertThat(PasswordSource.ofFile(file(form.getBytes(charset)), STREAMS))

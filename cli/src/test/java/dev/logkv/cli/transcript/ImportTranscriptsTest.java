@@ -55,6 +55,6 @@ class ImportTranscriptsTest {
 
     private String replay(String text) throws IOException {
         Path directory = Files.createTempDirectory(temp, "case");
-        return new Replay(Replay.CURRENT, directory).run(Transcript.parse(text));
+        return new Replay(directory).run(Transcript.parse(text));
     }
 }

@@ -17,22 +17,14 @@ import java.util.stream.Stream;
  * Runs transcripts in a directory. The argument {@value #STORE} and names such as {@code a.csv} are
  * resolved against that directory, and the output omits it.
  */
-record Replay(Program program, Path directory) {
+record Replay(Path directory) {
 
     static final String STORE = "db";
-
-    /** The command of this build. */
-    static final Program CURRENT = Cli::runWithInput;
 
     /** Matches the duration and the rates in the summary of a command. */
     private static final Pattern RATES = Pattern.compile("(?<=, in )\\d.*/s\\)");
 
     private static final Pattern FILE = Pattern.compile(STORE + "|[\\w-]+\\.(csv|jsonl?|txt)");
-
-    /** A build of the {@code logkv} command. */
-    interface Program {
-        Cli.Result run(byte[] input, Object[] arguments);
-    }
 
     /** Runs the steps, and returns the transcript with their output. */
     String run(Transcript transcript) throws IOException {
@@ -67,7 +59,7 @@ record Replay(Program program, Path directory) {
 
     private String output(Step.Run run) {
         Cli.Result result =
-                program.run(
+                Cli.runWithInput(
                         run.input().getBytes(ISO_8859_1),
                         run.arguments().stream().map(this::resolve).toArray());
         String prefix = Transcript.bytes(directory + File.separator);

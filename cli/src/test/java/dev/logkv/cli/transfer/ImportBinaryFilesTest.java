@@ -8,16 +8,16 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.Random;
 import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** A binary file is refused with the name of its format. */
+/** A binary file is refused before its bytes are taken for a header. */
 class ImportBinaryFilesTest {
 
     private final Imports imports;
@@ -40,36 +40,36 @@ class ImportBinaryFilesTest {
         "992, f7cff485b741e288, SST",
         "0, 99, binary data"
     })
-    void binaryFile_isNamed(int offset, String signature, String name) {
-        byte[] content = noise();
-        byte[] magic = HexFormat.of().parseHex(signature);
-        System.arraycopy(magic, 0, content, offset, magic.length);
-
-        assertRefused(content, name);
+    @Test
+    void noise_isRefused() {
+        byte[] content = new byte[1_000];
+        new Random(1).nextBytes(content);
+        assertRefused(content);
     }
 
     @Test
-    void tarInsideGzip_isNamed() throws IOException {
+    void workbook_isRefused() throws IOException {
+        var zipped = new ByteArrayOutputStream();
+        try (var zip = new ZipOutputStream(zipped)) {
+            zip.putNextEntry(new ZipEntry("xl/workbook.xml"));
+        }
+        assertRefused(zipped.toByteArray());
+    }
+
+    @Test
+    void tarInsideGzip_isRefused() throws IOException {
         var zipped = new ByteArrayOutputStream();
         try (var gzip = new GZIPOutputStream(zipped)) {
             gzip.write(Arrays.copyOf("t.csv".getBytes(StandardCharsets.US_ASCII), 257));
             gzip.write("ustar\0id\n1\n".getBytes(StandardCharsets.US_ASCII));
         }
 
-        assertRefused(zipped.toByteArray(), "tar archive");
+        assertRefused(zipped.toByteArray());
     }
 
     @Test
-    void binaryFileThatIsValidUtf8_isNamed() {
-        assertRefused(new byte[] {0, 0, 0, 1, 'i', 'd', 0, 0, 2, '\n', 0, 0}, "binary data");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"ORCID", "PAR1", "BZh", "REDIS0"})
-    void headerThatBeginsLikeASignature_isRead(String name) {
-        imports.run(name + ",id\nx\013y,1\n", "--key", "id");
-
-        assertThat(imports.scan("--keys")).containsExactly("1");
+    void binaryFileThatIsValidUtf8_isRefused() {
+        assertRefused(new byte[] {0, 0, 0, 1, 'i', 'd', 0, 0, 2, '\n', 0, 0});
     }
 
     @Test
@@ -79,17 +79,13 @@ class ImportBinaryFilesTest {
         assertThat(imports.scan()).containsExactly("1 {'id':'1','n':'\u00e9'}");
     }
 
-    private static byte[] noise() {
-        byte[] content = new byte[1_000];
-        new Random(1).nextBytes(content);
-        return content;
-    }
-
-    private void assertRefused(byte[] content, String name) {
+    private void assertRefused(byte[] content) {
         Cli.Result result = imports.run(content, "--key", "id");
 
         assertThat(result.exitCode()).isEqualTo(5);
-        assertThat(result.err()).contains(name).doesNotContain("--encoding", "--skip-bad");
+        assertThat(result.err())
+                .contains("not valid text", "workbook as CSV")
+                .doesNotContain("--skip-bad");
         assertThat(imports.store()).doesNotExist();
     }
 }

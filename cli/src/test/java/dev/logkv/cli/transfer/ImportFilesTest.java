@@ -92,12 +92,45 @@ class ImportFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "windows-1252"})
-    void encoding_isSeen_andSaid(String encoding) throws IOException {
-        Cli.Result result = importBytes(PLAIN.getBytes(Charset.forName(encoding)));
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+    void byteOrderMark_givesTheEncoding_whateverTheOption(String encoding) throws IOException {
+        Path file =
+                Files.writeString(
+                        temp.resolve("t.csv"), "\ufeff" + PLAIN, Charset.forName(encoding));
 
-        assertThat(result.out()).contains("read " + temp.resolve("file.csv") + " as " + encoding);
+        Cli.Result result =
+                Cli.run("import", store, file, "--key", "id", "--encoding", "windows-1252");
+
+        assertThat(result.out()).contains("read " + file + " as " + encoding);
         assertThat(scan()).isEqualTo(STORED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE", "windows-1252", "x-MacRoman"})
+    void otherEncoding_needsItsOption(String encoding) throws IOException {
+        Path file = Files.writeString(temp.resolve("t.csv"), PLAIN, Charset.forName(encoding));
+
+        assertThat(Cli.run("import", store, file, "--key", "id", "--skip-bad").err())
+                .containsPattern("line \\d: not valid text.*--encoding.*workbook as CSV");
+        assertThat(store).doesNotExist();
+
+        assertThat(Cli.run("import", store, file, "--key", "id", "--encoding", encoding).exitCode())
+                .isZero();
+        assertThat(scan()).isEqualTo(STORED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--skip-bad", "--encoding=US-ASCII"})
+    void byteOfAnotherEncoding_farIntoAFile_stopsTheImportAtItsLine(String option)
+            throws IOException {
+        String text = "id,name\n" + "1,plain\n".repeat(5_000) + "2,Mu\u00f1oz\n";
+        Path file = Files.writeString(temp.resolve("t.csv"), text, StandardCharsets.ISO_8859_1);
+
+        Cli.Result result =
+                Cli.run("import", store, file, "--key", "id", "--on-duplicate", "last", option);
+
+        assertThat(result.exitCode()).isEqualTo(5);
+        assertThat(result.err()).contains("line 5002: not valid text");
     }
 
     /** The failure without a key is where people learn the names. */

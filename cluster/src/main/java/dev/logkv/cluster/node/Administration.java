@@ -292,7 +292,7 @@ final class Administration {
         NodeAddress address = request.getAddress();
         int formatMax = request.getByte();
         boolean isForwarded = request.getBoolean();
-        String zone = request.hasMore() ? request.getString() : "";
+        String zone = request.getString();
         if (!id.matches("\\p{XDigit}{40}")
                 || address.port() < 1
                 || address.port() > 0xffff
@@ -328,7 +328,7 @@ final class Administration {
                     "the cluster cannot reach the joining node at its advertised address: "
                             + e.getMessage());
         }
-        if (!answering.equals(id) && !answering.isEmpty()) {
+        if (!answering.equals(id)) {
             peers.network().disconnect(address.forNodes());
             throw new RetryException(
                     "another node, "

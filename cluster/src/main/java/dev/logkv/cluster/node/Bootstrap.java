@@ -262,7 +262,7 @@ final class Bootstrap {
         var seen = new LinkedHashMap<String, NodeAddress>();
         answers.forEach(
                 (peer, hello) -> {
-                    NodeAddress twin = hello.id().isEmpty() ? null : seen.put(hello.id(), peer);
+                    NodeAddress twin = seen.put(hello.id(), peer);
                     if (twin != null) {
                         network.disconnect(twin.forNodes());
                         network.disconnect(peer.forNodes());

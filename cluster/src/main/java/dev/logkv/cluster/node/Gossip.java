@@ -222,11 +222,11 @@ final class Gossip {
     }
 
     private void answer(Decoder request, Encoder reply) {
-        Report theirs = Report.readFrom(request).withDetailsFrom(request);
+        Report theirs = Report.readFrom(request);
         Placement placement = view.placement();
         if (placement.member(theirs.id()) != null && !theirs.id().equals(view.id())) {
             Report last = view.reports().last(theirs.id());
-            view.reports().add(theirs);
+            view.reports().add(theirs.withDetailsFrom(request));
             boolean hasNewPlacement =
                     theirs.placementVersion()
                             > Math.max(

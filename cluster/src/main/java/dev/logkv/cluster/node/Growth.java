@@ -100,12 +100,11 @@ final class Growth {
 
     /**
      * Returns a function from shard number to live bytes. It gives 0 for all shards if some member
-     * is unavailable, or the cluster still has format 1.
+     * is unavailable.
      */
     IntToLongFunction sizes() {
         Placement placement = view.placement();
-        return placement.format() >= 2
-                        && active(placement).allMatch(member -> view.reports().works(member.id()))
+        return active(placement).allMatch(member -> view.reports().works(member.id()))
                 ? survey(placement)::bytesOf
                 : _ -> 0;
     }
@@ -116,7 +115,7 @@ final class Growth {
         if (placement.replicas().size() >= wanted) {
             return Optional.empty();
         }
-        placement.checkUpgraded();
+
         active(placement)
                 .filter(member -> !view.reports().works(member.id()))
                 .findAny()

@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
  * The reply to a {@code HELLO} request, in which a node describes itself. A node answers even
  * before it belongs to a cluster.
  *
- * @param id the node's id; empty if it runs a release with cluster format 1, which lacks this
- *     request
  * @param cluster the id of the node's cluster; empty if it is not a member
  * @param intent the peer list and shard count with which an empty node would create a cluster
  * @param charter the cluster's initial state, if the node was one of the peers that created it
@@ -38,13 +36,7 @@ record Hello(
     /** Sends a {@code HELLO} request to a Raft address. Fails as {@link PeerNetwork#send} does. */
     static CompletableFuture<Hello> ask(PeerNetwork network, String address) {
         return network.send(address, PeerNetwork.Method.HELLO, new Encoder())
-                .thenApply(Hello::readFrom)
-                .exceptionallyCompose(
-                        failure ->
-                                failure.getCause() instanceof PeerNetwork.UnknownMethodException
-                                        ? CompletableFuture.completedFuture(
-                                                new Hello("", State.MEMBER, "", "", "", null))
-                                        : CompletableFuture.failedFuture(failure));
+                .thenApply(Hello::readFrom);
     }
 
     /** Sends a {@code HELLO} request to a Raft address, and waits for the reply. */

@@ -14,7 +14,7 @@ public final class LostMajority {
     /** Plans the recovery, or refuses with an {@link IllegalStateException}. */
     public static void recover(Planner planner, Reports reports, int shard, String survivor) {
         Placement placement = planner.current();
-        placement.checkUpgraded();
+
         if (!reports.isComplete(placement)
                 || placement.members().stream()
                         .map(member -> reports.recent(member.id()))

@@ -85,14 +85,6 @@ public record Placement(
         return Integer.parseInt(settings.getOrDefault(Topology.FORMAT, "1"));
     }
 
-    /** Throws {@link IllegalStateException} while the cluster has format 1. */
-    public void checkUpgraded() {
-        if (format() < 2) {
-            throw new IllegalStateException(
-                    "this operation is available once all nodes of the cluster are upgraded");
-        }
-    }
-
     /** Returns a member's zone, which is empty if it has none. */
     public String zone(String id) {
         return settings.getOrDefault(ZONE_PREFIX + id, "");

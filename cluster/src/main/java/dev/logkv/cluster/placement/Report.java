@@ -34,16 +34,14 @@ public record Report(
         Details details) {
 
     /**
-     * The fields that format version 2 adds to a report. They are encoded at the end of a message,
-     * where an earlier release ignores them.
+     * The fields of a report that are encoded at the end of a message.
      *
      * @param zone empty if the node was started without one
      * @param unreached the members that do not answer the node
      * @param leaderless the shards whose replica runs, but knows no leader
      * @param logStarts by shard, the first index of the node's Raft log
      * @param splits the node's replicas that are part of an unfinished split
-     * @param backups the backup state of each shard; empty in the reports of a release that lacks
-     *     this field
+     * @param backups the backup state of each shard
      */
     public record Details(
             String zone,
@@ -165,13 +163,10 @@ public record Report(
     }
 
     /**
-     * Returns a copy of this report with the {@link Details} decoded from the rest of a message, or
-     * this report if the message has no more bytes.
+     * Returns a copy of this report with the {@link Details} decoded from the rest of a message.
      */
     public Report withDetailsFrom(Decoder in) {
-        if (!in.hasMore()) {
-            return this;
-        }
+
         var read =
                 new Details(
                         in.getString(),
@@ -187,9 +182,7 @@ public record Report(
                                                 in.getInt(),
                                                 in.getInt(),
                                                 in.getLong())),
-                        in.hasMore()
-                                ? byShard(in, () -> BackupState.of(in.getString()))
-                                : Map.of());
+                        byShard(in, () -> BackupState.of(in.getString())));
         return new Report(
                 id,
                 run,

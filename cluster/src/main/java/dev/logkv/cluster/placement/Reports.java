@@ -125,11 +125,7 @@ public final class Reports {
         return latest.keySet().stream()
                 .filter(other -> !other.equals(id))
                 .map(this::recent)
-                .anyMatch(
-                        report ->
-                                report != null
-                                        && report.formatMax() >= 2
-                                        && !report.details().unreached().contains(id));
+                .anyMatch(report -> report != null && !report.details().unreached().contains(id));
     }
 
     /** Returns the last fsync latency that a node has reported, or 0 if it has reported none. */

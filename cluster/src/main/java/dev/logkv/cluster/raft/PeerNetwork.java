@@ -95,15 +95,6 @@ public final class PeerNetwork implements Closeable {
         }
     }
 
-    /** Thrown if the remote node runs an earlier release, which lacks the requested method. */
-    public static final class UnknownMethodException extends IllegalStateException {
-        private static final long serialVersionUID = 1;
-
-        UnknownMethodException(String address) {
-            super("the node at " + address + " runs an earlier release; upgrade it first");
-        }
-    }
-
     /**
      * Serves a request from another node. A handler is allowed to block. To refuse the request, it
      * throws an {@link IllegalStateException}.
@@ -306,7 +297,11 @@ public final class PeerNetwork implements Closeable {
             case FAILED_PRECONDITION -> new IllegalStateException(description);
             case ABORTED -> new RetryException(description);
             case DEADLINE_EXCEEDED -> new RetryException(address + " does not answer");
-            case UNIMPLEMENTED -> new UnknownMethodException(address);
+            case UNIMPLEMENTED ->
+                    new IllegalStateException(
+                            "the node at "
+                                    + address
+                                    + " runs an earlier release; upgrade it first");
             default -> new RetryException("cannot reach " + address + ": " + explain(failure));
         };
     }

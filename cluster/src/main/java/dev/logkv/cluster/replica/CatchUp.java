@@ -172,9 +172,6 @@ final class CatchUp {
                                 }
                                 if (answer.readIndex() >= 0) {
                                     readIndex.set(answer.readIndex());
-                                } else if (answer.readIndex() == Answer.UNSUPPORTED
-                                        && voter.id().equals(leader)) {
-                                    end(attempt, unconfirmed());
                                 }
                                 if (agreeing.incrementAndGet() >= majority) {
                                     aim(
@@ -219,7 +216,7 @@ final class CatchUp {
                         case CURRENT -> "are up to date again";
                         case BEHIND -> "are redirected until it has caught up";
                         case CUT_OFF ->
-                                "may be stale, unless replica-serve-stale-data is no: no leader answered within a second, or the leader runs an earlier release";
+                                "may be stale, unless replica-serve-stale-data is no: no leader answered within a second";
                     };
             Problems.logLater(
                     result == Freshness.CUT_OFF ? Level.WARNING : Level.INFO,

@@ -39,12 +39,6 @@ public final class ShardReplica implements Replica {
      */
     private static final long EFFECTS_BYTES_MAX = 33 << 20;
 
-    /**
-     * The maximum size of a round's writes in cluster format 1, where a round must fit into one log
-     * entry and cannot be split into fragments.
-     */
-    private static final long FORMAT_1_BYTES_MAX = 4 << 20;
-
     private static final int FRAGMENT_BYTES = 2 << 20;
 
     /**
@@ -133,7 +127,7 @@ public final class ShardReplica implements Replica {
 
     @Override
     public long bytesMax() {
-        return isUpgraded() ? EFFECTS_BYTES_MAX : FORMAT_1_BYTES_MAX;
+        return EFFECTS_BYTES_MAX;
     }
 
     @Override
@@ -227,18 +221,12 @@ public final class ShardReplica implements Replica {
         view.activity().record();
         basis = null;
         Entry round = split.entryOf(new Entry.Round(begun, millis, effects.buckets()));
-        if (round instanceof Entry.Round
-                && effects.buckets().isEmpty()
-                && !effects.sawExpiry()
-                && isUpgraded()) {
+        if (round instanceof Entry.Round && effects.buckets().isEmpty() && !effects.sawExpiry()) {
             return confirm(begun, round);
         }
         byte[] entry = round.encode();
         boolean fits = entry.length <= RaftGroup.ENTRY_BYTES_MAX;
-        if (!fits && !isUpgraded()) {
-            throw new IllegalArgumentException(
-                    "the bucket names make the writes too large for a log entry");
-        }
+
         headroom.count(effects);
         return fits ? machine.propose(group, begun, entry) : proposeFragments(begun, entry, 0);
     }
@@ -299,10 +287,6 @@ public final class ShardReplica implements Replica {
                 ? outcome
                 : outcome.<@Nullable Void>thenComposeAsync(
                         _ -> proposeFragments(machine.nextBasis(), round, number + 1), OWN_THREAD);
-    }
-
-    private boolean isUpgraded() {
-        return view.placement().format() >= 2;
     }
 
     /** Gives up on a round that has been in flight for too long. */

@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * unless the source's compactions replace files faster than they are copied.
  */
 final class SnapshotFetch {
+    /** The newest table format that this release reads. A source of 0.8.0 asks for it. */
+    private static final int TABLE_FORMAT_MAX = 3;
+
     private record RemoteFile(String name, long bytes) {}
 
     private static final long LOG_NANOS = 10_000_000_000L;
@@ -94,14 +97,14 @@ final class SnapshotFetch {
                                         .putAddress(peers.self().address())
                                         .putBoolean(isCleared)
                                         .putLong(indexMin)
-                                        .putInt(TableFormats.NEWEST));
+                                        .putInt(TABLE_FORMAT_MAX));
         UUID session = manifest.getUuid();
         try {
             index = manifest.getLong();
             List<RemoteFile> files =
                     manifest.getAll(() -> new RemoteFile(manifest.getString(), manifest.getLong()));
             totalBytes = files.stream().mapToLong(RemoteFile::bytes).sum();
-            keepOnly(files, manifest.hasMore() ? manifest.getUuid() : UUID.randomUUID(), target);
+            keepOnly(files, manifest.getUuid(), target);
             checkSpace(target);
             for (int i = 0; i < files.size(); i++) {
                 if (!kept.contains(files.get(i))) {

@@ -34,25 +34,12 @@ public final class SnapshotSource {
 
     private record Session(Path directory, List<Path> files, AtomicLong usedNanos) {}
 
-    /** How long a refusal is repeated without a new checkpoint, while an old node retries. */
-    private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(30);
-
-    /**
-     * The refusal of a receiver that reads tables only up to a format.
-     *
-     * @param steps the store's compaction steps so far; the next one may convert its tables
-     */
-    private record Refusal(int formatMax, long steps, long nanos, String reason) {}
-
     private final Path root;
     private final IntFunction<@Nullable ShardReplica> replicas;
     private final Peers peers;
     private final ClusterView view;
     private final NodeClock clock;
     private final Map<UUID, Session> sessions = new ConcurrentHashMap<>();
-
-    /** The latest refusal for each shard. */
-    private final Map<Integer, Refusal> refusals = new ConcurrentHashMap<>();
 
     /**
      * Creates the source of a node.
@@ -94,21 +81,13 @@ public final class SnapshotSource {
         var receiver = Voter.of(request.getString(), request.getAddress());
         boolean isCleared = request.getBoolean();
         long indexMin = request.getLong();
-        int tableFormatMax = request.hasMore() ? request.getInt() : TableFormats.UNNAMED;
         if (replica == null || !replica.store().stats().corruptFiles().isEmpty()) {
             throw new RetryException("the source node has no intact replica");
         }
         if (!isCleared) {
             Voters.checkMayStartAfresh(view, replica, receiver);
         }
-        long steps = replica.store().stats().tree().mergeSteps();
-        Refusal refusal = refusals.get(shard);
-        if (refusal != null
-                && refusal.formatMax() == tableFormatMax
-                && refusal.steps() == steps
-                && clock.nanos() - refusal.nanos() < REFUSAL_NANOS) {
-            throw new RetryException(refusal.reason());
-        }
+
         replica.replicaStore().sync();
         long index = replica.replicaStore().synced().index();
         if (index < Math.max(indexMin, 0)) {
@@ -118,21 +97,7 @@ public final class SnapshotSource {
         Path directory = Files.createDirectories(root).resolve(id.toString());
         replica.store().checkpoint(directory);
         List<Path> files = DurableFiles.list(directory).stream().map(directory::resolve).toList();
-        try {
-            TableFormats.checkReadable(files, tableFormatMax);
-        } catch (IOException | RuntimeException e) {
-            if (e instanceof RetryException) {
-                refusals.put(
-                        shard,
-                        new Refusal(
-                                tableFormatMax,
-                                steps,
-                                clock.nanos(),
-                                String.valueOf(e.getMessage())));
-            }
-            DurableFiles.deleteRecursively(directory);
-            throw e;
-        }
+
         sessions.put(id, new Session(directory, files, new AtomicLong(clock.nanos())));
         reply.putUuid(id)
                 .putLong(index)

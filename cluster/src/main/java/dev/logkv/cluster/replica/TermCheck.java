@@ -25,12 +25,6 @@ public record TermCheck(Peers peers) {
      */
     record Answer(long term, long readIndex) {
         static final long NO_INDEX = -1;
-
-        /**
-         * Stands in for the read index if the voter runs an earlier release, which does not send
-         * it.
-         */
-        static final long UNSUPPORTED = -2;
     }
 
     /**
@@ -48,7 +42,7 @@ public record TermCheck(Peers peers) {
                     long term = isAsked && replica != null ? termOf(replica, generation) : NO_TERM;
                     long index =
                             replica == null ? Answer.NO_INDEX : replica.group().readIndex(term);
-                    if (replica != null && index != Answer.NO_INDEX && request.hasMore()) {
+                    if (replica != null && index != Answer.NO_INDEX) {
                         replica.group().hurry(request.getString(), index);
                     }
                     reply.putLong(term).putLong(index);
@@ -64,11 +58,7 @@ public record TermCheck(Peers peers) {
                         .putInt(shard.generation())
                         .putString(peers.self().id());
         return peers.network().stream(voter.address(), request)
-                .thenApply(
-                        reply ->
-                                new Answer(
-                                        reply.getLong(),
-                                        reply.hasMore() ? reply.getLong() : Answer.UNSUPPORTED))
+                .thenApply(reply -> new Answer(reply.getLong(), reply.getLong()))
                 .exceptionally(_ -> new Answer(NO_TERM, Answer.NO_INDEX));
     }
 

@@ -1,7 +1,6 @@
 /**
- * The internal facade for the {@code logkv} command: the few engine functions that it needs beyond
- * the public API. This is the only engine package exported to the command line, and it may change
- * with any release.
+ * The internal facade for the {@code logkv} command and the server: the few engine functions that
+ * they need beyond the public API. It may change with any release.
  */
 @NullMarked
 package dev.logkv.engine.tool;

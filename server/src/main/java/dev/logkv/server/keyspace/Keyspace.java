@@ -1,7 +1,6 @@
 package dev.logkv.server.keyspace;
 
 import dev.logkv.server.rank.RankView;
-import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Postponed;
 import dev.logkv.server.spi.Replica;
@@ -196,19 +195,10 @@ public final class Keyspace {
 
     /**
      * Returns how many databases the clients of a cluster may use. More than one requires a single
-     * shard and cluster format 2 or later, because a node that supports only format 1 expires and
-     * flushes keys only in database 0.
+     * shard.
      */
     public static int databasesOf(Topology topology) {
-        return topology.shards().size() == 1 && topology.format() >= 2 ? DATABASES : 1;
-    }
-
-    /**
-     * Returns whether version 2 of the {@link Layout} may be written, which requires that every
-     * node that could receive the data can read that version.
-     */
-    public boolean mayRaiseLayout() {
-        return round.layoutMax() >= Layout.SECOND_VERSION;
+        return topology.shards().size() == 1 ? DATABASES : 1;
     }
 
     public RankView ranks() {
@@ -218,14 +208,9 @@ public final class Keyspace {
     /**
      * Marks the store as using version 2 of the {@link Layout}, so that releases that know only
      * version 1 refuse to open it. Call this before writing data that version 1 cannot represent.
-     *
-     * @throws CommandException while the cluster has a node that knows only version 1
      */
     public void raiseLayout() {
-        if (!mayRaiseLayout()) {
-            throw new CommandException(
-                    "ERR this command is available once all nodes of the cluster are upgraded");
-        }
+
         Layout.raise(overlay, Layout.SECOND_VERSION);
     }
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The settings of a {@link Keyspace} that are fixed for one round of commands.
  *
  * @param slots the hash slots that the keyspace owns
- * @param allowsAllDatabases whether every node of the cluster supports databases other than 0
+ * @param allowsAllDatabases whether databases other than 0 may be used
  * @param layoutMax the highest version of the {@link Layout} that the cluster's format allows
  */
 public record RoundState(

@@ -102,9 +102,7 @@ final class Savepoints {
             }
             // Spill the transaction's writes before a script starts, because commands inside the
             // script can spill only the script's own writes.
-            if (command.has(Flag.RUNS_SCRIPT)
-                    && keyspace.overlay().isCrowded()
-                    && keyspace.mayRaiseLayout()) {
+            if (command.has(Flag.RUNS_SCRIPT) && keyspace.overlay().isCrowded()) {
                 undone = beginSpill(execution);
             }
             var call = new Call(command, request, execution, keyspace, reply, null);
@@ -164,7 +162,7 @@ final class Savepoints {
         long writes = overlay.writes();
         long bytes = overlay.bytes();
         long startNanos = timer.nanos();
-        boolean maySpill = !spills && keyspace.mayRaiseLayout() && command.usesOnlyItsCall();
+        boolean maySpill = !spills && command.usesOnlyItsCall();
         overlay.begin();
         CommandTrace outer = keyspace.switchTo(trace);
         try {

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
  * backups. The names are sent between nodes: never rename them.
  */
 public enum BackupState {
-    /** The replica's node runs a release that reports no backup state. */
+    /** The replica's node has reported no backup state. */
     UNKNOWN,
     /** The replica's node makes no backups. */
     OFF,

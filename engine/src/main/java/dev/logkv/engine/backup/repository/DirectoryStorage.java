@@ -2,7 +2,6 @@ package dev.logkv.engine.backup.repository;
 
 import dev.logkv.BackupStorage;
 import dev.logkv.engine.backup.format.ByteSource;
-import dev.logkv.engine.backup.format.Chunk;
 import dev.logkv.engine.backup.format.RepositoryFiles;
 import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.Directory;
@@ -25,31 +24,10 @@ public record DirectoryStorage(Directory directory) implements BackupStorage {
 
     @Override
     public void put(String name, byte[] content) throws IOException {
-        write(name, file -> file.write(0, MemorySegment.ofArray(content)));
-    }
-
-    /** Replaces a file of any size with the first bytes of a source. */
-    public void copy(String name, ByteSource source, long bytes) throws IOException {
-        write(
-                name,
-                file -> {
-                    for (long at = 0; at < bytes; at += Chunk.BYTES_MAX) {
-                        file.write(
-                                at,
-                                MemorySegment.ofArray(source.read(at, Chunk.bytesAt(at, bytes))));
-                    }
-                });
-    }
-
-    private interface Content {
-        void writeTo(StoreFile file) throws IOException;
-    }
-
-    private void write(String name, Content content) throws IOException {
         String unfinished = RepositoryFiles.unfinishedName(name);
         try {
             try (StoreFile file = directory.create(unfinished)) {
-                content.writeTo(file);
+                file.write(0, MemorySegment.ofArray(content));
                 file.fsync();
             }
             directory.rename(unfinished, name);

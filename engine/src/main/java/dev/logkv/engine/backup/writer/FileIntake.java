@@ -97,16 +97,6 @@ final class FileIntake {
                 return null;
             }
         }
-        for (StoredFile candidate : candidates) {
-            if (candidate.chunks().isEmpty() && candidate.bytes() == bytes) {
-                verify(file, check);
-                if (UnchunkedRepair.file(objects, candidate, ByteSource.of(file)) > 0) {
-                    progress.addNew(bytes);
-                    sink.accept(candidate);
-                    return null;
-                }
-            }
-        }
         return new ChunkUpload(
                 repository,
                 progress,

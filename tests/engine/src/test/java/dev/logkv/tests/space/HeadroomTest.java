@@ -268,6 +268,17 @@ class HeadroomTest {
     }
 
     @Test
+    void useDeletionReserve_fullDisk_admitsATransactionThatIsOtherwiseRefused() {
+        openSmall();
+        putUntilRefused(0, 1_000);
+        byte[] value = new byte[2_000];
+        assertThatThrownBy(() -> db.update(tx -> tx.delete(key(0)).put(COUNTER, value)))
+                .isInstanceOf(LogKVException.OutOfSpace.class);
+        db.update(tx -> tx.delete(key(0)).put(COUNTER, value).useDeletionReserve());
+        assertThat(db.get(COUNTER)).isEqualTo(value);
+    }
+
+    @Test
     void useDeletionReserve_rangeDeletion_mayUseTheCompactionReserve() {
         openSmall();
         putUntilRefused(0, 1_000);

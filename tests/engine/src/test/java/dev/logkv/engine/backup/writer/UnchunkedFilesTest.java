@@ -21,14 +21,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests that a new backup repairs those of format version 2. */
-class UnchunkedRepairTest {
+/** Tests new backups beside those of format version 2. */
+class UnchunkedFilesTest {
     private final BackupSite site = new BackupSite();
     private final Map<String, byte[]> files = new TreeMap<>();
 
-    @Test
-    void backup_rewritesEachCorruptOrMissingFile() throws IOException {
+    @ParameterizedTest
+    @CsvSource({".table, false", ".table, true", ".log, false", ".log, true"})
+    void backup_sharesNoCorruptOrMissingFile(String kind, boolean isMissing) throws IOException {
         try (LogKV store = site.open(STORE)) {
             site.put(store, "in a table");
             store.compact();
@@ -36,21 +39,25 @@ class UnchunkedRepairTest {
         }
         site.create(STORE);
         change(this::toVersion2);
+        String name =
+                files.keySet().stream()
+                        .filter(each -> each.endsWith(kind))
+                        .findFirst()
+                        .orElseThrow();
+        byte[] corrupt = files.get(name);
+        corrupt[corrupt.length - 1] ^= 1;
+        change(
+                isMissing
+                        ? storage -> storage.delete(List.of(name))
+                        : storage -> storage.put(name, corrupt));
         site.put(STORE, "later");
-        assertThat(files).hasSizeGreaterThan(1);
-        for (String name : files.keySet()) {
-            byte[] corrupt = files.get(name).clone();
-            corrupt[corrupt.length - 1] ^= 1;
-            for (Change damage :
-                    List.<Change>of(
-                            storage -> storage.put(name, corrupt),
-                            storage -> storage.delete(List.of(name)))) {
-                change(damage);
-                assertThat(site.backups.verify(NONE).isSound()).as(name).isFalse();
-                site.create(STORE);
-                assertThat(site.backups.verify(NONE).problems()).isEmpty();
-            }
-        }
+
+        long number = site.create(STORE);
+
+        assertThat(site.backups.verify(NONE).sound()).containsExactly(number);
+        site.backups.prune(1);
+        assertThat(site.backups.verify(NONE).problems()).isEmpty();
+        assertThat(site.newestText()).isEqualTo("later");
     }
 
     @Test
@@ -99,9 +106,9 @@ class UnchunkedRepairTest {
             storage.delete(file.objects());
         }
         List<StoredPart> parts =
-                backup.parts().stream().map(UnchunkedRepairTest::unchunked).toList();
+                backup.parts().stream().map(UnchunkedFilesTest::unchunked).toList();
         List<StoredFile> tables =
-                backup.files().stream().map(UnchunkedRepairTest::unchunked).toList();
+                backup.files().stream().map(UnchunkedFilesTest::unchunked).toList();
         storage.put(
                 backup.name(),
                 BackupFormat.toBytes(
