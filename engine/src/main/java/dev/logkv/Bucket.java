@@ -1,7 +1,5 @@
 package dev.logkv;
 
-import dev.logkv.engine.typed.BucketMap;
-import dev.logkv.engine.typed.BucketSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.ConcurrentNavigableMap;
@@ -307,8 +305,5 @@ public interface Bucket extends BucketReader {
     }
 
     /** Returns a map like {@link #asMap(KeyCodec, Codec)} whose writes set or keep an expiry. */
-    default <K, V> ConcurrentNavigableMap<K, V> asMap(
-            KeyCodec<K> keys, Codec<V> values, Expiry expiry) {
-        return new BucketMap<>(new BucketSource(this, expiry), keys, values);
-    }
+    <K, V> ConcurrentNavigableMap<K, V> asMap(KeyCodec<K> keys, Codec<V> values, Expiry expiry);
 }

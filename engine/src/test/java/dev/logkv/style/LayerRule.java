@@ -49,8 +49,8 @@ final class LayerRule {
     /** The only allowed dependencies on later layers, from a type to a type or a package. */
     private static final Map<String, Set<String>> EXCEPTIONS =
             // The API's static methods must refer to the classes that open, verify and repair a
-            // store, and to the codecs and resources that they return. A bucket creates its own map
-            // view. Backups are made without an open store.
+            // store, and to the codecs and resources that they return. Backups are made without an
+            // open store.
             Map.of(
                     "dev.logkv.LogKV",
                     Set.of(
@@ -59,8 +59,6 @@ final class LayerRule {
                             "dev.logkv.engine.fs.SystemFiles"),
                     "dev.logkv.Backup",
                     Set.of("dev.logkv.engine.backup"),
-                    "dev.logkv.Bucket",
-                    Set.of("dev.logkv.engine.typed"),
                     "dev.logkv.Codec",
                     Set.of("dev.logkv.engine.typed"),
                     "dev.logkv.KeyCodec",

@@ -1,24 +1,63 @@
 package dev.logkv.engine.store;
 
+import dev.logkv.BucketReader;
 import dev.logkv.Expiry;
 import dev.logkv.Range;
 import dev.logkv.engine.entry.KeyRange;
-import dev.logkv.engine.typed.BucketSource;
+import dev.logkv.engine.typed.MapSource;
 import dev.logkv.engine.write.StarvationGuard;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Backs a typed map with a bucket of the store, using the engine's support for queue operations.
  */
-final class StoreSource extends BucketSource {
+final class StoreSource implements MapSource {
 
     private final StoreBucket bucket;
+    private final Expiry expiry;
     private final StarvationGuard starvationGuard;
 
     StoreSource(StoreBucket bucket, Expiry expiry, StarvationGuard starvationGuard) {
-        super(bucket, expiry);
+        this.expiry = expiry;
         this.bucket = bucket;
         this.starvationGuard = starvationGuard;
+    }
+
+    @Override
+    public BucketReader reader() {
+        return bucket;
+    }
+
+    @Override
+    public boolean allowsReadAhead() {
+        return true;
+    }
+
+    @Override
+    public boolean compareAndSet(byte[] key, byte @Nullable [] expected, byte @Nullable [] next) {
+        return bucket.compareAndSet(key, expected, next, expiry);
+    }
+
+    @Override
+    public byte @Nullable [] putIfAbsent(byte[] key, byte[] value) {
+        return bucket.putIfAbsent(key, value, expiry);
+    }
+
+    @Override
+    public byte @Nullable [] compute(byte[] key, UnaryOperator<byte @Nullable []> function) {
+        return bucket.compute(key, function, expiry);
+    }
+
+    @Override
+    public void delete(byte[] key) {
+        bucket.delete(key);
+    }
+
+    @Override
+    public void deleteRange(Range range) {
+        bucket.deleteRange(range);
     }
 
     @Override

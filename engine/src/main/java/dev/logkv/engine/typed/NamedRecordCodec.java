@@ -161,8 +161,7 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
                 return field.getAnnotation(FormerNames.class);
             }
         }
-        // In a class compiled against an earlier LogKV release, only the component is annotated.
-        return component.getAnnotation(FormerNames.class);
+        return null;
     }
 
     private void declare(int index, String... names) {
