@@ -36,10 +36,6 @@ import java.util.function.Predicate;
  */
 public final class Backup {
 
-    static {
-        BackupAccess.setReader(backup -> backup.repository);
-    }
-
     private final BackupRepository repository;
     private final ProgressListener listener;
     private final int line;
@@ -48,6 +44,7 @@ public final class Backup {
         this.repository = repository;
         this.listener = listener;
         this.line = line;
+        BackupAccess.setReader(backup -> backup.repository);
     }
 
     /**
@@ -191,9 +188,9 @@ public final class Backup {
      *
      * <p>This reads the entire store. New files are verified and copied. Shared files are compared
      * with their copies in the repository, and corrupt or missing copies are rewritten, which also
-     * repairs earlier backups. In an object store, copies are not downloaded, so only missing ones
-     * are noticed. A failure leaves earlier backups unchanged, and the next attempt resumes where
-     * this one stopped.
+     * repairs earlier backups of the current format. In an object store, copies are not downloaded,
+     * so only missing ones are noticed. A failure leaves earlier backups unchanged, and the next
+     * attempt resumes where this one stopped.
      *
      * @param store the store's directory
      * @throws IllegalArgumentException if there is no store, if the repository has backups of

@@ -41,14 +41,11 @@ import java.util.function.Function;
  */
 public final class Migration<V> {
 
-    static {
-        MigrationStep.setReader(migration -> migration.step);
-    }
-
     private final MigrationStep step;
 
     private Migration(MigrationStep step) {
         this.step = step;
+        MigrationStep.setReader(migration -> migration.step);
     }
 
     /**

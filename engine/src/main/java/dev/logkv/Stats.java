@@ -168,7 +168,6 @@ public record Stats(
             long pausedMicros,
             long stoppedMicros,
             long stopMicrosMax) {
-
         /** Returns the size of all tables, in bytes. */
         public long bytes() {
             return levels.stream().mapToLong(LevelStats::bytes).sum();

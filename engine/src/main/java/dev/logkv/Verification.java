@@ -45,7 +45,6 @@ public record Verification(
             String problem,
             OptionalLong operations,
             Optional<String> keys) {
-
         /** Returns a one-line, human-readable description. */
         public String message() {
             String damage = file + " is corrupt at offset " + offset + ": " + problem;

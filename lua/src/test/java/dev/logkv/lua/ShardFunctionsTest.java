@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.Range;
 import dev.logkv.build.Needs;
 import dev.logkv.server.resp.Text;
-import dev.logkv.server.spi.Topology;
 import dev.logkv.server.testing.FakeReplica.HeldCommit;
 import dev.logkv.server.testing.TestNode;
 import java.util.List;
@@ -26,13 +25,11 @@ class ShardFunctionsTest {
     @BeforeEach
     void start() {
         node.restart(3, options -> options.scripts(true));
-        node.cluster().configure(Topology.FORMAT, "2").join();
     }
 
     @Test
     void call_thatStoresTheClustersFirstDocument_takesEffectOnce() {
         node.restart(3, options -> options.scripts(true).jsonType(true));
-        node.cluster().configure(Topology.FORMAT, "2").join();
         load(
                 "redis.call('INCR', '{a}n') redis.pcall('JSON.SET', 'a', '$', '[1]') return redis.call('JSON.GET', 'a')");
 
@@ -68,7 +65,6 @@ class ShardFunctionsTest {
     @Test
     void load_afterAnotherLeaderDeletedALibrary_getsItsMemory() {
         node.restart(1, options -> options.scripts(true).scriptBytesMax(1 << 20));
-        node.cluster().configure(Topology.FORMAT, "2").join();
         for (String name : List.of("a", "b", "c")) {
             String code =
                     FunctionsTest.library(name, "return n")
@@ -109,14 +105,6 @@ class ShardFunctionsTest {
         node.expect("FCALL f 1 c", ":1");
         node.replica(1).apply(commit.effects());
         node.expect("FCALL f 1 c", ":2");
-    }
-
-    @Test
-    void load_beforeAllNodesAreUpgraded_isRefused() {
-        node.cluster().configure(Topology.FORMAT, "1").join();
-
-        assertThat(load("")).contains("upgraded");
-        node.expect("FUNCTION FLUSH", "+OK");
     }
 
     private String load(String body) {

@@ -104,7 +104,7 @@ final class StaleReplica {
                             .lastCurrent(node(), Integer.parseInt(shard()))
                             .orElse(null);
         } catch (NoSuchFileException _) {
-            return null; // the node runs an earlier release
+            return null; // an earlier release has left no record
         } catch (IOException e) {
             return "has an unknown age (" + e + ")";
         }

@@ -9,6 +9,8 @@ import dev.logkv.cli.record.BucketText;
 import dev.logkv.cli.record.TextInput;
 import dev.logkv.cli.rows.CsvRows;
 import dev.logkv.cli.rows.ReadOptions;
+import dev.logkv.cli.rows.RowFile;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigDecimal;
@@ -17,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.zip.ZipException;
 
 /** Trades in a CSV file with the columns timestamp_ms, symbol, trade_id, side, price, amount. */
 final class TradeFile {
@@ -48,6 +51,8 @@ final class TradeFile {
             while (checked.next() != null) {
                 trades.add(trade(rows));
             }
+        } catch (EOFException | ZipException e) {
+            throw CommandFailure.badInput(file + ": " + RowFile.CUT_OFF);
         } catch (BadRecordException e) {
             throw CommandFailure.of(e, file + ": " + e.getMessage());
         } catch (IllegalArgumentException e) {

@@ -11,10 +11,13 @@ import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.ProgressBar;
 import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.record.BadRecordException;
+import dev.logkv.cli.rows.RowFile;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.zip.ZipException;
 
 /**
  * Applies a file of batches to a store, with progress and error reporting. Shared by {@code write}
@@ -50,6 +53,8 @@ final class BatchFile {
                 report(writer, System.nanoTime() - started);
             }
             return exitCode;
+        } catch (EOFException | ZipException e) {
+            throw CommandFailure.badInput(file + ": " + RowFile.CUT_OFF);
         }
     }
 

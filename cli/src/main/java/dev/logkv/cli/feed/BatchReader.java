@@ -16,7 +16,9 @@ import dev.logkv.cli.record.TextInput;
 import dev.logkv.cli.rows.JsonLines;
 import dev.logkv.cli.rows.JsonRow;
 import dev.logkv.cli.rows.JsonRow.Member;
+import dev.logkv.cli.rows.RowFile;
 import java.io.Closeable;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +26,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonToken;
 
@@ -77,6 +80,8 @@ public final class BatchReader implements Closeable {
         try {
             JsonRow row = lines.next();
             return row == null ? null : parse(row);
+        } catch (EOFException | ZipException e) {
+            throw BadRecordException.finalAt(place(), RowFile.CUT_OFF);
         } catch (OutOfMemoryError e) {
             throw BadRecordException.outOfMemory(place());
         } catch (IllegalArgumentException | BucketText.Unusable e) {

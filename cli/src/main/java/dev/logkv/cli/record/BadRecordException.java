@@ -83,7 +83,7 @@ public final class BadRecordException extends Exception {
     public static BadRecordException notText(String place) {
         return new BadRecordException(
                 place,
-                "not valid text. If the file is not UTF-8, add its --encoding, such as windows-1252 or UTF-16LE. Save a workbook as CSV, and unpack an archive",
+                "not valid text. If the file is not UTF-8, convert it, or import it with its --encoding, such as windows-1252 or UTF-16LE. Save a workbook as CSV, and unpack an archive",
                 Kind.NOT_TEXT,
                 "");
     }

@@ -1,5 +1,7 @@
 package dev.logkv.cli.record;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_32;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.commons.io.ByteOrderMark.UTF_16BE;
 import static org.apache.commons.io.ByteOrderMark.UTF_16LE;
@@ -43,9 +45,14 @@ public record TextInput(InputStream utf8, Charset charset, boolean isMarked, boo
         byte[] start = raw.readNBytes(GZIP.length);
         raw.unread(start);
         boolean isCompressed = Arrays.equals(start, GZIP);
+        return decode(isCompressed ? new GZIPInputStream(raw, 16 << 10) : raw, given, isCompressed);
+    }
+
+    private static TextInput decode(
+            InputStream source, @Nullable Charset given, boolean isCompressed) throws IOException {
         BOMInputStream in =
                 BOMInputStream.builder()
-                        .setInputStream(isCompressed ? new GZIPInputStream(raw, 16 << 10) : raw)
+                        .setInputStream(source)
                         .setByteOrderMarks(
                                 ByteOrderMark.UTF_8, UTF_16LE, UTF_16BE, UTF_32LE, UTF_32BE)
                         .get();
@@ -53,6 +60,11 @@ public record TextInput(InputStream utf8, Charset charset, boolean isMarked, boo
                 in.hasBOM()
                         ? Charset.forName(in.getBOMCharsetName())
                         : Objects.requireNonNullElse(given, UTF_8);
+        if (charset.equals(UTF_16) || charset.equals(UTF_32)) {
+            throw new IllegalArgumentException(
+                    "the file has no byte order mark, so give --encoding %1$sLE or %1$sBE"
+                            .formatted(charset.name()));
+        }
         // A converted file can have a second mark.
         InputStream utf8 =
                 BOMInputStream.builder()
@@ -61,9 +73,9 @@ public record TextInput(InputStream utf8, Charset charset, boolean isMarked, boo
         return new TextInput(utf8, charset, in.hasBOM(), isCompressed);
     }
 
-    /** Returns the content of a small file in UTF-8. */
+    /** Returns the content of a small, uncompressed file in UTF-8. */
     public static byte[] toUtf8(byte[] content) throws IOException {
-        return of(new ByteArrayInputStream(content), null).utf8.readAllBytes();
+        return decode(new ByteArrayInputStream(content), null, false).utf8.readAllBytes();
     }
 
     private static InputStream transcode(InputStream in, Charset charset) throws IOException {

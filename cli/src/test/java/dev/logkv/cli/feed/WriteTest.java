@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -151,6 +152,16 @@ class WriteTest {
         Cli.runWithInput(zipped.toByteArray(), "write", store, "-");
 
         assertThat(Cli.run("get", store, "k").out()).startsWith("v");
+        for (int length : new int[] {5, 20}) {
+            assertThat(
+                            Cli.runWithInput(
+                                            Arrays.copyOf(zipped.toByteArray(), length),
+                                            "write",
+                                            store,
+                                            "-")
+                                    .err())
+                    .contains("corrupt or truncated");
+        }
     }
 
     @Test

@@ -119,6 +119,24 @@ class ImportFilesTest {
         assertThat(scan()).isEqualTo(STORED);
     }
 
+    @Test
+    void utf16_withoutAMark_needsItsByteOrder() throws IOException {
+        Path file = Files.writeString(temp.resolve("t.csv"), PLAIN, StandardCharsets.UTF_16LE);
+
+        assertThat(
+                        Cli.run(
+                                        "import",
+                                        store,
+                                        file,
+                                        "--no-header",
+                                        "--key",
+                                        "1",
+                                        "--encoding",
+                                        "UTF-16")
+                                .err())
+                .contains("UTF-16LE or UTF-16BE");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"--skip-bad", "--encoding=US-ASCII"})
     void byteOfAnotherEncoding_farIntoAFile_stopsTheImportAtItsLine(String option)
@@ -126,8 +144,7 @@ class ImportFilesTest {
         String text = "id,name\n" + "1,plain\n".repeat(5_000) + "2,Mu\u00f1oz\n";
         Path file = Files.writeString(temp.resolve("t.csv"), text, StandardCharsets.ISO_8859_1);
 
-        Cli.Result result =
-                Cli.run("import", store, file, "--key", "id", "--on-duplicate", "last", option);
+        Cli.Result result = Cli.run("import", store, file, "--key", "id", option);
 
         assertThat(result.exitCode()).isEqualTo(5);
         assertThat(result.err()).contains("line 5002: not valid text");

@@ -166,7 +166,6 @@ public record Report(
      * Returns a copy of this report with the {@link Details} decoded from the rest of a message.
      */
     public Report withDetailsFrom(Decoder in) {
-
         var read =
                 new Details(
                         in.getString(),

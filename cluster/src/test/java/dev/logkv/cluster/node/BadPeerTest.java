@@ -74,7 +74,8 @@ class BadPeerTest {
                         .putString(Identity.newId())
                         .putAddress(address)
                         .putByte(format)
-                        .putBoolean(true);
+                        .putBoolean(true)
+                        .putString("");
         assertThatThrownBy(
                         () ->
                                 member.peers()

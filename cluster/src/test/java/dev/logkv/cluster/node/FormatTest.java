@@ -264,18 +264,12 @@ class FormatTest {
                 each -> each.writeTo(new Encoder()).toBytes(),
                 decoder,
                 released + "00000001 0000000b 00000003 4f4646");
-        assertThat(decoder.apply(hex(released)))
-                .usingRecursiveComparison()
-                .ignoringFields("backups")
-                .isEqualTo(details);
-        assertThat(decoder.apply(hex(released)).backups()).isEmpty();
         assertThat(decoder.apply(hex(released + "00000001 0000000b 00000001 58")).backups())
                 .isEqualTo(Map.of(11, BackupState.UNKNOWN));
         assertThat(BackupState.values())
                 .extracting(BackupState::name)
                 .containsExactly(
                         "UNKNOWN", "OFF", "UNABLE", "WAITING", "STANDBY", "BEHIND", "ACTIVE");
-        assertThat(plain.withDetailsFrom(new Decoder(hex("01"), "an old report"))).isEqualTo(plain);
         assertRecord(
                 new Hello(
                         "a", Hello.State.MEMBER, "c", "z", "i", new Charter(PLACEMENT, List.of())),

@@ -11,7 +11,7 @@ public final class BackupAccess {
 
     private BackupAccess() {}
 
-    /** Receives the access, before the first {@link Backup} exists. */
+    /** Receives the access from the constructor of {@link Backup}. */
     public static void setReader(Function<Backup, BackupRepository> function) {
         reader = function;
     }

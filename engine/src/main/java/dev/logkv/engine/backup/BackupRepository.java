@@ -162,7 +162,7 @@ public final class BackupRepository {
         return new BackupRepository(clock, places, restorer.allowingLoss(most, warnings));
     }
 
-    /** See {@link Backup#leader}. */
+    /** See {@link dev.logkv.engine.tool.ServerBackups#leader}. */
     public Optional<Leader> leader() {
         return inspect((from, ignored) -> from.lastLeader());
     }

@@ -50,7 +50,7 @@ public record MigrationStep(
         }
     }
 
-    /** Receives access to the content of migrations, before the first one exists. */
+    /** Receives access to the content of migrations from their constructor. */
     public static void setReader(Function<Migration<?>, MigrationStep> function) {
         reader = function;
     }

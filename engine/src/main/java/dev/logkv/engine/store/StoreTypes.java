@@ -266,25 +266,18 @@ final class StoreTypes implements Host {
 
     @Override
     public LogKVException.Conflict conflict(Transaction transaction, String message) {
-        var conflict = new LogKVException.Conflict(message);
-        return transaction instanceof StoreTransaction own ? own.abort(conflict) : conflict;
+        return ((StoreTransaction) transaction).abort(new LogKVException.Conflict(message));
     }
 
     @Override
     public void watch(Transaction transaction, Bucket bucket, byte[] key) {
-        if (transaction instanceof StoreTransaction own) {
-            own.watch(bucket, key);
-        } else {
-            transaction.get(bucket, key);
-        }
+        ((StoreTransaction) transaction).watch(bucket, key);
     }
 
     @Override
     public <R extends @Nullable Object> R ignoringExpiry(
             Transaction transaction, Supplier<R> operation) {
-        return transaction instanceof StoreTransaction own
-                ? own.ignoringExpiry(operation)
-                : operation.get();
+        return ((StoreTransaction) transaction).ignoringExpiry(operation);
     }
 
     @Override
@@ -296,7 +289,7 @@ final class StoreTypes implements Host {
 
     @Override
     public Object lockOf(Transaction transaction) {
-        return transaction instanceof StoreTransaction own ? own.lock : transaction;
+        return ((StoreTransaction) transaction).lock;
     }
 
     @Override

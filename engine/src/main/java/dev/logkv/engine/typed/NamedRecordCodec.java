@@ -161,7 +161,8 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
                 return field.getAnnotation(FormerNames.class);
             }
         }
-        return null;
+        // In a class compiled against an earlier LogKV release, only the component is annotated.
+        return component.getAnnotation(FormerNames.class);
     }
 
     private void declare(int index, String... names) {

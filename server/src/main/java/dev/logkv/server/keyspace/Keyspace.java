@@ -210,7 +210,6 @@ public final class Keyspace {
      * version 1 refuse to open it. Call this before writing data that version 1 cannot represent.
      */
     public void raiseLayout() {
-
         Layout.raise(overlay, Layout.SECOND_VERSION);
     }
 

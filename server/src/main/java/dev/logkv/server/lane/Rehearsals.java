@@ -84,7 +84,6 @@ final class Rehearsals {
             @Nullable LogKV store,
             Function<Overlay, Keyspace> fork,
             BiConsumer<Keyspace, ReplyBuffer> work) {
-
         /** Runs the work, and returns whether it has stayed within a limit. */
         boolean fits(int bytesMax) {
             var overlay = new Overlay(store, bytesMax, bytesMax);

@@ -112,7 +112,6 @@ public record NodeSettings(
             List<X509Certificate> chain,
             List<X509Certificate> authorities,
             @Nullable Supplier<Credentials> renewal) {
-
         /** Returns the version that a new connection should use. */
         public Credentials latest() {
             return renewal == null ? this : renewal.get();

@@ -159,7 +159,6 @@ public record Topology(
             long snapshotBytes,
             boolean isCurrent,
             BackupState backup) {
-
         /** Returns whether the replica is opening or awaits a snapshot; the two look the same. */
         public boolean isStarting() {
             return role == Role.COPYING && snapshotBytes <= 0;

@@ -3,7 +3,6 @@ package dev.logkv.server.routing;
 import static dev.logkv.server.testing.FakeCluster.OTHER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.server.spi.Topology;
 import dev.logkv.server.testing.TestNode;
 import dev.logkv.testkit.RespClient;
 import org.junit.jupiter.api.Test;
@@ -18,21 +17,16 @@ class ClusterDatabasesTest {
     @RegisterExtension final TestNode node = new TestNode(1);
 
     @Test
-    void select_needsOneShardAndTheSecondFormat() {
-        node.expect("SELECT 1", REFUSAL);
-        node.expect("CONFIG GET databases", "[databases, 1]");
-        raiseFormat();
+    void select_needsOneShard() {
         node.expect("SELECT 15", "+OK");
         node.expect("CONFIG GET databases", "[databases, 16]");
 
         node.restart(3, _ -> {});
-        raiseFormat();
         node.expect("SELECT 1", REFUSAL);
     }
 
     @Test
     void commands_acrossDatabases_runOnTheLeader() {
-        raiseFormat();
         node.run("SET k v", "COPY k k DB 2", "MOVE k 3", "SWAPDB 3 4");
         assertThat(node.run("INFO keyspace"))
                 .contains("db2:keys=1", "db4:keys=1")
@@ -47,15 +41,10 @@ class ClusterDatabasesTest {
 
     @Test
     void sweep_expiresKeysOfAnyDatabase() {
-        raiseFormat();
         RespClient subscriber = node.connect();
         subscriber.run("SUBSCRIBE __keyevent@9__:expired");
         node.run("CONFIG SET notify-keyspace-events Ex", "SELECT 9", "SET k v PX 10");
         node.advance(11);
         assertThat(subscriber.read()).isEqualTo("[message, __keyevent@9__:expired, k]");
-    }
-
-    private void raiseFormat() {
-        node.cluster().configure(Topology.FORMAT, "2").join();
     }
 }

@@ -2,7 +2,6 @@ package dev.logkv.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.server.spi.Topology;
 import dev.logkv.server.testing.FakeCluster;
 import dev.logkv.server.testing.FakeReplica.HeldCommit;
 import dev.logkv.server.testing.TestNode;
@@ -100,7 +99,6 @@ class LargeWorkTest {
 
     private void restart(int threads) {
         node.restart(3, options -> options.memoryBytes(11 << 20).shardThreads(threads));
-        node.cluster().configure(Topology.FORMAT, "2").join();
     }
 
     private void repeat(int count, IntFunction<String> command) {

@@ -240,11 +240,8 @@ class RoutingTest {
     }
 
     @Test
-    void write_tooLargeForACommit_isRefusedWithTheLimit() {
-        assertThat(node.client().call("SET", "a", "v".repeat(2 << 20))).isEqualTo("+OK");
-        assertThat(node.client().call("SET", "a", "v".repeat(3 << 20)))
-                .isEqualTo(
-                        "-OOM the data that the command writes exceeds the limit of 3,145,728 bytes for one commit; nothing was changed. Work in smaller parts");
+    void value_largerThanACommit_isWrittenAndRead() {
+        assertThat(node.client().call("SET", "a", "v".repeat(3 << 20))).isEqualTo("+OK");
         node.replica(0).store().bucket("b").put(Text.bytes("k"), new byte[5 << 20]);
         assertThat(node.run("KV.GET b k")).hasSize(5 << 20);
     }

@@ -33,7 +33,9 @@ import org.jspecify.annotations.Nullable;
  * returns.
  *
  * <p>If a repository has no usable head, {@link HeadlessBackups} reconstructs the head, and the
- * next writer commits it. Engine threads only; not thread-safe.
+ * next writer commits it. A commit takes disk space, so a directory in the older layout with
+ * {@linkplain #hasFiles a file per backup} is pruned without being converted. Engine threads only;
+ * not thread-safe.
  */
 public final class BackupCatalog {
     private final ObjectStore store;
@@ -104,6 +106,11 @@ public final class BackupCatalog {
     /** Returns why the last {@link #load} has had to rebuild the head, or null if it has not. */
     LogKVException.@Nullable Corruption loss() {
         return headless == null ? null : headless.loss();
+    }
+
+    /** Returns whether this is a directory with a file per backup, and without a head. */
+    boolean hasFiles() {
+        return headless != null && headless.hasFiles() && store.isLocal();
     }
 
     /** Returns the time of the newest backup without reading the others; 0 if it is unknown. */
@@ -278,7 +285,10 @@ public final class BackupCatalog {
      * instead.
      */
     void put(StoredBackup backup) throws IOException {
-
+        if (hasFiles()) {
+            store.storage().put(backup.name(), BackupFormat.toBytes(backup));
+            return;
+        }
         Head head = head();
         long newest = head.backups().isEmpty() ? 0 : head.backups().lastKey();
         if (backup.number() == newest) {
@@ -324,7 +334,10 @@ public final class BackupCatalog {
     }
 
     void remove(List<Long> numbers) throws IOException {
-
+        if (hasFiles()) {
+            store.storage().delete(numbers.stream().map(RepositoryFiles::backupName).toList());
+            return;
+        }
         Head head = head();
         assert !numbers.contains(head.backups().lastKey())
                 : "the growth belongs to the newest backup";
@@ -355,7 +368,7 @@ public final class BackupCatalog {
      * the last listing of the objects lacks it. Returns whether it did.
      */
     boolean seal() throws IOException {
-        if (store.isListed(SEAL)) {
+        if (hasFiles() || store.isListed(SEAL)) {
             return false;
         }
         // Another writer may have discarded backups whose metadata is still cached here.
@@ -403,7 +416,9 @@ public final class BackupCatalog {
 
     /** Returns the objects that the catalog itself needs. */
     Stream<String> objects() {
-        return chunks().stream();
+        return hasFiles()
+                ? head().backups().keySet().stream().map(RepositoryFiles::backupName)
+                : chunks().stream();
     }
 
     private Set<String> chunks() {

@@ -31,7 +31,6 @@ public final class KnownFiles {
                 files.computeIfAbsent(
                         RepositoryFiles.storeName(file.name()), ignored -> new ArrayList<>());
         if (RepositoryFiles.isLog(file.name())) {
-
             others.removeIf(
                     other -> other.name().equals(file.name()) && other.bytes() <= file.bytes());
             if (others.stream().anyMatch(other -> other.name().equals(file.name()))) {

@@ -246,6 +246,13 @@ public record Ownership(
         return StoreIds.isRestoredAt(store.id.branch(), contents.fingerprint());
     }
 
+    /**
+     * Returns whether the newest backup reaches beyond a time, or the first one is still to come.
+     */
+    boolean hasBackupAfter(long millis) {
+        return contents.backups().isEmpty() || contents.backups().getLast().madeMillis() > millis;
+    }
+
     /** Returns whether the store has every write that the repository has. */
     boolean hasAllWrites() {
         return isUnchanged() || isContinued();

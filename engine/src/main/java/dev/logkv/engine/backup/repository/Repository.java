@@ -137,15 +137,19 @@ public final class Repository implements AutoCloseable {
     }
 
     /**
-     * Becomes the writer for a prune, and returns false if there is no room for that. It writes to
-     * a directory only to give it a head.
+     * Becomes the writer for a prune, and returns false if there is no room for that. It does not
+     * write to a directory.
      */
     public boolean tryClaimToPrune() throws IOException {
         // Refuse to prune if the head is lost: only a new backup of the store can show which
         // objects are still needed.
         intactHead();
         try {
-            claim(found -> found);
+            if (catalog.hasFiles()) {
+                objects.refresh(ProgressCounter.none());
+            } else {
+                claim(found -> found);
+            }
             return true;
         } catch (BackupStorage.Full noRoom) {
             return false;

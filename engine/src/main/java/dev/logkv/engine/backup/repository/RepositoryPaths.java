@@ -108,7 +108,7 @@ public record RepositoryPaths(
         }
     }
 
-    /** See {@link dev.logkv.Backup#leader}. */
+    /** See {@link dev.logkv.engine.tool.ServerBackups#leader}. */
     public Optional<Leader> lastLeader() throws IOException {
         try (Repository repository = openForHead()) {
             return repository == null ? Optional.empty() : repository.intactHead().leader();

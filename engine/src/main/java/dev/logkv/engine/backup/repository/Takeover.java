@@ -20,6 +20,12 @@ import java.util.UUID;
 /** Collects the facts for {@link Ownership}. Engine threads only. */
 public final class Takeover {
 
+    /**
+     * How long after its last backup a writer at this store's own location may be alive, by this
+     * machine's clock.
+     */
+    private static final long HELD_MILLIS = 300_000;
+
     private Takeover() {}
 
     /**
@@ -55,13 +61,14 @@ public final class Takeover {
                 fenceOffFounder(shard.root(), replica, predecessor);
             }
             HeadChain chain = repository.catalog().chain();
-            chain.sign(signature(places, facts.store().location()));
+            chain.sign(signature(places, facts.store()));
             return found -> {
                 Head next = facts.claim(role, found);
                 boolean isHeld =
                         !repository.objects().isLocal()
                                 && chain.number() > 0
-                                && !found.isReleased();
+                                && !found.isReleased()
+                                && facts.hasBackupAfter(nowMillis - HELD_MILLIS);
                 if (facts.displaces(role, found, chain.hasOwnSignature(), isHeld)) {
                     predecessor.check(repository, facts);
                 }
@@ -71,8 +78,13 @@ public final class Takeover {
     }
 
     /** Returns a hash that a store shares with none of its copies, even with a cloned disk. */
-    private static long signature(RepositoryPaths places, Location store) throws IOException {
-        String instance = store.text() + places.fileSystem().mount(places.parse(store.path()));
+    private static long signature(RepositoryPaths places, Ownership.Store store)
+            throws IOException {
+        Location place = store.location();
+        String instance =
+                store.id().branch()
+                        + place.text()
+                        + places.fileSystem().mount(places.parse(place.path()));
         return UUID.nameUUIDFromBytes(instance.getBytes(StandardCharsets.UTF_8))
                 .getMostSignificantBits();
     }

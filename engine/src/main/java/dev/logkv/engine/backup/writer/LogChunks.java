@@ -68,7 +68,6 @@ final class LogChunks {
         Prefix prefix = last;
         last = null;
         if (prefix == null || !prefix.header.equals(header) || prefix.file.bytes() > bytes) {
-
             prefix = find(segment, header, bytes);
         }
         CRC32C checksum = prefix.checksum;

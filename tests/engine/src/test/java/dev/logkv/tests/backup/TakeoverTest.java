@@ -348,6 +348,17 @@ class TakeoverTest {
         assertThat(production.status().failures()).isZero();
     }
 
+    @Test
+    void shortRun_longAfterAKillAndAReboot_needsNoClockOfTheStorage() {
+        start(production(remote, Kind.RESTORED_STORE), STORE);
+        site.scheduler.advance(10 * MINUTE);
+        write(STORE, "short run");
+
+        seeing("mount", "new", bucket.client()).unstarted(STORE, Policy.DEFAULT).finish();
+
+        assertThat(site.newestText(remote)).isEqualTo("short run");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"host", "mount"})
     void rescheduledPod_afterAKill_beginsAlthoughAPruneRunsMeanwhile(String changed) {
