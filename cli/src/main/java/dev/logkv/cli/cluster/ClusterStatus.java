@@ -30,7 +30,10 @@ public record ClusterStatus(
 
     private static final int SHORT_ID_DIGITS = 8;
 
-    /** Parses a reply. Unknown lines and fields are ignored, since newer nodes may add some. */
+    /**
+     * Parses a reply. Unknown lines and fields are ignored, since newer nodes may add some. Fields
+     * that older nodes do not send default to the values of a healthy node.
+     */
     public static ClusterStatus parse(String reply) {
         Map<String, List<Line>> lines =
                 reply.lines().map(Line::parse).collect(Collectors.groupingBy(Line::kind));
@@ -132,7 +135,8 @@ public record ClusterStatus(
                 line.number("lag"),
                 line.number("bytes"),
                 line.number("snapshot_bytes"),
-                line.number("current") != 0,
+                line.text("current", line.text("role").matches("leader|follower") ? "1" : "0")
+                        .equals("1"),
                 BackupState.of(line.text("backup", "")));
     }
 

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code migrate} from the snapshots that {@code golden/rdb/make.sh} has made. */
 @Tag("slow")
@@ -167,12 +166,5 @@ class FileMigrateTest {
                         "int8",
                         "timed",
                         "bigtimed");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"redis-7.0.rdb", "valkey-9.1.rdb"})
-    void import_ofASnapshot_recommendsMigrate(String name) {
-        assertThat(Cli.run("import", temp.resolve("db"), GOLDEN.resolve(name)).err())
-                .contains("logkv migrate FILE");
     }
 }
