@@ -74,8 +74,7 @@ public interface Bucket extends BucketReader {
 
     /**
      * Atomically replaces a key's value if it equals the expected value. If several threads expect
-     * the same value, one succeeds. The new value does not expire, even if the old one had an
-     * expiry; pass an {@link Expiry} to set or keep one.
+     * the same value, one succeeds. The entry keeps its expiry.
      *
      * <p>This allows read-modify-write without locks: read the value, compute the new one, and
      * retry if this returns false.
@@ -136,8 +135,7 @@ public interface Bucket extends BucketReader {
     /**
      * Atomically adds to a counter and returns the new count. A counter is an 8-byte big-endian
      * {@code long}, as encoded by {@link Codec#ofLong}. An absent or expired key counts as 0. The
-     * new value does not expire, even if the old one had an expiry; pass an {@link Expiry} to set
-     * or keep one.
+     * counter keeps its expiry.
      *
      * @throws IllegalArgumentException if the existing value is not 8 bytes long
      * @throws ArithmeticException if the result overflows a {@code long}; the counter is unchanged
@@ -158,9 +156,8 @@ public interface Bucket extends BucketReader {
 
     /**
      * Atomically replaces a key's value with the result of a function. If another thread changes
-     * the value first, the function is called again, so it should have no side effects. The new
-     * value does not expire, even if the old one had an expiry; pass an {@link Expiry} to set or
-     * keep one.
+     * the value first, the function is called again, so it should have no side effects. The entry
+     * keeps its expiry.
      *
      * @param function receives the current value, or null if the key is absent, and returns the new
      *     value, or null to delete the key. It must not write to the store
@@ -278,9 +275,9 @@ public interface Bucket extends BucketReader {
      *
      * <p>Every single-key update is atomic, including {@code compute}, {@code merge} and {@code
      * pollFirstEntry}. A function passed to such a method runs without a lock, and runs again if
-     * another thread changes the value first. It must not write to the store. Values that the map
-     * stores do not expire. Null keys and values are not permitted. Array values are compared by
-     * content.
+     * another thread changes the value first. It must not write to the store. {@code put} removes
+     * an entry's expiry, and the other updates keep it. Null keys and values are not permitted.
+     * Array values are compared by content.
      *
      * <p>Some methods cost more than in other maps. {@code size()} scans the entries, counting up
      * to {@link Integer#MAX_VALUE}; {@code isEmpty()} reads only one. {@code put} and {@code
@@ -300,9 +297,7 @@ public interface Bucket extends BucketReader {
      * @param keys the key codec, which determines the order of the map
      * @param values the value codec
      */
-    default <K, V> ConcurrentNavigableMap<K, V> asMap(KeyCodec<K> keys, Codec<V> values) {
-        return asMap(keys, values, Expiry.never());
-    }
+    <K, V> ConcurrentNavigableMap<K, V> asMap(KeyCodec<K> keys, Codec<V> values);
 
     /** Returns a map like {@link #asMap(KeyCodec, Codec)} whose writes set or keep an expiry. */
     <K, V> ConcurrentNavigableMap<K, V> asMap(KeyCodec<K> keys, Codec<V> values, Expiry expiry);

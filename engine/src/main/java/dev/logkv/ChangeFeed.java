@@ -16,18 +16,16 @@ import org.jspecify.annotations.Nullable;
  *         feed.acknowledge();
  *     }
  *     while (isRunning) {
- *         ChangeBatch batch = feed.next(Duration.ofSeconds(1));
- *         if (batch != null) {
- *             index.apply(batch.changes());
- *             feed.acknowledge();
- *         }
+ *         feed.nextBatches(Duration.ofSeconds(1)).forEach(batch -> index.apply(batch.changes()));
+ *         feed.acknowledge();
  *     }
  * }
  * }</pre>
  *
  * <p>A feed returns only durable batches, so a consumer never sees a change that a power loss can
- * undo. {@link Durability#SYNC} writes appear immediately, and others after about a second. Writers
- * never wait for a feed.
+ * undo. {@link Durability#SYNC} writes appear immediately, and others after the next fsync: within
+ * about 25 ms if a consumer waits in the writer's process, and otherwise within about a second.
+ * Writers never wait for a feed.
  *
  * <p>Only a {@linkplain Bucket#load bulk load} is split into several batches. A feed that resumes
  * in the middle of a load restarts it, unless it resumes from a {@link #position}.
@@ -87,6 +85,13 @@ public interface ChangeFeed extends AutoCloseable {
      * @throws InterruptedException if the thread is interrupted while waiting; no batch is lost
      */
     @Nullable ChangeBatch next(Duration timeout) throws InterruptedException;
+
+    /**
+     * Like {@link #next(Duration)}, but also returns following batches that are ready, so that one
+     * {@link #acknowledge()} covers many. Returns at most 2,000 batches, which have about a
+     * megabyte besides the largest, and an empty list on timeout.
+     */
+    List<ChangeBatch> nextBatches(Duration timeout) throws InterruptedException;
 
     /**
      * Returns the sequence number up to which this feed has returned all changes. It also advances

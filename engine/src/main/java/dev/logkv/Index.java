@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The function must depend on nothing but the value, because it is called again to find the
- * entries that a later write must remove. The store cannot see its code: <b>after changing what it
- * returns, raise the {@linkplain #version(int) version}.</b>
+ * entries that a later write must remove. Each open tries it on a sample of the records, and
+ * rebuilds the index if a result has changed. If a change affects only a few records, raise the
+ * {@linkplain #version(int) version}.
  *
  * <p>An encoded index key and the record's encoded key together may have a few bytes less than
  * {@value LogKV#KEY_BYTES_MAX}.

@@ -275,8 +275,9 @@ public interface LogKV extends Bucket, AutoCloseable {
      * them. While a bucket is open with an index, its {@link Bucket} handle refuses to write.
      *
      * <p>All typed handles of a bucket maintain the indexes that any of them has declared since the
-     * store was opened. <b>A stored index that no handle has declared is dropped at the first typed
-     * write,</b> with a warning. This is also the way to remove an index.
+     * store was opened. A stored index that no handle has declared is dropped at the first typed
+     * write, with a warning. If it is unique, that write is refused instead, as is an untyped put;
+     * see {@link #dropIndex}.
      *
      * <p>A {@linkplain #openReadOnly read-only} store neither records nor builds anything. If an
      * index may have missed a write, a query first compares it with all records.
@@ -331,6 +332,15 @@ public interface LogKV extends Bucket, AutoCloseable {
             Codec<V> values,
             List<? extends Index<? super V, ?>> indexes,
             List<Migration<V>> migrations);
+
+    /**
+     * Deletes a stored index of a typed bucket. A unique index can be removed only in this way.
+     * Call this before the bucket is opened.
+     *
+     * @return whether the index existed
+     * @throws IllegalStateException if the bucket is open with that index
+     */
+    boolean dropIndex(String bucket, String index);
 
     /** Returns the bucket with the given name, or null if it does not exist. Never creates one. */
     @Nullable Bucket findBucket(String name);

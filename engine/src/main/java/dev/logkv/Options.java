@@ -181,7 +181,7 @@ public record Options(
         private Resources resources = Resources.shared();
         private InstantSource expiryClock = InstantSource.system();
         private InstantSource logClock = InstantSource.system();
-        private boolean verifyReads;
+        private boolean verifyReads = true;
         private long scrubBytesPerSecond = SCRUB_BYTES_PER_SECOND;
         private long diskBytesMax;
 
@@ -203,7 +203,7 @@ public record Options(
          * Sets the maximum delay from a buffered write to the start of the next background fsync.
          * The default is one second, and the maximum is {@link #SYNC_INTERVAL_MAX}. Zero disables
          * the background fsync. While a feed or a backup retains the log, it is synced every second
-         * regardless.
+         * regardless, and every 25 ms while a feed's consumer waits in this process.
          *
          * <p>A longer interval saves some disk I/O, but a power loss can undo more writes.
          */
@@ -369,8 +369,8 @@ public record Options(
         /**
          * Sets whether every read verifies the checksums of the stored bytes that it uses. A read
          * then returns the right result or throws {@link LogKVException.Corruption}, no matter when
-         * the bytes were corrupted. The default is false: reads verify each part of a file once per
-         * open, and trust what this process has written.
+         * the bytes were corrupted. The default is true. With false, reads are faster: they verify
+         * each part of a file once per open, and trust what this process has written.
          *
          * <p>Read-modify-write operations and transactions verify under either setting.
          */

@@ -91,8 +91,9 @@ public interface Query<Q, K, V> {
      * keys of symbol, time and id, {@code fromPrefix("xrp", start).toPrefix("xrp", end)} selects a
      * period of one symbol.
      *
-     * <p>This is only a lower bound: alone, it also selects every symbol after "xrp". For one
-     * symbol from a time on, write {@code prefix("xrp").fromPrefix("xrp", start)}.
+     * <p>This is only a lower bound: alone, it also selects every symbol after "xrp", and a
+     * deletion refuses that. For one symbol from a time on, write {@code
+     * prefix("xrp").fromPrefix("xrp", start)}.
      *
      * @throws IllegalArgumentException as for {@link #prefix}
      */
@@ -102,8 +103,8 @@ public interface Query<Q, K, V> {
      * Selects the records whose composite key starts with components less than these.
      *
      * <p>This is only an upper bound. For keys of symbol, time and id, {@code toPrefix("xrp",
-     * cutoff)} alone also selects <b>every record of every symbol before "xrp"</b>. For the old
-     * records of one symbol, write {@code prefix("xrp").toPrefix("xrp", cutoff)}.
+     * cutoff)} alone also selects every symbol before "xrp", and a deletion refuses that. For the
+     * old records of one symbol, write {@code prefix("xrp").toPrefix("xrp", cutoff)}.
      *
      * @throws IllegalArgumentException as for {@link #prefix}
      */

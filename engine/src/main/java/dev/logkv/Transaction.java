@@ -30,9 +30,8 @@ import org.jspecify.annotations.Nullable;
  * space of overwritten or deleted data is not reclaimed.
  *
  * <p>Only reads through the transaction, its cursors and its {@linkplain #asMap maps} are
- * validated. The first time that the thread of a {@link Body} reads the store in another way, a
- * warning that names the call is logged to the {@link System.Logger} {@code dev.logkv}. Reads from
- * a {@link Snapshot} that was taken before the body started cause no warning.
+ * validated. A {@link Body} that reads the store directly therefore gets an {@link
+ * IllegalStateException}. To read outside the transaction on purpose, use a {@link Snapshot}.
  *
  * <p>A transaction is thread-safe, but threads that share one are not isolated from each other, and
  * its cursors are not thread-safe. A write that races with the commit is either included in it or
@@ -131,10 +130,7 @@ public interface Transaction extends Batch, AutoCloseable {
      * conflicts. While a function passed to {@code compute} or {@code merge} runs, other threads
      * that use this transaction block, so the function must not wait for them.
      */
-    default <K, V> ConcurrentNavigableMap<K, V> asMap(
-            Bucket bucket, KeyCodec<K> keys, Codec<V> values) {
-        return asMap(bucket, keys, values, Expiry.never());
-    }
+    <K, V> ConcurrentNavigableMap<K, V> asMap(Bucket bucket, KeyCodec<K> keys, Codec<V> values);
 
     /**
      * Returns a map like {@link #asMap(Bucket, KeyCodec, Codec)} whose writes set or keep an

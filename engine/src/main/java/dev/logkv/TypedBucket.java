@@ -148,8 +148,8 @@ public interface TypedBucket<K, V> {
     long add(K key, long delta);
 
     /**
-     * Returns a view whose writes set or keep an expiry. Otherwise, a value that is written does
-     * not expire, even if the old one did.
+     * Returns a view whose writes set or keep an expiry. Otherwise, {@code put} removes a record's
+     * expiry, and the other updates keep it.
      */
     TypedBucket<K, V> withExpiry(Expiry expiry);
 
@@ -200,8 +200,7 @@ public interface TypedBucket<K, V> {
      * @param entries the records, fastest in the order of their keys. Records without an expiry get
      *     this view's expiry
      * @return the number of distinct keys stored
-     * @throws DuplicateKey if two records have the same key in a unique index. The records were
-     *     stored: change or delete the second of each pair, and call {@link #buildIndexes}
+     * @throws DuplicateKey if two records have the same key in a unique index. Nothing was stored
      */
     long load(Stream<TypedEntry<K, V>> entries);
 

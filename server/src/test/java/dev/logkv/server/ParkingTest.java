@@ -260,7 +260,7 @@ class ParkingTest {
         assertThat(client.run("AUTH app secret")).isEqualTo("+OK");
         fillAndHold("SET k# v#");
 
-        client.sendRaw("GET " + each("k#").getFirst() + "\r\nZUNION 5 k1\r\n");
+        client.sendRaw("GET " + each("k#").getFirst() + "\r\nZUNION 5 k1\r\n").flush();
         disk.awaitOutstanding(1);
         disk.release();
 

@@ -32,14 +32,17 @@ public final class TemporaryPath implements AutoCloseable {
         return new TemporaryPath(Files.createTempDirectory(prefix));
     }
 
-    /** Creates an empty sibling of a file, named after it with a suffix and a random number. */
+    /**
+     * Creates an empty, private sibling of a file, named after it with a suffix and a random
+     * number.
+     */
     public static TemporaryPath beside(Path other, String suffix) throws IOException {
         String random = Long.toHexString(ThreadLocalRandom.current().nextLong());
         var file = new TemporaryPath(other.resolveSibling(other.getFileName() + suffix + random));
         try {
             // Create the file after the shutdown hook is registered, so that a signal cannot leave
             // the file behind.
-            Files.createFile(file.path);
+            PrivateFiles.create(file.path);
         } catch (IOException e) {
             file.removeHook();
             throw e;

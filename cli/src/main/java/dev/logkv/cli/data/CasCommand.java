@@ -13,8 +13,6 @@ import dev.logkv.cli.option.StoreArguments;
 import dev.logkv.cli.option.SyncArgument;
 import dev.logkv.cli.record.BucketText;
 import dev.logkv.cli.record.BucketText.Field;
-import dev.logkv.cli.record.Expiries;
-import java.time.Instant;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -31,7 +29,7 @@ import picocli.CommandLine.ParentCommand;
         description =
                 "The comparison and the write are atomic. The exit code is 0 if the value"
                         + " was replaced. If the current value differs or is missing, nothing is"
-                        + " written and the exit code is 1.",
+                        + " written and the exit code is 1. The entry keeps its expiry, unless --ttl is given.",
         footer = {
             "",
             "Examples:",
@@ -98,11 +96,9 @@ public final class CasCommand implements Callable<Integer> {
             // if that value matches the stored one.
             byte[] base = wanted == null ? null : text.value(wanted, false);
             byte[] nextBytes = text.mergingWith(_ -> base).merged(keyBytes, nextField);
-            Instant oldExpiry = isNew ? null : Expiries.of(target, keyBytes);
             if ((wanted == null || text.matches(present, wanted))
                     && target.compareAndSet(
-                            keyBytes, present, nextBytes, ttl.expiry(), sync.durability())) {
-                ttl.warnIfDropped(key, oldExpiry, context.streams());
+                            keyBytes, present, nextBytes, ttl.expiry(true), sync.durability())) {
                 return ExitCodes.OK;
             }
             return context.absent(

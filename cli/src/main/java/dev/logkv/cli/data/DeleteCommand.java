@@ -68,6 +68,12 @@ public final class DeleteCommand implements Callable<Integer> {
     private boolean all;
 
     @Option(
+            names = "--drop-index",
+            paramLabel = "NAME",
+            description = "Remove an index of a typed bucket, and keep its records.")
+    private @Nullable String index;
+
+    @Option(
             names = "--force",
             description =
                     "Allow a bucket that holds the server's Redis keys. This can leave them"
@@ -90,7 +96,17 @@ public final class DeleteCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         checkArguments();
-        return keys.isEmpty() ? deleteRange() : deleteKeys();
+        return index != null ? dropIndex(index) : keys.isEmpty() ? deleteRange() : deleteKeys();
+    }
+
+    private int dropIndex(String name) {
+        try (Stores.Session session = store.openExisting()) {
+            String from = target(session.db()).name();
+            if (!session.db().dropIndex(from, name)) {
+                throw CommandFailure.usage("bucket '%s' has no index '%s'".formatted(from, name));
+            }
+        }
+        return ExitCodes.OK;
     }
 
     private void checkArguments() {
@@ -98,13 +114,18 @@ public final class DeleteCommand implements Callable<Integer> {
             throw CommandFailure.usage(
                     "delete has no --limit and no --reverse: it removes every key of the range");
         }
-        int ways = (keys.isEmpty() ? 0 : 1) + (bounds.areGiven() ? 1 : 0) + (all ? 1 : 0);
+        int ways =
+                (keys.isEmpty() ? 0 : 1)
+                        + (bounds.areGiven() ? 1 : 0)
+                        + (all ? 1 : 0)
+                        + (index == null ? 0 : 1);
         if (ways == 0) {
             throw CommandFailure.usage(
                     "nothing to remove: give keys, or a range with --prefix, --from or --to");
         }
         if (ways > 1) {
-            throw CommandFailure.usage("give only one of these: keys, a range, or --all");
+            throw CommandFailure.usage(
+                    "give only one of these: keys, a range, --all, or --drop-index");
         }
     }
 

@@ -14,10 +14,8 @@ import dev.logkv.cli.option.SyncArgument;
 import dev.logkv.cli.record.BucketText;
 import dev.logkv.cli.record.BucketText.Field;
 import dev.logkv.cli.record.BucketText.Source;
-import dev.logkv.cli.record.Expiries;
 import dev.logkv.engine.tool.StoredCodecs;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -34,8 +32,7 @@ import picocli.CommandLine.ParentCommand;
         header = "Add a number to a counter and print the result.",
         description =
                 "The counter is stored as decimal text, such as 42. A missing key counts"
-                        + " as 0. Any existing expiry time is removed, unless --ttl or --keep-ttl"
-                        + " is given. In a typed bucket, the counter has the type of its values.",
+                        + " as 0. The counter keeps its expiry, unless --ttl is given. In a typed bucket, the counter has the type of its values.",
         footer = {
             "",
             "Examples:",
@@ -89,9 +86,7 @@ public final class IncrCommand implements Callable<Integer> {
                             ? BucketText.RAW
                             : new BucketText(session.db(), bucket.name(), "--hex --binary");
             byte[] keyBytes = text.key(keyField, true);
-            Instant oldExpiry = Expiries.of(target, keyBytes);
             sum = add(target, keyBytes, text);
-            ttl.warnIfDropped(key, oldExpiry, context.streams());
         }
         Output out = context.streams().out();
         out.line(Long.toString(sum));
@@ -104,7 +99,7 @@ public final class IncrCommand implements Callable<Integer> {
         String kind = codecs == null ? "bytes" : codecs.values().kind();
         try {
             if (kind.equals("counter") || (binary && kind.equals("bytes"))) {
-                return target.add(keyBytes, by, ttl.expiry(), sync.durability());
+                return target.add(keyBytes, by, ttl.expiry(true), sync.durability());
             }
             if (codecs != null && INTEGERS.contains(kind)) {
                 return addText(
@@ -135,7 +130,8 @@ public final class IncrCommand implements Callable<Integer> {
             byte[] present = target.get(keyBytes);
             long sum = Math.addExact(present == null ? 0 : number(decoder.apply(present)), by);
             byte[] next = text.value(Field.of(Source.TEXT, Long.toString(sum)), true);
-            if (target.compareAndSet(keyBytes, present, next, ttl.expiry(), sync.durability())) {
+            if (target.compareAndSet(
+                    keyBytes, present, next, ttl.expiry(true), sync.durability())) {
                 return sum;
             }
         }

@@ -29,7 +29,7 @@ import picocli.CommandLine.ParentCommand;
         name = "put",
         header = "Store a value under a key.",
         description =
-                "Overwrites any existing value, but a typed record keeps the components that VALUE omits; null clears one."
+                "Overwrites any existing value and its expiry. If VALUE omits components of a typed record, the record keeps them and its expiry; null clears a component."
                         + " Creates the store if it does not exist.",
         footer = {
             "",
@@ -72,9 +72,13 @@ public final class PutCommand implements Callable<Integer> {
             Bucket target = bucket.create(session.db());
             byte[] keyBytes = text.key(keyField, true);
             Instant oldExpiry = Expiries.of(target, keyBytes);
-            put(target, keyBytes, text.merged(keyBytes, valueField), oldExpiry);
+            byte[] valueBytes = text.merged(keyBytes, valueField);
+            put(
+                    target,
+                    keyBytes,
+                    valueBytes,
+                    ttl.expiry(text.wasPartial(keyBytes)).resolve(oldExpiry, Instant.now()));
             text.warnIfIncomplete(context.streams()::say);
-            ttl.warnIfDropped(key, oldExpiry, context.streams());
         }
         return ExitCodes.OK;
     }
@@ -91,10 +95,9 @@ public final class PutCommand implements Callable<Integer> {
                 : json.value(value, hex);
     }
 
-    private void put(
-            Bucket target, byte[] keyBytes, byte[] valueBytes, @Nullable Instant oldExpiry) {
+    private void put(Bucket target, byte[] keyBytes, byte[] valueBytes, @Nullable Instant expiry) {
         Durability durability = sync.durability();
-        Instant expiry = ttl.expiry().resolve(oldExpiry, Instant.now());
+
         if (expiry == null) {
             target.put(keyBytes, valueBytes, durability);
         } else {

@@ -52,7 +52,7 @@ import picocli.CommandLine.Spec;
         header = "Export a bucket, or the whole store, to a file.",
         description = {
             "Writes a snapshot of one bucket in key order, for 'logkv import'. Other"
-                    + " buckets and expiry times are omitted, with a warning. --all writes the"
+                    + " buckets are omitted, with a warning. --all writes the"
                     + " whole store, for 'logkv apply'.",
             "",
             "csv: if all values are rows of one table, as a CSV import stores them,"
@@ -62,7 +62,7 @@ import picocli.CommandLine.Spec;
                     + " key_hex,value_hex if a key or value is not text. To choose the columns,"
                     + " export reads the entries twice.",
             "jsonl: each line is {\"key\":\"...\",\"value\":\"...\"}. A key or value"
-                    + " that is not text is written in hexadecimal as key_hex or value_hex.",
+                    + " that is not text is written in hexadecimal as key_hex or value_hex. An entry that expires has the member \"expires\".",
             "With --values, only the values are written, as stored. Each must be a"
                     + " JSON object. As csv they form a table without the keys, and their"
                     + " members must be strings, numbers, booleans or null. tsv is csv with"
@@ -117,7 +117,7 @@ public final class ExportCommand implements Callable<Integer> {
             names = {"-o", "--output"},
             paramLabel = "FILE",
             description =
-                    "File to write, or '-' for standard output. An existing file is replaced."
+                    "File to write, or '-' for standard output. An existing file is replaced, and a new one is readable only by its owner."
                             + " Default: standard output.")
     private @Nullable Path output;
 
@@ -159,6 +159,12 @@ public final class ExportCommand implements Callable<Integer> {
                     "With --spreadsheet: the spreadsheet's decimal mark is a point, so 0.415 stays a number. Default: it is written as text, because with a decimal comma it would become 415.")
     private boolean decimalPoint;
 
+    @Option(
+            names = "--no-expiry",
+            description =
+                    "Omit expiry times. Default: a format that cannot carry them is refused if an entry has one.")
+    private boolean omitsExpiry;
+
     @Mixin private BucketArguments bucket;
     @Mixin private RangeArguments keys;
     @Mixin private HexArgument hex;
@@ -196,13 +202,7 @@ public final class ExportCommand implements Callable<Integer> {
                                 : out -> writeTable(source, out));
                 return ExitCodes.OK;
             }
-            write(
-                    out ->
-                            notices()
-                                    .expiryTimes(
-                                            isJsonl
-                                                    ? writeLines(source, out)
-                                                    : writeCsv(source, out)));
+            write(isJsonl ? out -> writeLines(source, out) : out -> writeCsv(source, out));
             if (!isJsonl && !hex.isSet() && text.hasRecords()) {
                 notices().storedBytes();
             }
@@ -265,29 +265,28 @@ public final class ExportCommand implements Callable<Integer> {
         }
     }
 
-    /** Writes the stored bytes as CSV, and returns how many entries have an expiry time. */
-    private long writeCsv(Supplier<Cursor> source, OutputStream out) throws IOException {
+    /** Writes the stored bytes as CSV. */
+    private void writeCsv(Supplier<Cursor> source, OutputStream out) throws IOException {
         CsvRecordWriter csv = csvWriter(out, valuesOnly ? columns(source) : shape(source));
-        long expiring;
         try (csv) {
-            expiring = export(source, (key, value, _) -> csv.write(key, value));
+            export(source, (key, value, _) -> csv.write(key, value));
         }
         notices().cells(csv);
-        return expiring;
     }
 
     /** Like {@link #writeCsv}, as JSON lines. */
-    private long writeLines(Supplier<Cursor> source, OutputStream out) throws IOException {
+    private void writeLines(Supplier<Cursor> source, OutputStream out) throws IOException {
         try (var lines = new JsonLineWriter(out)) {
-            return export(
+            export(
                     source,
-                    (key, value, _) -> {
+                    (key, value, expiry) -> {
                         if (valuesOnly) {
                             lines.value(key, value);
                         } else {
                             lines.pair(
                                     key,
                                     value,
+                                    expiry,
                                     hex.isSet() || !text.isImportable(key, value, Source.STRING));
                         }
                     });
@@ -311,7 +310,8 @@ public final class ExportCommand implements Callable<Integer> {
 
     private void writeTable(Supplier<Cursor> source, OutputStream out) throws IOException {
         var columns = TypedColumns.of(requireNonNull(text.codecs()));
-        boolean hasExpiry = visit("inspect", source, cursor -> cursor.expiry() == null) > 0;
+        boolean hasExpiry =
+                !omitsExpiry && !visit("inspect", source, cursor -> cursor.expiry() == null);
         int from = valuesOnly ? columns.keyNames().size() : 0;
         int to = columns.names().size() - (hasExpiry ? 0 : 1);
         try (var csv =
@@ -397,32 +397,46 @@ public final class ExportCommand implements Callable<Integer> {
         void write(byte[] key, byte[] value, @Nullable Instant expiry) throws IOException;
     }
 
-    private long export(Supplier<Cursor> source, EntryWriter writer) throws IOException {
-        return visit(
+    private void export(Supplier<Cursor> source, EntryWriter writer) throws IOException {
+        visit(
                 "export",
                 source,
                 cursor -> {
-                    writer.write(cursor.key(), cursor.value(), cursor.expiry());
+                    writer.write(
+                            cursor.key(), cursor.value(), omitsExpiry ? null : cursor.expiry());
                     return true;
                 });
     }
 
-    /** Scans the entries, and returns how many of the visited ones have an expiry time. */
-    private long visit(String label, Supplier<Cursor> source, Visitor visitor) throws IOException {
-        long expiring = 0;
+    /**
+     * Scans the entries, and returns whether the visitor has accepted all.
+     *
+     * @throws CommandFailure if an entry has an expiry that the format would lose
+     */
+    private boolean visit(String label, Supplier<Cursor> source, Visitor visitor)
+            throws IOException {
+        boolean takesExpiry =
+                omitsExpiry
+                        || (fileFormat() == RecordFormat.JSONL
+                                ? !valuesOnly
+                                : table || json.isSet());
         try (Cursor cursor = source.get();
                 var progress = progress(label)) {
             long entries = 0;
             while (cursor.next()) {
-                expiring += cursor.expiry() == null ? 0 : 1;
+                if (!takesExpiry && cursor.expiry() != null) {
+                    throw CommandFailure.usage(
+                            "'%s' has an expiry time, which this format cannot carry; use --format jsonl without --values, or omit expiry times with --no-expiry"
+                                    .formatted(hex.show(cursor.key())));
+                }
                 if (!visitor.visit(cursor)) {
-                    break;
+                    return false;
                 }
                 progress.update(++entries);
                 context.streams().checkInterrupted();
             }
         }
-        return expiring;
+        return true;
     }
 
     /** Returns a progress bar, which is hidden if the entries go to the terminal. */

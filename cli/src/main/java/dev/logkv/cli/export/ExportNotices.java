@@ -65,14 +65,6 @@ final class ExportNotices {
                 "the records were written as their stored bytes; --table writes a column for each component");
     }
 
-    void expiryTimes(long entries) {
-        if (entries > 0) {
-            streams.say(
-                    "expiry times were omitted (entries that have one: %s); 'export --all' keeps them"
-                            .formatted(Humanize.count(entries)));
-        }
-    }
-
     void cells(CsvRecordWriter written) {
         if (written.formulaLikeCells() > 0) {
             streams.say(

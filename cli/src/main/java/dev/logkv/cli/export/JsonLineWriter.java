@@ -7,6 +7,7 @@ import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Instant;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -25,15 +26,19 @@ final class JsonLineWriter implements Closeable {
     }
 
     /**
-     * Writes a record as an object with its key and value.
+     * Writes a record as an object with its key, value and expiry.
      *
      * @param isHex whether to use hexadecimal even for text
      */
-    void pair(byte[] key, byte[] value, boolean isHex) throws IOException {
+    void pair(byte[] key, byte[] value, @Nullable Instant expiry, boolean isHex)
+            throws IOException {
         try (JsonGenerator json = Json.generator(out)) {
             json.writeStartObject();
             member(json, BytesName.KEY, key, isHex);
             member(json, BytesName.VALUE, value, isHex);
+            if (expiry != null) {
+                json.writeStringProperty("expires", expiry.toString());
+            }
             json.writeEndObject();
         }
         out.write('\n');

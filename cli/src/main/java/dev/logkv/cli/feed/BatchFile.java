@@ -85,8 +85,6 @@ final class BatchFile {
             throw e instanceof BadRecordException bad
                     ? CommandFailure.of(bad, message)
                     : CommandFailure.badInput(message);
-        } finally {
-            writer.overwrites().report(streams::say);
         }
         String problem = writer.incompleteness();
         if (problem != null) {

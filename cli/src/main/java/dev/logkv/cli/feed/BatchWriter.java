@@ -8,6 +8,7 @@ import dev.logkv.cli.command.ReservedBuckets;
 import dev.logkv.cli.record.BadRecordException;
 import dev.logkv.cli.record.BucketText;
 import dev.logkv.cli.record.Overwrites;
+import dev.logkv.engine.serving.ServingBatch;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -132,7 +133,11 @@ final class BatchWriter {
      * through {@link Overwrites}, which may give it the overwritten entry's expiry.
      */
     private void add(Change change) {
-        changes.add(applied == null ? overwrites.in(change.bucket()).add(change) : change);
+        BucketText text = texts.getOrDefault(change.bucket(), BucketText.RAW);
+        changes.add(
+                applied == null
+                        ? overwrites.in(change.bucket()).add(change, text::wasPartial)
+                        : change);
     }
 
     private boolean isReserved(Change change) {
@@ -170,6 +175,9 @@ final class BatchWriter {
         }
         db.write(
                 batch -> {
+                    if (applied != null) {
+                        ((ServingBatch) batch).allowUncheckedPuts(); // the source has checked them
+                    }
                     changes.forEach(change -> Changes.add(change, db, batch));
                     if (applied != null) {
                         applied.add(end, batch);
@@ -222,10 +230,6 @@ final class BatchWriter {
     /** Returns whether {@link #run} skipped a last batch that had no commit line. */
     boolean hasCutBatch() {
         return applied != null && (alone != null || !changes.isEmpty());
-    }
-
-    Overwrites overwrites() {
-        return overwrites;
     }
 
     /** Returns how many operations were applied. */

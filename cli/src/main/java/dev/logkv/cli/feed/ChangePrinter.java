@@ -148,6 +148,7 @@ final class ChangePrinter {
             }
             if (isOver || isDue) {
                 acknowledge(acknowledgement);
+                db.refresh(); // releases the files that the writer has deleted
                 acknowledged = System.nanoTime();
             }
             streams.checkInterrupted();

@@ -1,9 +1,7 @@
 package dev.logkv.cli.option;
 
 import dev.logkv.Expiry;
-import dev.logkv.cli.console.Streams;
 import java.time.Duration;
-import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -24,19 +22,16 @@ public final class ExpiryArguments {
                     "Keep the expiry of the old value. --ttl then applies only if there is none.")
     private boolean keeps;
 
-    public Expiry expiry() {
+    /**
+     * Returns the expiry of a write.
+     *
+     * @param isUpdate whether the new value derives from the old one, and so keeps its expiry by
+     *     default
+     */
+    public Expiry expiry(boolean isUpdate) {
         if (timeToLive == null) {
-            return keeps ? Expiry.keep() : Expiry.never();
+            return keeps || isUpdate ? Expiry.keep() : Expiry.never();
         }
         return keeps ? Expiry.keepOrAfter(timeToLive) : Expiry.after(timeToLive);
-    }
-
-    /** Warns after a write if the overwritten entry had an expiry, and the new one has none. */
-    public void warnIfDropped(String key, @Nullable Instant old, Streams streams) {
-        if (old != null && timeToLive == null && !keeps) {
-            streams.say(
-                    "the expiry of '%s' at %s was dropped; --keep-ttl keeps an expiry, and --ttl sets one"
-                            .formatted(key, old));
-        }
     }
 }

@@ -9,7 +9,8 @@ public final class KeepTtlArgument {
 
     @Option(
             names = "--keep-ttl",
-            description = "Keep the expiry of an overwritten entry, unless the input gives one.")
+            description =
+                    "Keep the expiry of an overwritten entry, unless the input gives one. Default: only a record that omits components keeps it.")
     private boolean keeps;
 
     public boolean isSet() {

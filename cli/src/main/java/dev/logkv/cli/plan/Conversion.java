@@ -61,6 +61,12 @@ public final class Conversion {
         }
     }
 
+    /** Refuses the rows so far if their counts since 1970 are probably dates. */
+    public void checkTimes() throws BadRecordException {
+        times.keyColumns().check();
+        times.countColumns().check();
+    }
+
     /** Describes the plan for a typed bucket, with what the rows so far have added to it. */
     public List<String> mapping() {
         var lines = new ArrayList<>(plan.key().describe());

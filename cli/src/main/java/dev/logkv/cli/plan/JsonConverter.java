@@ -32,17 +32,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If the user names key members, the key is their joined values, and the value is the whole
  * object. Otherwise each object must be {@code {"key":"...","value":"..."}}, or use hexadecimal
- * members such as {@code key_hex} (see {@link BytesName}); other members are dropped with a
- * warning.
+ * members such as {@code key_hex} (see {@link BytesName}); {@code expires} or {@code expiry} sets
+ * the entry's expiry, and other members are dropped with a warning.
  *
  * <p>For a typed bucket (a bucket with recorded codecs), {@code key} and {@code value} may be any
- * JSON, and two more members are read. {@code expiry} sets the entry's expiry. {@code
- * "merge":false} replaces the stored record entirely, instead of keeping the components that the
- * value omits.
+ * JSON, and {@code "merge":false} replaces the stored record entirely, instead of keeping the
+ * components that the value omits.
  */
 final class JsonConverter implements Converter {
 
     private static final String EXPIRY = "expiry";
+    private static final String EXPIRES = "expires";
     private static final String MERGE = "merge";
 
     /**
@@ -173,7 +173,8 @@ final class JsonConverter implements Converter {
             replacedEntirely += bucket.merges(key) ? 1 : 0;
         }
         byte[] value = replaces ? bucket.value(valueField, true) : bucket.merged(key, valueField);
-        Instant expiry = hasExpiry ? requireNonNull(members.remove(EXPIRY)).expiry(EXPIRY) : null;
+        String time = has.test(EXPIRY) ? EXPIRY : EXPIRES;
+        Instant expiry = has.test(time) ? requireNonNull(members.remove(time)).expiry(time) : null;
         hasLostTypes |= hasJson && bucket != BucketText.RAW && bucket.codecs() == null;
         noteDropped(members.keySet());
         return new Entry(key, value, expiry);
@@ -262,7 +263,7 @@ final class JsonConverter implements Converter {
                                             Humanize.count(recordsWithDropped),
                                             Excerpt.list(droppedNames),
                                             droppedNames.size() < DROPPED_NAMES_MAX ? "" : ", ...")
-                            + " --key stores whole objects, and 'logkv write' sets buckets and expiry");
+                            + " --key stores whole objects, and 'logkv write' sets buckets");
         }
         return warnings;
     }

@@ -96,8 +96,8 @@ public final class PlanOptions {
             paramLabel = "RULE",
             description = {
                 "What to do with a record whose key is already in the store or in an"
-                        + " earlier record. Default: replace.",
-                "replace: overwrite the existing entry.",
+                        + " earlier record. Default: replace a stored entry, but stop at different records with one key.",
+                "replace: overwrite the existing entry, so that the last record wins.",
                 "first: keep the existing entry and skip the record.",
                 "refuse: stop the import; all earlier records are stored.",
                 "number: append the key separator and a number, starting at 2, to the"

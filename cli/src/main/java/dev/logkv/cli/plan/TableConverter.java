@@ -28,7 +28,6 @@ final class TableConverter implements Converter {
     private final BucketText bucket;
     private final CellParser parser;
     private final MappingNotes notes;
-    private final EscapeCheck escapes;
     private final boolean isExport;
 
     /** The encoder of typed values, or null if the rows are not split. */
@@ -42,7 +41,7 @@ final class TableConverter implements Converter {
         this.parser = parser;
         this.notes = notes;
         table = rows.table();
-        escapes = new EscapeCheck(table.separator());
+
         isExport = plan.shape() == Plan.Shape.EXPORT;
         typed = plan.shape().splitsRows() ? new TypedRows(plan, bucket, parser, notes) : null;
     }
@@ -82,7 +81,7 @@ final class TableConverter implements Converter {
     }
 
     private byte[] key(List<String> cells) throws BadRecordException {
-        escapes.check(cells);
+        rows.checkBackslashes();
         var parts = new ArrayList<String>(table.keyColumns().size());
         for (int column : table.keyColumns()) {
             String part = cells.get(column);
@@ -133,10 +132,7 @@ final class TableConverter implements Converter {
 
     @Override
     public List<String> warnings() {
-        return Stream.of(
-                        parser.times().countColumns().warnings(),
-                        notes.warnings(),
-                        escapes.warnings())
+        return Stream.of(parser.times().countColumns().warnings(), notes.warnings())
                 .flatMap(List::stream)
                 .toList();
     }

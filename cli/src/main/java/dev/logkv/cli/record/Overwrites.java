@@ -6,19 +6,18 @@ import dev.logkv.Entry;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Range;
-import dev.logkv.cli.console.Humanize;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the entries that the puts of an input file overwrite. A put needs the old entry to keep the
- * record components that the input omits, and to either keep the old expiry or count it as dropped.
+ * record components that the input omits, and the old expiry.
  *
  * <p>The old entry may come from an earlier input line whose batch is not in the store yet. This
  * class therefore tracks the uncommitted batch, and the caller must report each operation and each
@@ -32,16 +31,12 @@ public final class Overwrites {
 
     private boolean ignoresEarlierLines;
 
-    /** The number of committed puts that removed the expiry of the entry they overwrote. */
-    private long dropped;
-
-    private long droppedInBatch;
-
     /**
      * Creates a tracker with an empty batch.
      *
      * @param db the store, or null if it does not exist
-     * @param keepsExpiry whether a put without an expiry inherits the overwritten entry's expiry
+     * @param keepsExpiry whether even a complete value without an expiry inherits the overwritten
+     *     entry's expiry
      */
     public Overwrites(@Nullable LogKV db, boolean keepsExpiry) {
         this.db = db;
@@ -66,17 +61,6 @@ public final class Overwrites {
         for (Target target : targets.values()) {
             target.pending.clear();
             target.deletedRanges.clear();
-        }
-        dropped += droppedInBatch;
-        droppedInBatch = 0;
-    }
-
-    /** Prints a warning if committed puts have removed the expiry of entries they overwrote. */
-    public void report(Consumer<String> warnings) {
-        if (dropped > 0) {
-            warnings.accept(
-                    "expiry times were dropped (overwritten entries that had one: %s); --keep-ttl keeps them"
-                            .formatted(Humanize.count(dropped)));
         }
     }
 
@@ -129,23 +113,28 @@ public final class Overwrites {
             return entry == null ? null : entry.value();
         }
 
-        /** Records a put, and returns the expiry to store it with. */
-        public @Nullable Instant put(byte[] key, byte[] value, @Nullable Instant given) {
-            Instant old = given == null && mayExpire ? expiry(key) : null;
-            Instant next = given == null && keepsExpiry ? old : given;
-            droppedInBatch += old != null && next == null ? 1 : 0;
+        /**
+         * Records a put, and returns the expiry to store it with.
+         *
+         * @param isUpdate whether the input has only some components of the record
+         */
+        public @Nullable Instant put(
+                byte[] key, byte[] value, @Nullable Instant given, boolean isUpdate) {
+            Instant next =
+                    given == null && mayExpire && (keepsExpiry || isUpdate) ? expiry(key) : given;
             mayExpire |= next != null;
-            if (!ignoresEarlierLines && (hasRecords || old != null || next != null)) {
+            if (!ignoresEarlierLines && (hasRecords || (keepsExpiry && next != null))) {
                 pending.put(key, new Entry(key, value, next));
             }
             return next;
         }
 
         /** Records an operation of the batch, and returns the operation to store. */
-        public Change add(Change change) {
+        public Change add(Change change, Predicate<byte[]> isUpdate) {
             switch (change) {
                 case Change.Put put -> {
-                    Instant expiry = put(put.key(), put.value(), put.expiry());
+                    Instant expiry =
+                            put(put.key(), put.value(), put.expiry(), isUpdate.test(put.key()));
                     return new Change.Put(name, put.key(), put.value(), expiry);
                 }
                 case Change.Delete delete -> pending.put(delete.key(), null);

@@ -72,7 +72,8 @@ public final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
         }
         raw.add(new String(buffer, from, to - from));
         quoted.set(index, isQuoted);
-        hasNeedlessQuotes = hasNeedlessQuotes || (isQuoted && !needsQuotes(buffer, from, to));
+        hasNeedlessQuotes =
+                hasNeedlessQuotes || (isQuoted && from < to && !needsQuotes(buffer, from, to));
     }
 
     private boolean needsQuotes(char[] buffer, int from, int to) {
@@ -111,7 +112,7 @@ public final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
         return quoted.get(index);
     }
 
-    /** Whether some field was enclosed in quotes although nothing in it requires them. */
+    /** Whether some field with text was enclosed in quotes although nothing in it requires them. */
     boolean hasNeedlessQuotes() {
         return hasNeedlessQuotes;
     }

@@ -1,6 +1,7 @@
 package dev.logkv.cli.rows;
 
 import dev.logkv.cli.record.BadRecordException;
+import dev.logkv.cli.record.Excerpt;
 import dev.logkv.cli.record.RecordLimits;
 import dev.logkv.cli.record.SpreadsheetText;
 import java.io.IOException;
@@ -8,7 +9,7 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a CSV file with any separator. Title lines above the header are skipped. */
@@ -30,6 +31,9 @@ public final class CsvRows implements Rows<CsvRow> {
 
     private boolean hasUnnamedValues;
 
+    /** Whether it is unknown if backslashes are text or begin escapes. */
+    private boolean areBackslashesInDoubt;
+
     /**
      * Creates a reader, and reads the file's header.
      *
@@ -42,11 +46,13 @@ public final class CsvRows implements Rows<CsvRow> {
             throws IOException, BadRecordException {
         this.options = options;
         this.isMarked = isMarked;
+        // A database writes no byte order mark.
+        areBackslashesInDoubt = !isMarked && !options.hasEscapes && !options.hasNoEscapes;
         Beginning start = Beginning.of(in);
         var beginning = new CsvBeginning(start, options, key);
         layout = notEmpty(beginning.layout());
         warnings.addAll(beginning.warnings());
-        quotes = new QuoteCheck(options, layout.separator());
+        quotes = new QuoteCheck(options, layout.separator(), isMarked);
         var text = new CsvText(start.all(), RecordLimits.TEXT_RECORD_BYTES_MAX);
         var parser = new CsvParser(text, layout, options.quote(), quotes);
         ahead = new ReadAhead(parser);
@@ -105,7 +111,33 @@ public final class CsvRows implements Rows<CsvRow> {
         quotes.check(row, this::place, header);
         checkWidth(row, takesUnnamed);
         current = decode(row, unprotects);
+        if (options.hasEscapes) {
+            current.replaceAll(Escapes::decode);
+        }
         return current;
+    }
+
+    /**
+     * Refuses the current row if its backslashes may be escapes, and the file does not show that
+     * they are text. May read ahead.
+     */
+    public void checkBackslashes() throws BadRecordException {
+        for (int i = 0; areBackslashesInDoubt && i < current.size(); i++) {
+            String cell = current.get(i);
+            if (Escapes.areRuledOutBy(cell)) {
+                areBackslashesInDoubt = false;
+            } else if (Escapes.mayOccurIn(cell, layout.separator())) {
+                if (!anyCell(
+                        IntStream.range(0, header.required()).boxed().toList(),
+                        Escapes::areRuledOutBy)) {
+                    throw BadRecordException.finalAt(
+                            place(),
+                            "the backslashes in '%s' may be the escapes of PostgreSQL or MySQL; --escapes decodes them, and --no-escapes stores them as they are"
+                                    .formatted(Excerpt.of(cell)));
+                }
+                areBackslashesInDoubt = false;
+            }
+        }
     }
 
     /**
@@ -196,6 +228,6 @@ public final class CsvRows implements Rows<CsvRow> {
 
     @Override
     public List<String> warnings() {
-        return Stream.concat(warnings.stream(), quotes.warnings().stream()).toList();
+        return List.copyOf(warnings);
     }
 }

@@ -95,4 +95,9 @@ final class ElixirLogRows implements Rows<Entry> {
     public String place() {
         return "offset " + start;
     }
+
+    @Override
+    public boolean isLog() {
+        return true;
+    }
 }

@@ -1,10 +1,8 @@
 package dev.logkv.cli.rows;
 
 import dev.logkv.cli.record.BadRecordException;
-import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Detects quote characters that may be data rather than CSV quoting. Spreadsheets enclose fields in
@@ -15,12 +13,16 @@ final class QuoteCheck {
 
     private final boolean hasShortRows;
     private boolean isInDoubt;
-    private @Nullable String firstNeedless;
 
-    QuoteCheck(ReadOptions options, char separator) {
+    /** Creates the check. A byte order mark shows that a spreadsheet has written the file. */
+    QuoteCheck(ReadOptions options, char separator, boolean isMarked) {
         hasShortRows = options.hasShortRows;
         isInDoubt =
-                !options.hasQuotes && !options.hasNoQuotes && separator != ',' && separator != ';';
+                !isMarked
+                        && !options.hasQuotes
+                        && !options.hasNoQuotes
+                        && separator != ','
+                        && separator != ';';
     }
 
     /** Inspects the header. A quoted field in it proves that the file uses quoting. */
@@ -31,7 +33,7 @@ final class QuoteCheck {
     /**
      * Inspects a row.
      *
-     * @throws BadRecordException if a quote joins lines that could each be a row
+     * @throws BadRecordException if its quotes could be text
      */
     void check(CsvRow row, Supplier<String> place, CsvHeader header) throws BadRecordException {
         if (!isInDoubt || !row.hasQuotes()) {
@@ -48,8 +50,10 @@ final class QuoteCheck {
                     "a quote joins several lines that could each be a row; use --no-quotes if"
                             + " quotes are ordinary text, or --quotes if they enclose fields");
         }
-        if (firstNeedless == null && row.hasNeedlessQuotes()) {
-            firstNeedless = place.get();
+        if (row.hasNeedlessQuotes()) {
+            throw BadRecordException.finalAt(
+                    place.get(),
+                    "a field is in quotes that it does not need; use --no-quotes if quotes are ordinary text, or --quotes if they enclose fields");
         }
     }
 
@@ -65,15 +69,5 @@ final class QuoteCheck {
                 ? BadRecordException.withoutAdvice(
                         place, problem + "; use --no-quotes if quotes are ordinary text")
                 : BadRecordException.at(place, problem);
-    }
-
-    List<String> warnings() {
-        return firstNeedless == null
-                ? List.of()
-                : List.of(
-                        "the quotes around fields were removed, first in "
-                                + firstNeedless
-                                + "; --no-quotes keeps them, --quotes removes them without this"
-                                + " warning");
     }
 }

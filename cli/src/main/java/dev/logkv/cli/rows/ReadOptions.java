@@ -59,13 +59,22 @@ public final class ReadOptions {
             names = "--quotes",
             description =
                     "Quotes enclose fields, as in CSV. Default: the same, but a table with tabs or"
-                            + " bars gets a warning or is refused where a quote could be text.")
+                            + " bars is refused where a quote could be text.")
     boolean hasQuotes;
 
     @Option(
             names = "--no-quotes",
             description = "Quotes are ordinary characters, as in many files with tabs.")
     boolean hasNoQuotes;
+
+    @Option(
+            names = "--escapes",
+            description =
+                    "Decode escapes such as \\\\ and \\n, as PostgreSQL's COPY and MySQL write them. Default: a table that may have them is refused.")
+    boolean hasEscapes;
+
+    @Option(names = "--no-escapes", description = "Backslashes are ordinary characters.")
+    boolean hasNoEscapes;
 
     @Option(
             names = "--short-rows",
@@ -143,6 +152,9 @@ public final class ReadOptions {
         if (hasQuotes && hasNoQuotes) {
             throw CommandFailure.usage("use either --quotes or --no-quotes");
         }
+        if (hasEscapes && hasNoEscapes) {
+            throw CommandFailure.usage("use either --escapes or --no-escapes");
+        }
     }
 
     /** Returns the field separator, or null if it must be detected. */
@@ -167,6 +179,8 @@ public final class ReadOptions {
                 || linesToSkip > 0
                 || hasQuotes
                 || hasNoQuotes
+                || hasEscapes
+                || hasNoEscapes
                 || hasShortRows;
     }
 }

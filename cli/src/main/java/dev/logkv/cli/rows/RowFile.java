@@ -183,7 +183,7 @@ public final class RowFile implements Closeable {
         boolean isJson = format == RecordFormat.JSON || format == RecordFormat.JSONL;
         if (!isTable && options.isOfTable()) {
             throw new IllegalArgumentException(
-                    "--separator, --no-header, --skip-lines, --short-rows and --quotes are for tables, and this is "
+                    "--separator, --no-header, --skip-lines, --short-rows, --quotes and --escapes are for tables, and this is "
                             + format);
         }
         if (options.ldbTtl != null

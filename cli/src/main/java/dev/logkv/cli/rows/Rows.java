@@ -33,6 +33,11 @@ public interface Rows<R> {
         return null;
     }
 
+    /** Returns whether the format says that a later row replaces an earlier one with its key. */
+    default boolean isLog() {
+        return false;
+    }
+
     /** Describes anything unusual that was detected in the file. */
     default List<String> remarks() {
         return List.of();

@@ -1,15 +1,12 @@
 package dev.logkv.cli.shell;
 
+import dev.logkv.cli.command.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The shell's history file: {@code logkv/shell_history} in {@code $XDG_STATE_HOME}, {@code
@@ -25,8 +22,8 @@ final class HistoryFile {
         Path directory = stateDirectory(environment).resolve("logkv");
         Path file = directory.resolve("shell_history");
         try {
-            Files.createDirectories(directory, ownerOnly(directory, "rwx------"));
-            Files.createFile(file, ownerOnly(directory, "rw-------"));
+            Files.createDirectories(directory, PrivateFiles.attributes(directory, "rwx------"));
+            PrivateFiles.create(file);
         } catch (FileAlreadyExistsException e) {
             return Optional.of(file);
         } catch (IOException e) {
@@ -44,12 +41,5 @@ final class HistoryFile {
         return windows != null
                 ? Path.of(windows)
                 : Path.of(System.getProperty("user.home"), ".local", "state");
-    }
-
-    private static FileAttribute<?>[] ownerOnly(Path directory, String permissions) {
-        Set<PosixFilePermission> set = PosixFilePermissions.fromString(permissions);
-        return directory.getFileSystem().supportedFileAttributeViews().contains("posix")
-                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(set)}
-                : new FileAttribute<?>[0];
     }
 }

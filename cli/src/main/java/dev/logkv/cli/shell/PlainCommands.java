@@ -87,12 +87,11 @@ final class PlainCommands {
         }
         if (arguments == 2 && name.equals("put")) {
             byte[] key = text.key(field(words, 1), true);
-            if (Expiries.of(bucket, key) != null) {
-                return NOT_PLAIN; // the full command warns that it drops the expiry
-            }
             byte[] value = text.merged(key, field(words, 2));
-            if (text.takeIncomplete()) {
-                return NOT_PLAIN; // the full command warns that the record lacks components
+            if (text.takeIncomplete()
+                    || (text.wasPartial(key) && Expiries.of(bucket, key) != null)) {
+                return NOT_PLAIN; // the full command warns of an incomplete record, and keeps the
+                // expiry
             }
             bucket.put(key, value, Durability.BUFFERED);
             return ExitCodes.OK;

@@ -2,9 +2,9 @@ package dev.logkv.cli.shell;
 
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.ExitCodes;
+import dev.logkv.cli.command.PrivateFiles;
 import dev.logkv.cli.console.OutputFailure;
 import dev.logkv.cli.console.Streams;
-import java.io.File;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -47,10 +47,7 @@ final class Results {
                         : StandardOpenOption.TRUNCATE_EXISTING;
         try (OutputStream target =
                 Files.newOutputStream(
-                        Path.of(HomeDirectory.expand(file.name())),
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.WRITE,
-                        way)) {
+                        create(file), StandardOpenOption.CREATE, StandardOpenOption.WRITE, way)) {
             return streams.sendTo(target, true, command);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -111,7 +108,7 @@ final class Results {
         if (file == null) {
             return Redirect.INHERIT;
         }
-        var target = new File(HomeDirectory.expand(file.name()));
+        var target = create(file).toFile();
         return file.isAppended() ? Redirect.appendTo(target) : Redirect.to(target);
     }
 
@@ -122,5 +119,16 @@ final class Results {
             Thread.currentThread().interrupt();
             return ExitCodes.INTERRUPTED;
         }
+    }
+
+    /** Returns the path of a file, and creates it for its owner alone if it is new. */
+    private static Path create(Typed.File file) {
+        Path path = Path.of(HomeDirectory.expand(file.name()));
+        try {
+            PrivateFiles.create(path);
+        } catch (IOException _) {
+            // It exists, or opening it will report the problem.
+        }
+        return path;
     }
 }

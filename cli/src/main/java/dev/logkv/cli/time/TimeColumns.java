@@ -1,5 +1,6 @@
 package dev.logkv.cli.time;
 
+import dev.logkv.cli.record.BadRecordException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +31,16 @@ public final class TimeColumns {
      */
     public List<String> remarks(String link) {
         return lines(link + " ", TimeKey::remark).toList();
+    }
+
+    /** Refuses a column whose counts so far are probably dates. */
+    public void check() throws BadRecordException {
+        for (var column : columns.entrySet()) {
+            if (column.getValue().areProbablyDates()) {
+                throw BadRecordException.finalAt(
+                        "column '" + column.getKey() + "'", column.getValue().doubt());
+            }
+        }
     }
 
     /** Returns a warning for each column whose counts may have been misread. */

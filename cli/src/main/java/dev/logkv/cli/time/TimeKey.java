@@ -11,6 +11,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,9 +22,10 @@ import picocli.CommandLine.TypeConversionException;
  * Writes the times of one column in UTC with nine decimals, so that they sort in time order.
  *
  * <p>Without a format, a time is an ISO 8601 date or a count since 1970 whose number of digits
- * gives the unit. Many real counts also read as dates, so a column gets only a warning if all its
- * counts do. A first count is refused only if it reads as a date with the full year first, such as
- * 2024010122, and would otherwise be a time over a year in the future. Not thread-safe.
+ * gives the unit. Many real counts also read as dates, so a column is refused only if all its
+ * counts do, and that is unlikely to be chance. A first count is refused at once if it reads as a
+ * date with the full year first, such as 2024010122, and would otherwise be a time over a year in
+ * the future. Not thread-safe.
  */
 final class TimeKey {
 
@@ -65,6 +67,12 @@ final class TimeKey {
                     16, Epoch.MICROSECONDS,
                     19, Epoch.NANOSECONDS);
 
+    /** So many different counts do not all read as dates by chance. */
+    private static final int DATES_CERTAIN = 200;
+
+    /** The same, for counts that span more than a day. */
+    private static final int DATES_OVER_A_DAY = 10;
+
     private static final Duration YEAR = Duration.ofDays(366);
 
     private static final DateTimeFormatter KEY =
@@ -77,6 +85,9 @@ final class TimeKey {
 
     /** The date patterns that have matched every count in the column so far. */
     private final List<Lookalike> lookalikes = new ArrayList<>(LOOKALIKES);
+
+    /** The first different counts, while all of them also read as dates. */
+    private final TreeSet<Instant> doubtful = new TreeSet<>();
 
     /** How the first count was read, or null if there has been none. */
     private @Nullable String remark;
@@ -134,6 +145,9 @@ final class TimeKey {
         }
         checkUnit(text, unit, time);
         lookalikes.removeIf(lookalike -> !lookalike.digits().matcher(text).matches());
+        if (!lookalikes.isEmpty() && doubtful.size() < DATES_CERTAIN) {
+            doubtful.add(time);
+        }
         return time;
     }
 
@@ -186,16 +200,36 @@ final class TimeKey {
         return remark;
     }
 
+    /**
+     * Returns whether all counts so far read as dates, and are too many or too far ahead for
+     * chance.
+     */
+    boolean areProbablyDates() {
+        return !lookalikes.isEmpty()
+                && !doubtful.isEmpty()
+                && (doubtful.last().isAfter(now.plus(YEAR))
+                        || doubtful.size() >= DATES_CERTAIN
+                        || (doubtful.size() >= DATES_OVER_A_DAY
+                                && Duration.between(doubtful.first(), doubtful.last()).toDays()
+                                        > 0));
+    }
+
+    /** Describes both readings of counts that all read as dates. */
+    String doubt() {
+        return "every value could be a date, or %s; choose with %s".formatted(remark, choices());
+    }
+
     /** Returns a warning if the counts so far may have been misread, or null. */
     @Nullable String warning() {
-        return remark == null || lookalikes.isEmpty()
+        return remark == null || lookalikes.isEmpty() || areProbablyDates()
                 ? null
-                : "was read as %s, but every value could also be a date; choose with --time-format %s or --time-format %s"
-                        .formatted(
-                                remark,
-                                lastUnit,
-                                lookalikes.stream()
-                                        .map(Lookalike::pattern)
-                                        .collect(Collectors.joining(" or --time-format ")));
+                : "was read as %s, but every value could also be a date; choose with %s"
+                        .formatted(remark, choices());
+    }
+
+    private String choices() {
+        return Stream.concat(Stream.of(lastUnit), lookalikes.stream().map(Lookalike::pattern))
+                .map(choice -> "--time-format " + choice)
+                .collect(Collectors.joining(" or "));
     }
 }

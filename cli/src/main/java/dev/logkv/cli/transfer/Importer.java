@@ -50,6 +50,9 @@ final class Importer {
     private final List<Entry> batch = new ArrayList<>();
     private long batchBytes;
 
+    /** The conversion of the current file. */
+    private @Nullable Conversion conversion;
+
     /** The size of the files that are finished. */
     private long bytesDone;
 
@@ -87,7 +90,7 @@ final class Importer {
                             : _ -> null);
         }
         buckets = new ImportBuckets(db, bucket, write, database);
-        guard = new KeyGuard(options, write, text, batch);
+        guard = new KeyGuard(options, write, text);
         guard.moveTo(buckets.current());
         if (write.isDryRun) {
             sink = new Sink.DryRun(text, streams);
@@ -101,13 +104,10 @@ final class Importer {
 
     /** Runs the code that calls {@link #add} for each file, reports, and returns the exit code. */
     int run(Runnable reading) {
-        int exitCode = ExitCodes.INTERRUPTED;
-        try (var end = new InterruptReporter(streams, () -> report.stored("records stored"))) {
+        int exitCode;
+        try (guard;
+                var end = new InterruptReporter(streams, () -> report.stored("records stored"))) {
             exitCode = end.run(() -> sink.run(reading));
-        } finally {
-            if (exitCode == ExitCodes.OK || !write.loads()) { // a failed load overwrites nothing
-                overwrites.report(report::say);
-            }
         }
         if (exitCode == ExitCodes.OK) {
             if (write.merges(options.duplicateRule())) {
@@ -127,15 +127,19 @@ final class Importer {
     void add(RowFile file, ProgressBar progress) throws IOException {
         try {
             Plan plan = Plan.of(options, text, file.rows().table());
-            var conversion = new Conversion(plan, file.rows(), text);
+            conversion = new Conversion(plan, file.rows(), text);
             report.fileStart(conversion);
             isFileChecked = false;
-            convertAll(file, conversion, progress);
-        } catch (BadRecordException e) {
+            try {
+                convertAll(file, conversion, progress);
+            } catch (BadRecordException e) {
+                commit();
+                throw e;
+            }
             commit();
+        } catch (BadRecordException e) {
             throw report.failure(file, e);
         }
-        commit();
         report.fileEnd(file);
         bytesDone += file.bytesRead();
     }
@@ -187,13 +191,14 @@ final class Importer {
                             + ": its raw bytes do not fit the codecs of the bucket, whose program will not be able to read them; they are stored anyway");
         }
         isFileChecked = true;
-        byte[] key = guard.keyFor(entry.key(), rows);
+        byte[] key = guard.keyFor(entry, rows);
         if (key == null) {
             leftOut++;
             return leftOut % BATCH_RECORDS_MAX == 0;
         }
         checkLength(key, rows);
-        Instant expiry = overwrites.in(buckets.name()).put(key, value, entry.expiry());
+        boolean isUpdate = write.merges(options.duplicateRule()) && text.wasPartial(key);
+        Instant expiry = overwrites.in(buckets.name()).put(key, value, entry.expiry(), isUpdate);
         batch.add(new Entry(key, value, expiry));
         batchBytes += key.length + value.length;
         return batch.size() == BATCH_RECORDS_MAX || batchBytes >= BATCH_BYTES;
@@ -205,10 +210,11 @@ final class Importer {
         }
     }
 
-    private void commit() {
+    private void commit() throws BadRecordException {
         if (batch.isEmpty()) {
             return;
         }
+        requireNonNull(conversion).checkTimes();
         sink.store(buckets.current(), batch);
         overwrites.committed();
         report.batchEnd(batch.size(), batchBytes);

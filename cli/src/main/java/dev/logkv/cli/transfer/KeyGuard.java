@@ -10,10 +10,11 @@ import dev.logkv.cli.record.BadRecordException;
 import dev.logkv.cli.record.BucketText;
 import dev.logkv.cli.record.Excerpt;
 import dev.logkv.cli.rows.Rows;
+import dev.logkv.cli.transfer.SeenKeys.Match;
+import dev.logkv.engine.tool.StoredCodecs;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Detects duplicate keys during one import, and applies the {@link OnDuplicate} rule to them. Not
  * thread-safe.
  */
-final class KeyGuard {
+final class KeyGuard implements AutoCloseable {
 
     /** The width of {@link OnDuplicate#ORDERED} numbers. Part of stored keys: never change. */
     private static final int ORDERED_DIGITS = 10;
@@ -38,8 +39,8 @@ final class KeyGuard {
      */
     private final boolean refusesPartial;
 
-    /** The pending batch. */
-    private final List<Entry> waiting;
+    /** Whether different records with one key stop the import, because no rule was given. */
+    private final boolean refusesDifferent;
 
     private @Nullable Bucket bucket;
     private SeenKeys seen = new SeenKeys();
@@ -53,17 +54,12 @@ final class KeyGuard {
     private long inStore;
     private boolean isOrderLost;
 
-    /**
-     * Starts an import.
-     *
-     * @param waiting a live view of the entries that are accepted but not yet stored
-     */
-    KeyGuard(PlanOptions options, WriteOptions write, BucketText text, List<Entry> waiting) {
+    KeyGuard(PlanOptions options, WriteOptions write, BucketText text) {
         this.write = write;
         this.text = text;
-        this.waiting = waiting;
         rule = options.duplicateRule();
         separator = options.separator();
+        refusesDifferent = !options.hasDuplicateRule();
         refusesPartial = write.bulk && write.merges(rule) && text.hasRecords();
     }
 
@@ -74,6 +70,7 @@ final class KeyGuard {
      */
     void moveTo(@Nullable Bucket next) {
         bucket = write.loads() ? null : next; // a load overwrites without a lookup
+        seen.close();
         seen = new SeenKeys();
         numbers.clear();
         Entry first = bucket == null ? null : bucket.first();
@@ -87,53 +84,51 @@ final class KeyGuard {
      *
      * @throws BadRecordException if the rule refuses the duplicate
      */
-    byte @Nullable [] keyFor(byte[] key, Rows<?> rows) throws BadRecordException {
-        boolean maybeInImport = (refusesPartial || !write.loads()) && seen.add(key);
-        if (maybeInImport && refusesPartial && text.wasPartial(key)) {
+    byte @Nullable [] keyFor(Entry entry, Rows<?> rows) throws BadRecordException {
+        byte[] key = entry.key();
+        boolean isTracked = refusesDifferent || refusesPartial || !write.loads();
+        Match match = isTracked ? seen.add(entry) : Match.NEW;
+        if (match == Match.DIFFERENT && refusesPartial && text.wasPartial(key)) {
             throw BadRecordException.finalAt(
                     rows.place(),
-                    "this record omits components, and its key may repeat an earlier one, which --bulk cannot merge; omit --bulk");
+                    "this record omits components, and its key repeats an earlier one, which --bulk cannot merge; omit --bulk");
         }
-        if (write.loads() || !isTaken(key, maybeInImport)) {
+        if (match == Match.DIFFERENT && refusesDifferent && !rows.isLog()) {
+            throw BadRecordException.finalAt(
+                    rows.place(),
+                    "an earlier, different record has the key '%s' too. Make the key unique with more --key columns, keep both with --on-duplicate ordered, or let the last one win with --on-duplicate replace"
+                            .formatted(show(key)));
+        }
+        if (write.loads() || !isTaken(key, match)) {
             return key;
         }
         return switch (rule) {
             case REPLACE -> key;
             case FIRST -> null;
-            case NUMBER, ORDERED -> numbered(key);
+            case NUMBER, ORDERED -> numbered(entry);
             case REFUSE ->
                     throw BadRecordException.finalAt(
-                            rows.place(),
-                            "the key '%s' already exists"
-                                    .formatted(Excerpt.of(KeyText.show(key, false))));
+                            rows.place(), "the key '%s' already exists".formatted(show(key)));
         };
     }
 
-    private boolean isTaken(byte[] key, boolean maybeInImport) {
-        // A dry run has not stored the earlier batches, so only their hashes reveal a duplicate.
-        if (maybeInImport && ((write.isDryRun && !seen.isFull()) || isWaiting(key))) {
+    private String show(byte[] key) {
+        StoredCodecs codecs = text.isTyped() ? text.codecs() : null;
+        return Excerpt.of(
+                codecs != null && !codecs.keys().kind().equals("bytes") && codecs.keys().reads(key)
+                        ? String.valueOf(codecs.keys().decode(key))
+                        : KeyText.show(key, false));
+    }
+
+    private boolean isTaken(byte[] key, Match match) {
+        if (match != Match.NEW) {
             inImport++;
             return true;
         }
-        if (!maybeInImport && !maybeWasStored(key)) {
-            return false;
-        }
-        boolean isStored = bucket != null && bucket.read(key, _ -> true) != null;
-        if (isStored && maybeInImport) {
-            inImport++;
-        } else if (isStored) {
-            inStore++;
-        }
+        boolean isStored =
+                maybeWasStored(key) && bucket != null && bucket.read(key, _ -> true) != null;
+        inStore += isStored ? 1 : 0;
         return isStored;
-    }
-
-    private boolean isWaiting(byte[] key) {
-        for (int i = waiting.size() - 1; i >= 0; i--) {
-            if (Arrays.equals(waiting.get(i).key(), key)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private boolean maybeWasStored(byte[] key) {
@@ -143,7 +138,8 @@ final class KeyGuard {
                 && Arrays.compareUnsigned(key, greatestStored) <= 0;
     }
 
-    private byte[] numbered(byte[] key) {
+    private byte[] numbered(Entry entry) {
+        byte[] key = entry.key();
         String original = new String(key, StandardCharsets.ISO_8859_1);
         byte[] end = separator.getBytes(StandardCharsets.UTF_8);
         long inImportBefore = inImport;
@@ -155,7 +151,7 @@ final class KeyGuard {
             next = Arrays.copyOf(key, key.length + end.length + digits.length);
             System.arraycopy(end, 0, next, key.length, end.length);
             System.arraycopy(digits, 0, next, key.length + end.length, digits.length);
-        } while (isTaken(next, seen.add(next)));
+        } while (isTaken(next, seen.add(new Entry(next, entry.value(), entry.expiry()))));
         numbers.put(original, number);
         isOrderLost |= rule == OnDuplicate.NUMBER && number > 10;
         inImport = inImportBefore;
@@ -172,12 +168,6 @@ final class KeyGuard {
     /** Prints a line on the duplicate keys, if there were any. */
     void report(Consumer<String> lines) {
         long count = inImport + inStore;
-        if (write.isDryRun && seen.isFull()) {
-            lines.accept(
-                    "the heap is too small for a dry run to find all repeated keys; it found "
-                            + Humanize.count(count));
-            return;
-        }
         if (count == 0 || rule == OnDuplicate.REFUSE) { // REFUSE has reported it as an error
             return;
         }
@@ -196,5 +186,10 @@ final class KeyGuard {
                         ? "10 sorts before 2, so they are not in file order; --on-duplicate ordered keeps the file order"
                         : "see --on-duplicate";
         lines.accept("%s %s%s; %s".formatted(Humanize.count(count), what, stored, advice));
+    }
+
+    @Override
+    public void close() {
+        seen.close();
     }
 }

@@ -97,7 +97,7 @@ class CasIncrTest {
         Instant second = expiryAfter("cas", store, "k", "12345678", "--expect", "5", "--ttl", "7d");
         assertThat(second).isAfter(first);
         assertThat(expiryAfter("incr", store, "k", "--binary", "--keep-ttl")).isEqualTo(second);
-        assertThat(expiryAfter("incr", store, "k")).isNull();
+        assertThat(expiryAfter("incr", store, "k")).isEqualTo(second);
         assertThat(Cli.run("cas", store, "n", "v", "--absent", "--ttl", "0s").exitCode())
                 .isEqualTo(2);
     }

@@ -63,30 +63,24 @@ class CorrectionTest {
             import - --key id --format tsv       | id\tname\tcents~k\tAda\t\\N
             import - --key id --short-rows       | id,name,cents~k,Ada
             """)
-    void everyWrite_keepsOmittedComponents_andReportsOrKeepsTheExpiry(
-            String command, String input) {
-        for (boolean keeps : List.of(false, true)) {
-            store(named(User.class), ADDA);
+    void everyWrite_keepsOmittedComponentsAndTheExpiry(String command, String input) {
+        store(named(User.class), ADDA);
 
-            String err = ok(command + (keeps ? " --keep-ttl" : ""), input.replace('~', '\n')).err();
+        ok(command, input.replace('~', '\n'));
 
-            assertThat(err.contains("dropped") && err.contains("--keep-ttl"))
-                    .as(err)
-                    .isEqualTo(!keeps);
-            assertThat(out("scan --json"))
-                    .isEqualTo(
-                            "{'key':'k','value':{'id':'k','name':'Ada','cents':5}%s}",
-                            keeps ? ",'expiry':'" + EXPIRY + "'" : "");
-        }
+        assertThat(out("scan --json"))
+                .isEqualTo(
+                        "{'key':'k','value':{'id':'k','name':'Ada','cents':5},'expiry':'%s'}",
+                        EXPIRY);
     }
 
     @Test
-    void shell_mergesAndWarns_alsoOnItsFastPath() {
+    void shell_mergesAndKeepsTheExpiry_alsoOnItsFastPath() {
         store(Codec.ofRecord(LOOKUP, User.class), ADDA);
         String script = "put k '{\"cents\":null}' -b b\nput k '{\"name\":\"Ada\"}' -b b\n";
 
-        assertThat(Cli.runWithInput(script.getBytes(UTF_8), "shell", store).err())
-                .containsOnlyOnce(EXPIRY + " was dropped");
+        assertThat(Cli.runWithInput(script.getBytes(UTF_8), "shell", store).err()).isEmpty();
+        assertThat(out("scan --json")).contains(EXPIRY.toString());
         assertThat(load(Codec.ofRecord(LOOKUP, User.class))).isEqualTo(new User("k", "Ada", null));
     }
 
@@ -174,7 +168,8 @@ class CorrectionTest {
         store(named(User.class), ADDA);
         String lines = "id,name,cents\nk,Ada,\\N\na,\\N,1\nk,Al,\n";
 
-        assertThat(ok("import - --key id --bulk", lines).err()).contains("replaced earlier ones");
+        assertThat(ok("import - --key id --bulk --on-duplicate replace", lines).err())
+                .contains("replaced earlier ones");
 
         assertThat(load(named(User.class))).isEqualTo(new User("k", "Al", null));
     }
@@ -187,19 +182,8 @@ class CorrectionTest {
                         + "{'id':'other'}\n".repeat(1000)
                         + "{'id':'k','cents':6}\n";
 
-        assertThat(ok("import - --key id", input).err()).containsOnlyOnce("had one: 1)");
+        ok("import - --key id --on-duplicate replace", input);
         assertThat(load(named(User.class))).isEqualTo(new User("k", "Ada", 6L));
-    }
-
-    @Test
-    void import_thatFails_reportsOnlyTheExpiriesThatItDropped() {
-        store(named(User.class), ADDA);
-        String input = "id,cents\nk,6\nk,x\n";
-
-        assertThat(run("import - --key id --bulk", input).err())
-                .contains("line 3")
-                .doesNotContain("dropped");
-        assertThat(run("import - --key id", input).err()).contains("line 3", "had one: 1)");
     }
 
     @Test
@@ -247,7 +231,7 @@ class CorrectionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--json", "--format=jsonl", "--format=csv"})
+    @ValueSource(strings = {"--json", "--format=jsonl", "--format=csv --no-expiry"})
     void export_importedOverChangedRecords_restoresNullAndAbsentComponents(String form) {
         store(named(User.class), ADDA);
         load(named(Later.class));
@@ -272,15 +256,25 @@ class CorrectionTest {
                 .contains("replaced their records entirely");
     }
 
-    @Test
-    void writes_toAnUntypedBucket_alsoReportADroppedExpiry() {
-        ok("put large - --ttl 1h", "x".repeat(70_000));
-        out("put n 1 --ttl 1h");
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            put k {'id':'k','name':'Ada','cents':5} | ``
+            import - --key id                       | id,name,cents~k,Ada,5
+            import - --key id --no-merge            | id,name~k,Ada
+            write - | {'op':'put','bucket':'b','key':'k','value':{'id':'k','name':'Ada','cents':5}}
+            """)
+    void completeValue_replacesTheExpiry_unlessItIsKept(String command, String input) {
+        for (boolean keeps : List.of(false, true)) {
+            store(named(User.class), ADDA);
 
-        assertThat(ok("incr n --ttl 2h", "").err()).isEmpty();
-        assertThat(ok("incr n", "").err()).contains("dropped");
-        assertThat(ok("import -", "key,value\nlarge,1\nlarge,2\nn,3\n").err())
-                .contains("had one: 1)");
+            ok(command + (keeps ? " --keep-ttl" : ""), input.replace('~', '\n'));
+
+            assertThat(out("scan --json").contains(EXPIRY.toString())).isEqualTo(keeps);
+        }
     }
 
     private static <T extends Record> Codec<T> named(Class<T> type) {

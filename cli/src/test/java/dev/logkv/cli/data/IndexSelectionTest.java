@@ -89,10 +89,12 @@ class IndexSelectionTest {
 
     @Test
     void afterACorrection_findsTheNextRecord_andWarnsUntilTheProgramHasChecked() {
+        assertThat(run("put 2 {\"age\":21}").err()).contains("unique index", "--drop-index");
+        assertThat(run("delete --drop-index name").exitCode()).isZero();
         run("put 2 {\"age\":21}");
         run("delete 3");
 
-        Cli.Result next = run("scan --json --index name --limit 1");
+        Cli.Result next = run("scan --json --index oldest --reverse --limit 1");
 
         assertThat(next.out()).contains("adam", "21");
         assertThat(next.err()).contains("may have missed a write");

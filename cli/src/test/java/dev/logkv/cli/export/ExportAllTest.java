@@ -140,7 +140,9 @@ class ExportAllTest {
         }
         assertThat(file).doesNotExist();
         for (Cli.Result warned :
-                List.of(Cli.run("export", store), Cli.run("changes", store, "--from", "now"))) {
+                List.of(
+                        Cli.run("export", store, "--no-expiry"),
+                        Cli.run("changes", store, "--from", "now"))) {
             assertThat(warned.exitCode()).isZero();
             assertThat(warned.err()).contains("incomplete copy");
         }

@@ -8,6 +8,7 @@ import dev.logkv.cli.Cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -244,8 +245,8 @@ class ExportTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--format=csv", "--format=jsonl", "--values"})
-    void expiryTimesAndOtherBuckets_areReportedAsLeftOut(String form) {
+    @ValueSource(strings = {"--format=csv", "--values"})
+    void expiryTimes_thatAFormatCannotCarry_areRefused_andOtherBucketsAreReported(String form) {
         Path store = temp.resolve("store");
         Cli.run("put", store, "a", "{\"n\":1}");
         Cli.run("put", store, "b", "{\"n\":2}");
@@ -254,14 +255,33 @@ class ExportTest {
         Cli.run("put", store, "b", "{\"n\":2}", "--ttl", "1h");
         Cli.run("put", store, "c", "{\"n\":3}", "--bucket", "orders");
 
-        Cli.Result result = Cli.run("export", store, form);
-
+        Path file = temp.resolve("out");
+        assertThat(Cli.run("export", store, form, "-o", file).err())
+                .contains("'b' has an expiry time", "--no-expiry");
+        assertThat(file).doesNotExist();
+        Cli.Result result = Cli.run("export", store, form, "--no-expiry");
         assertThat(result.out()).isEqualTo(plain.out());
         assertThat(result.err())
-                .contains("expiry times were omitted (entries that have one: 1); 'export --all'")
                 .contains("only the default bucket was exported, not 'orders'; --bucket");
-        assertThat(Cli.run("export", store, form, "--to", "b").err()).doesNotContain("expiry");
+        assertThat(Cli.run("export", store, form, "--to", "b").exitCode()).isZero();
         assertThat(Cli.run("export", store, form, "-b", "orders").err()).isEmpty();
+    }
+
+    @Test
+    void jsonLines_carryTheExpiry_inAPrivateFile() throws IOException {
+        Path file = temp.resolve("tokens.jsonl");
+        Cli.run("put", temp.resolve("old"), "token", "ada", "--ttl", "1h");
+
+        Cli.run("export", temp.resolve("old"), "-o", file);
+        assertThat(Cli.run("import", temp.resolve("new"), file).err()).isEmpty();
+
+        assertThat(Cli.run("export", temp.resolve("new"), "--format=jsonl").out())
+                .contains("expires")
+                .isEqualTo(Files.readString(file));
+        if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                    .isEqualTo("rw-------");
+        }
     }
 
     @Test

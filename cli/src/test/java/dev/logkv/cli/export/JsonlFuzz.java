@@ -40,7 +40,7 @@ public final class JsonlFuzz {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (var writer = new JsonLineWriter(out)) {
             for (Entry entry : read) {
-                writer.pair(entry.key(), entry.value(), false);
+                writer.pair(entry.key(), entry.value(), null, false);
             }
         }
         require(read(out.toByteArray(), List.of()).equals(read), "other records");

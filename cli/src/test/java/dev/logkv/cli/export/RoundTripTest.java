@@ -307,7 +307,7 @@ class RoundTripTest {
         var file = new ByteArrayOutputStream();
         try (var writer = new JsonLineWriter(file)) {
             for (Map.Entry<String, String> entry : records.entrySet()) {
-                writer.pair(bytes(entry.getKey()), bytes(entry.getValue()), false);
+                writer.pair(bytes(entry.getKey()), bytes(entry.getValue()), null, false);
             }
         }
         return read(Readers.jsonl(file.toByteArray(), List.of()));

@@ -50,7 +50,7 @@ class CsvParserTest {
                         return super.read(target, offset, Math.min(size, 1_000));
                     }
                 };
-        var quotes = new QuoteCheck(new ReadOptions(), ',');
+        var quotes = new QuoteCheck(new ReadOptions(), ',', false);
         return new CsvParser(new CsvText(in, LIMIT), new CsvLayout(',', 0, false), '"', quotes);
     }
 }

@@ -75,7 +75,8 @@ class ImportSummaryTest extends TypedBucketCommands {
                         .collect(Collectors.joining("", "id,text~", ""));
 
         try (LogKV db = LogKV.open(store)) {
-            Cli.Result result = ok("import - --key id --dry-run", file + "0,~");
+            Cli.Result result =
+                    ok("import - --key id --dry-run --on-duplicate replace", file + "0,~");
 
             assertThat(result.out())
                     .hasLineCount(6)
@@ -86,6 +87,8 @@ class ImportSummaryTest extends TypedBucketCommands {
                             "dry run: the key is the column 'id'",
                             "became null",
                             "1 records replaced");
+            assertThat(refused("import - --key id --dry-run", file + "0,b~"))
+                    .contains("different record has the key '0'");
             assertThat(refused("import - --key id --dry-run", file + "x,a~"))
                     .contains("line 1502", "nothing was imported");
             assertThat(refused("import - --key id --dry-run --on-duplicate refuse", file + "0,a~"))

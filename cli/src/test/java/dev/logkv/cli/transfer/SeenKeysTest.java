@@ -1,44 +1,41 @@
 package dev.logkv.cli.transfer;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.charset.StandardCharsets;
+import dev.logkv.Entry;
+import dev.logkv.cli.transfer.SeenKeys.Match;
+import java.time.Instant;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the set of keys with which an import detects duplicates. */
 class SeenKeysTest {
 
-    @Test
-    void add_isFalseForNewKeysOnly() {
-        var seen = new SeenKeys();
-
-        assertThat(IntStream.range(0, 5000).filter(i -> seen.add(key(i)))).isEmpty();
-        assertThat(IntStream.range(0, 5000).filter(i -> !seen.add(key(i)))).isEmpty();
-        assertThat(seen.add(new byte[0])).isFalse();
-        assertThat(seen.add(new byte[1])).isFalse();
+    @ParameterizedTest
+    @CsvSource({"0, 1000000", "10000, 1000000", "0, 0", "10000, 0"})
+    void add_sortedOrNot_inMemoryOrAFile_findsEachRepeat(int first, long memoryBytes) {
+        try (var seen = new SeenKeys(memoryBytes)) {
+            assertThat(addAll(seen, first, "a")).containsOnly(Match.NEW);
+            assertThat(addAll(seen, first, "b")).containsOnly(Match.DIFFERENT);
+            assertThat(addAll(seen, first, "a")).containsOnly(Match.EQUAL);
+            assertThat(seen.add(new Entry(new byte[0], new byte[0], null))).isEqualTo(Match.NEW);
+            assertThat(seen.add(new Entry(new byte[1], new byte[0], null))).isEqualTo(Match.NEW);
+            assertThat(seen.add(new Entry(new byte[0], new byte[0], Instant.ofEpochSecond(1))))
+                    .isEqualTo(Match.DIFFERENT);
+        }
     }
 
-    @Test
-    void add_ofKeysInOrder_isTheSame_alsoWhenTheOrderEnds() {
-        var seen = new SeenKeys();
-
-        assertThat(IntStream.range(10_000, 15_000).filter(i -> seen.add(key(i)))).isEmpty();
-        assertThat(seen.add(key(14_999))).isTrue();
-        assertThat(seen.add(key(12_345))).isTrue();
-        assertThat(seen.add(key(9_999))).isFalse();
-        assertThat(IntStream.range(9_999, 15_000).filter(i -> !seen.add(key(i)))).isEmpty();
-    }
-
-    @Test
-    void add_withoutRoom_takesEveryKeyForAnOldOne() {
-        var seen = new SeenKeys(1 << 10);
-        IntStream.range(0, 512).forEach(i -> seen.add(key(i)));
-
-        assertThat(seen.add(key(1000))).isTrue();
-    }
-
-    private static byte[] key(int i) {
-        return ("a key of some length/" + i).getBytes(StandardCharsets.UTF_8);
+    private static Match[] addAll(SeenKeys seen, int first, String value) {
+        return IntStream.range(first, first + 5000)
+                .mapToObj(
+                        i ->
+                                seen.add(
+                                        new Entry(
+                                                ("a key of some length/" + i).getBytes(UTF_8),
+                                                value.getBytes(UTF_8),
+                                                null)))
+                .toArray(Match[]::new);
     }
 }

@@ -40,7 +40,7 @@ class TypedTablesTest extends TypedBucketCommands {
         assertThat(out("export --table --values --limit 1"))
                 .isEqualTo("code,price,stock,tags~'',24.90,7,~");
         assertThat(out("export --table --spreadsheet")).contains(",'=''1.50''',1,0,");
-        assertThat(run("export", "").err()).contains("--table");
+        assertThat(run("export --no-expiry", "").err()).contains("--table");
         assertThat(run("export --table --format jsonl", "").err()).contains("use --json");
 
         out("delete --all");

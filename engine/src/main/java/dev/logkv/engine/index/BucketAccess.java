@@ -188,8 +188,7 @@ final class BucketAccess<K, V> {
     <R extends @Nullable Object> R update(Function<IndexedWriter, R> operation) {
         if (isCurrent()) {
             return bucket.host()
-                    .db()
-                    .<R, RuntimeException>transact(
+                    .<R>transact(
                             own -> {
                                 bucket.enlist(own);
                                 return operation.apply(writer(own));

@@ -24,7 +24,8 @@ import java.util.Map;
  *
  * <ul>
  *   <li>A typed write maintains every index in the layout, whichever handle has declared it, and
- *       first drops the stored indexes that no handle has declared.
+ *       first drops the stored indexes that no handle has declared. It is refused if one of them is
+ *       unique.
  *   <li>A raw write, through the untyped API, is refused while the layout has an index. Otherwise
  *       it first revokes the tokens of the bucket's indexes.
  *   <li>A LogKV release without index support removes the store's token when it opens the store for
@@ -64,6 +65,7 @@ final class BucketIndexes {
     private Layout dropUndeclared() {
         synchronized (bucket) {
             Map<String, IndexRow> undeclared = undeclared(layout.indexes());
+            UniqueIndexes.checkNone(bucket.name(), undeclared);
             bucket.write(
                     batch ->
                             undeclared.forEach(
@@ -184,7 +186,7 @@ final class BucketIndexes {
                 if (!declared.codecs().isTrial()) {
                     host.warn(
                             declared
-                                    + " has missed a write or a change of its codecs, and is rebuilt");
+                                    + " has missed a write or a change of its function or codecs, and is rebuilt");
                 }
                 wrong.add(declared);
             }
@@ -304,6 +306,27 @@ final class BucketIndexes {
                 bucket.system.revoke(bucket.name());
                 host.refuseWrites(bucket.records(), false);
             }
+        }
+    }
+
+    /** Deletes a stored index that no handle has declared, and returns whether it existed. */
+    boolean drop(String name) {
+        synchronized (bucket) {
+            if (layout.find(name) != null) {
+                throw new IllegalStateException(
+                        "bucket '%s' is open with the index '%s'; drop the index before the bucket is opened, and remove it from the list"
+                                .formatted(bucket.name(), name));
+            }
+            IndexRow row = bucket.rows().get(name);
+            if (row != null) {
+                bucket.write(
+                        batch -> {
+                            batch.delete(bucket.types(), bucket.rowKey(name));
+                            deleteEntries(batch, row);
+                        });
+                publish(layout.indexes());
+            }
+            return row != null;
         }
     }
 

@@ -41,15 +41,22 @@ final class Duplicates {
 
     /** Returns the exception that reports the duplicates, of which there must be at least one. */
     DuplicateKey failure() {
-        IndexDeclaration first = listed.getFirst().index();
+        return failure(
+                "Change or delete the second record of each pair: with 'logkv put' or 'logkv delete DIR KEY --bucket %s', or open the bucket with the index deferred, and then call buildIndexes"
+                        .formatted(listed.getFirst().index().codecs().bucket));
+    }
+
+    /** Like {@link #failure()}, for the duplicates that a bulk load would have stored. */
+    DuplicateKey refusalOfLoad() {
+        return failure("Nothing was loaded");
+    }
+
+    private DuplicateKey failure(String advice) {
         return new DuplicateKey(
-                "%s. Change or delete the second record of each pair: with 'logkv put' or 'logkv delete DIR KEY --bucket %s', or open the bucket with the index deferred, and then call buildIndexes"
-                        .formatted(
-                                counts.keySet().stream()
-                                        .map(this::describe)
-                                        .collect(Collectors.joining(". Also, ")),
-                                first.codecs().bucket),
-                first.name());
+                counts.keySet().stream().map(this::describe).collect(Collectors.joining(". Also, "))
+                        + ". "
+                        + advice,
+                listed.getFirst().index().name());
     }
 
     private String describe(IndexDeclaration index) {

@@ -3,6 +3,7 @@ package dev.logkv.engine.index;
 import dev.logkv.Batch;
 import dev.logkv.Bucket;
 import dev.logkv.Durability;
+import dev.logkv.Entry;
 import dev.logkv.Expiry;
 import dev.logkv.Load;
 import dev.logkv.LogKV;
@@ -10,6 +11,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.Transaction;
 import java.time.Instant;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -128,6 +130,21 @@ public interface Host {
      * the operation runs.
      */
     void defer(Batch batch, Consumer<Transaction> operation);
+
+    /**
+     * Runs a typed write in a transaction of its own. Its callbacks may read the store directly.
+     */
+    <R extends @Nullable Object> R transact(Function<Transaction, R> write, Durability durability);
+
+    /** Throws if the calling thread must read through a transaction. */
+    void checkDirectRead();
+
+    /**
+     * Reads like {@link Transaction#entry}, but passes an entry that has expired and is still
+     * stored to a consumer.
+     */
+    @Nullable Entry entry(
+            Transaction transaction, Bucket bucket, byte[] key, Consumer<Entry> ifExpired);
 
     /** Makes a transaction depend on a key as if it had read it, without the cost of a read. */
     void watch(Transaction transaction, Bucket bucket, byte[] key);

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,8 +34,8 @@ final class IndexCheck {
         }
     }
 
-    /** The number of records at each end of a bucket that {@link #agreesAtEnds} tries. */
-    private static final int SAMPLE = 100;
+    /** The number of records and entries at each end that {@link #agreesAtEnds} tries. */
+    private static final int SAMPLE = 32;
 
     /** A description of each index that is wrong, by its name. */
     final Map<String, String> problems = new LinkedHashMap<>();
@@ -43,23 +44,32 @@ final class IndexCheck {
     @Nullable String omitted;
 
     /**
-     * Samples the first and last records that an index covers, and returns whether their index
-     * entries exist. This detects code changes that leave the schema unchanged: in a custom codec,
-     * or in a record constructor that alters its arguments.
+     * Samples both ends of the records that an index covers, and of its entries, and returns
+     * whether they agree. This detects code changes that leave the schema unchanged: in the index
+     * function, a custom codec, or a record's constructor.
      */
     static boolean agreesAtEnds(StoredBucket bucket, ActiveIndex active) {
-        Range ends = Range.to(active.row().next()).limit(SAMPLE);
         try (Snapshot snapshot = bucket.host().db().snapshot()) {
-            for (Range range : List.of(ends, ends.reversed())) {
-                try (Cursor records = snapshot.scan(bucket.records(), range)) {
-                    while (records.next()) {
-                        if (!agrees(
-                                active,
-                                records.key(),
-                                records.value(),
-                                snapshot.reader(bucket.storedEntries()))) {
-                            return false;
-                        }
+            BucketReader records = snapshot.reader(bucket.records());
+            BucketReader entries = snapshot.reader(bucket.storedEntries());
+            return allAtEnds(
+                            records,
+                            Range.to(active.row().next()),
+                            record -> hasEntries(active, record, entries))
+                    && allAtEnds(
+                            entries,
+                            Range.prefix(active.prefix()),
+                            entry -> hasRecord(active, entry, records));
+        }
+    }
+
+    private static boolean allAtEnds(
+            BucketReader reader, Range range, Predicate<Cursor> condition) {
+        for (Range end : List.of(range, range.reversed())) {
+            try (Cursor cursor = reader.scan(end.limit(SAMPLE))) {
+                while (cursor.next()) {
+                    if (!condition.test(cursor)) {
+                        return false;
                     }
                 }
             }
@@ -67,17 +77,41 @@ final class IndexCheck {
         return true;
     }
 
-    private static boolean agrees(
-            ActiveIndex active, byte[] key, byte[] stored, BucketReader entries) {
+    private static boolean hasEntries(ActiveIndex active, Cursor record, BucketReader entries) {
         IndexDeclaration declared = active.declared();
-        var value = new RecordValue(key, stored);
-        if (value.problem(List.of(active)) != null
-                || (!declared.hasFunction() && declared.codecs().isUnaltered(key, stored))) {
+        byte[] key = record.key();
+        var value = new RecordValue(key, record.value());
+        if (value.problem(List.of(active)) != null) {
             return true;
         }
-        return value.termsOfRecord(declared).stream()
-                .map(term -> entries.get(declared.entryKey(active.prefix(), term, key)))
-                .allMatch(found -> Arrays.equals(found, declared.entryValue(key)));
+        for (byte[] term : value.termsOfRecord(declared)) {
+            if (!Arrays.equals(
+                    entries.get(declared.entryKey(active.prefix(), term, key)),
+                    declared.entryValue(key))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean hasRecord(ActiveIndex active, Cursor entry, BucketReader records) {
+        IndexDeclaration declared = active.declared();
+        byte[] entryKey = entry.key();
+        byte[] key = declared.recordKey(entryKey, entry.value());
+        byte[] stored = records.get(key);
+        if (stored == null) {
+            return entry.expiry() != null;
+        }
+        var value = new RecordValue(key, stored);
+        if (value.problem(List.of(active)) != null) {
+            return true;
+        }
+        for (byte[] term : value.termsOfRecord(declared)) {
+            if (Arrays.equals(declared.entryKey(active.prefix(), term, key), entryKey)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Compares the indexes with the records in a snapshot, and fills {@link #problems}. */

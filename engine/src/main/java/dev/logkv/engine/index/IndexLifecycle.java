@@ -119,10 +119,19 @@ final class IndexLifecycle {
     /** Runs a bulk load, and rebuilds all indexes. The source runs outside the lock. */
     long load(RecordCodecs<?, ?> codecs, Consumer<Load> source) {
         bucket.checkWritable();
+        List<ActiveIndex> unique =
+                indexes.forWrite().stream().filter(active -> active.row().isUnique()).toList();
+        Consumer<Load> checked =
+                load -> {
+                    try (var check = new LoadCheck(bucket, unique, load)) {
+                        source.accept(check);
+                        check.finish();
+                    }
+                };
         long count =
                 host.load(
                         bucket.writable(),
-                        source,
+                        unique.isEmpty() ? source : checked,
                         install -> changeLock.call(() -> install(codecs, install)));
         build(ProgressListener.NONE);
         return count;

@@ -14,7 +14,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,11 @@ final class IndexedWriter {
     private final List<ActiveIndex> indexes;
     private final Transaction transaction;
 
+    /**
+     * The last expired record that {@link #entry} has found. A write removes its index entries too.
+     */
+    private @Nullable Entry expired;
+
     IndexedWriter(StoredBucket bucket, List<ActiveIndex> indexes, Transaction transaction) {
         this.bucket = bucket;
         this.indexes = indexes;
@@ -47,7 +54,12 @@ final class IndexedWriter {
     }
 
     @Nullable Entry entry(byte[] key) {
-        return transaction.entry(bucket.records(), key);
+        return bucket.host().entry(transaction, bucket.records(), key, found -> expired = found);
+    }
+
+    /** Returns whether the last {@link #entry} of a key has found an expired record. */
+    boolean hasExpired(byte[] key) {
+        return expired != null && Arrays.equals(expired.key(), key);
     }
 
     /**
@@ -75,11 +87,11 @@ final class IndexedWriter {
         long count = 0;
         for (byte[] key : keys) {
             Entry old = hasIndexes() ? entry(key) : null;
-            if (old != null || !hasIndexes()) {
+            if (old != null || !hasIndexes() || hasExpired(key)) {
                 List<Write> writes = entries(key, old, null, null, lost);
                 transaction.delete(bucket.writable(), key);
                 writeEntries(writes, null);
-                count++;
+                count += hasIndexes() && old == null ? 0 : 1;
             }
         }
         closingOnFailure(() -> writeEntries(findEntries(lost), null));
@@ -99,14 +111,18 @@ final class IndexedWriter {
             @Nullable Instant expiry,
             Map<ActiveIndex, Set<ByteBuffer>> lost) {
         var writes = new ArrayList<Write>();
-        RecordValue before = old == null ? null : new RecordValue(key, old.value());
+        Entry former = old == null && hasExpired(key) ? expired : old;
+        RecordValue before = former == null ? null : new RecordValue(key, former.value());
         boolean keepsExpiry = old != null && Objects.equals(old.expiry(), expiry);
         for (ActiveIndex active : indexes) {
             List<byte[]> oldTerms = List.of();
             try {
                 oldTerms = before == null ? oldTerms : before.terms(active.declared());
             } catch (RuntimeException e) {
-                lost.computeIfAbsent(active, absent -> new HashSet<>()).add(ByteBuffer.wrap(key));
+                if (old != null) {
+                    lost.computeIfAbsent(active, absent -> new HashSet<>())
+                            .add(ByteBuffer.wrap(key));
+                }
             }
             List<byte[]> newTerms = next == null ? List.of() : next.terms(active.declared());
             for (byte[] term : oldTerms) {
@@ -246,8 +262,18 @@ final class IndexedWriter {
             return;
         }
         byte[] entryKey = active.declared().entryKey(active.prefix(), term, key);
-        if (!active.declared().index().isUnique()
-                || Arrays.equals(transaction.get(bucket.entries(), entryKey), key)) {
+        Consumer<Entry> deleteIfOwn =
+                entry -> {
+                    if (Arrays.equals(entry.value(), key)) {
+                        writes.add(new Write(entryKey, null));
+                    }
+                };
+        if (active.declared().index().isUnique()) {
+            Optional.ofNullable(
+                            bucket.host()
+                                    .entry(transaction, bucket.entries(), entryKey, deleteIfOwn))
+                    .ifPresent(deleteIfOwn);
+        } else {
             writes.add(new Write(entryKey, null));
         }
     }

@@ -37,6 +37,9 @@ final class Migrator<K, V> {
      * succeed does the bucket record the migration, and refuse older releases of the application.
      */
     void begin(List<? extends Index<? super V, ?>> indexes) {
+        var undeclared = bucket.rows();
+        indexes.forEach(index -> undeclared.remove(index.name()));
+        UniqueIndexes.checkNone(bucket.name(), undeclared);
         History recorded = bucket.history();
         History before = recorded == null ? History.of(conversion.from().row(), 0) : recorded;
         conversion.from().checkReads(before);

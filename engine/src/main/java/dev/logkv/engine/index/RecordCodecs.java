@@ -232,15 +232,6 @@ final class RecordCodecs<K, V> {
         return value;
     }
 
-    /** Returns whether decoding and re-encoding a record reproduces the stored bytes. */
-    boolean isUnaltered(byte[] key, byte[] stored) {
-        try {
-            return Arrays.equals(values.encode(decode(key, stored.clone())), stored);
-        } catch (RuntimeException e) {
-            return false; // a program that only reads may have a codec that cannot encode
-        }
-    }
-
     /**
      * Returns {@code next} extended by the components of {@code stored} that these codecs do not
      * know.

@@ -11,6 +11,7 @@ import dev.logkv.engine.codec.Varint;
 import dev.logkv.engine.typed.Schema;
 import java.lang.invoke.MethodHandles;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -102,6 +103,10 @@ public final class Rows {
 
         /** Returns the key prefix of this index's entries. */
         byte[] prefix() {
+            return prefixOf(id);
+        }
+
+        static byte[] prefixOf(int id) {
             byte[] prefix = new byte[Varint.bytes(id)];
             Varint.write(prefix, 0, id);
             return prefix;
@@ -161,5 +166,11 @@ public final class Rows {
             }
         }
         return rows;
+    }
+
+    static byte[] join(byte[] first, byte[] second) {
+        byte[] both = Arrays.copyOf(first, first.length + second.length);
+        System.arraycopy(second, 0, both, first.length, second.length);
+        return both;
     }
 }

@@ -98,6 +98,9 @@ final class Scan<K, V> implements AutoCloseable {
         this.transaction = view.transaction;
         this.returned = transaction == null || index == null ? null : new HashMap<>();
         this.writesAtStart = writes();
+        if (needsSnapshot) {
+            bucket.host().checkDirectRead();
+        }
         this.own = needsSnapshot ? bucket.host().db().snapshot() : null;
         try {
             BucketAccess<K, V> at = own == null ? view : view.in(own);
@@ -136,15 +139,9 @@ final class Scan<K, V> implements AutoCloseable {
         byte[] to = range.to();
         Range entries =
                 Range.of(
-                        from == null ? prefix : join(prefix, from),
-                        to == null ? Range.prefix(prefix).to() : join(prefix, to));
+                        from == null ? prefix : Rows.join(prefix, from),
+                        to == null ? Range.prefix(prefix).to() : Rows.join(prefix, to));
         return range.isReversed() ? entries.reversed() : entries;
-    }
-
-    static byte[] join(byte[] first, byte[] second) {
-        byte[] both = Arrays.copyOf(first, first.length + second.length);
-        System.arraycopy(second, 0, both, first.length, second.length);
-        return both;
     }
 
     /**

@@ -97,7 +97,7 @@ public final class StoredIndex {
 
     /** Returns the key at which the entries of an encoded index key begin. */
     public byte[] entryKey(byte[] term) {
-        return Scan.join(row.prefix(), term);
+        return Rows.join(row.prefix(), term);
     }
 
     /** Returns the key of the record that a cursor's current entry points to. */

@@ -1,7 +1,6 @@
 package dev.logkv.engine.index;
 
 import dev.logkv.Cursor;
-import dev.logkv.Expiry;
 import dev.logkv.Index;
 import dev.logkv.LogKVException;
 import dev.logkv.Range;
@@ -186,6 +185,6 @@ final class TypedBucketOpener<K, V> {
         bucket.system.ids(bucket.records());
         var access = new BucketAccess<>(lifecycle, codecs, null, null, bucket.host().durability());
         return new TypedBucketView<>(
-                access, declared, run == null ? null : plan.readingBefore(run), Expiry.never());
+                access, declared, run == null ? null : plan.readingBefore(run), null);
     }
 }

@@ -1,6 +1,7 @@
 package dev.logkv.engine.index;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import dev.logkv.Batch;
 import dev.logkv.Change;
@@ -41,19 +42,20 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
      */
     private final @Nullable RecordCodecs<K, V> converting;
 
-    private final Expiry expiry;
+    /** The expiry of all writes, or null if the view names none. */
+    private final @Nullable Expiry expiry;
 
     TypedBucketView(
             BucketAccess<K, V> access,
             List<IndexTrust> indexes,
             @Nullable RecordCodecs<K, V> converting,
-            Expiry expiry) {
+            @Nullable Expiry expiry) {
         this.access = access;
         this.bucket = access.bucket;
         this.codecs = access.codecs;
         this.indexes = indexes;
         this.converting = converting;
-        this.expiry = requireNonNull(expiry);
+        this.expiry = expiry;
     }
 
     @Override
@@ -165,7 +167,7 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
     private boolean writeDirectly(byte[] key, byte @Nullable [] value) {
         Function<Runnable, Boolean> write =
                 precondition -> {
-                    Instant until = value == null ? null : expiryAfter(null);
+                    Instant until = value == null ? null : expiryAfter(null, true);
                     bucket.host()
                             .writeIf(
                                     precondition,
@@ -185,7 +187,7 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
                 writer -> {
                     boolean needsOld =
                             writer.hasIndexes() || keepsExpiry() || codecs.mayHaveUnknown();
-                    replace(writer, key, needsOld ? writer.entry(key) : null, next);
+                    replace(writer, key, needsOld ? writer.entry(key) : null, next, true);
                 });
     }
 
@@ -231,15 +233,21 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
         }
     }
 
-    /** Returns whether this view's writes keep the expiry of the record that they overwrite. */
+    /** Returns whether this view's puts keep the expiry of the record that they overwrite. */
     private boolean keepsExpiry() {
-        return Instant.MAX.equals(expiry.resolve(Instant.MAX, Instant.EPOCH));
+        return expiry != null && Instant.MAX.equals(expiry.resolve(Instant.MAX, Instant.EPOCH));
     }
 
-    private @Nullable Instant expiryAfter(@Nullable Entry old) {
-        return expiry.equals(Expiry.never())
-                ? null
-                : expiry.resolve(old == null ? null : old.expiry(), bucket.host().now());
+    /**
+     * Returns the expiry of a new value. Unless the view names one, a put has none, and an update
+     * keeps the old one.
+     */
+    private @Nullable Instant expiryAfter(@Nullable Entry old, boolean isPut) {
+        Instant present = old == null ? null : old.expiry();
+        if (expiry == null) {
+            return isPut ? null : present;
+        }
+        return expiry.resolve(present, bucket.host().now());
     }
 
     @Override
@@ -250,7 +258,7 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
                 writer -> {
                     Entry old = writer.entry(encoded);
                     if (old == null) {
-                        replace(writer, encoded, null, next);
+                        replace(writer, encoded, null, next, true);
                     }
                     return valueOf(old);
                 });
@@ -274,7 +282,8 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
                             writer,
                             encoded,
                             old,
-                            next == null ? null : RecordValue.of(codecs, encoded, next));
+                            next == null ? null : RecordValue.of(codecs, encoded, next),
+                            false);
                     return true;
                 });
     }
@@ -301,21 +310,26 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
                             writer,
                             encoded,
                             old,
-                            next == null ? null : RecordValue.of(codecs, encoded, next));
+                            next == null ? null : RecordValue.of(codecs, encoded, next),
+                            false);
                     return next;
                 });
     }
 
     private void replace(
-            IndexedWriter writer, byte[] key, @Nullable Entry old, @Nullable RecordValue next) {
+            IndexedWriter writer,
+            byte[] key,
+            @Nullable Entry old,
+            @Nullable RecordValue next,
+            boolean isPut) {
         if (old != null && next != null && codecs.mayHaveUnknown()) {
             writer.replace(
                     key,
                     old,
                     new RecordValue(key, codecs.keep(key, old.value(), next.bytes())),
-                    expiryAfter(old));
-        } else if (old != null || next != null) {
-            writer.replace(key, old, next, expiryAfter(old));
+                    expiryAfter(old, isPut));
+        } else if (old != null || next != null || writer.hasExpired(key)) {
+            writer.replace(key, old, next, expiryAfter(old, isPut));
         }
     }
 
@@ -340,7 +354,7 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
                                                 bucket.writable(),
                                                 encode(key),
                                                 delta,
-                                                expiry,
+                                                requireNonNullElse(expiry, Expiry.keep()),
                                                 access.durability));
         if (sum != null) {
             return sum;
@@ -357,7 +371,7 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
 
     @Override
     public TypedBucket<K, V> withExpiry(Expiry other) {
-        return new TypedBucketView<>(access, indexes, converting, other);
+        return new TypedBucketView<>(access, indexes, converting, requireNonNull(other));
     }
 
     @Override
@@ -438,7 +452,7 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
                                                 encode(entry.key()),
                                                 loaded(entry),
                                                 entry.expiry() == null
-                                                        ? expiryAfter(null)
+                                                        ? expiryAfter(null, true)
                                                         : entry.expiry())));
     }
 

@@ -49,6 +49,19 @@ public final class TypedBuckets {
         return new TypedBucketOpener<>(find(name), plan, indexes).open();
     }
 
+    /** See {@link dev.logkv.LogKV#dropIndex}. */
+    public boolean dropIndex(String bucket, String index) {
+        if (host.db().findBucket(Rows.TYPES) == null
+                || bucket.isEmpty()
+                || isInternal(bucket)
+                || host.db().findBucket(bucket) == null) {
+            return false;
+        }
+        IndexLifecycle lifecycle = find(bucket);
+        lifecycle.bucket.checkWritable();
+        return lifecycle.changeLock.call(() -> lifecycle.indexes.drop(index));
+    }
+
     /** Returns whether a bucket is one of the two that hold codecs and indexes. */
     public static boolean isInternal(String name) {
         return name.equals(Rows.TYPES) || name.equals(Rows.ENTRIES);

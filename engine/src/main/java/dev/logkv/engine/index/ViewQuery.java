@@ -381,7 +381,30 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
         return view.update(view.ignoringExpiry(writer -> delete(writer, true)));
     }
 
+    /**
+     * Refuses a deletion whose only bound names a group, such as a symbol, and that would reach the
+     * records of other groups.
+     */
+    private void checkConfined(BucketAccess<K, V> where) {
+        Bound lone = ends.lower == null ? ends.upper : ends.upper == null ? ends.lower : null;
+        byte[] group = lone == null ? new byte[0] : order().groupOf(lone);
+        byte[] after = Range.prefix(group).to();
+        if (group.length == 0 || (ends.upper == null && after == null)) {
+            return;
+        }
+        ViewQuery<Q, K, V> outside =
+                narrow(ends.lower == null ? Range.to(group) : Range.of(after, null));
+        try (Scan<K, V> scan = outside.open(where)) {
+            if (scan.next()) {
+                throw new IllegalArgumentException(
+                        "this deletion has a bound at one end only, and would reach other leading components, such as those of the record %s. Add prefix(...) to stay within one, or bound the other end too"
+                                .formatted(view.codecs.show(scan.encodedKey())));
+            }
+        }
+    }
+
     private long delete(IndexedWriter writer, boolean counts) {
+        checkConfined(view.in(writer.transaction()));
         Range keys = range();
         boolean isRange =
                 index == null
@@ -415,6 +438,7 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
     @Override
     public long deleteInSteps() {
         view.checkWhole("deleteInSteps");
+        checkConfined(view);
         long count = 0;
         var step = new ArrayList<byte[]>();
         try (Scan<K, V> scan = open(view)) {

@@ -2,7 +2,9 @@ package dev.logkv.engine.serving;
 
 import dev.logkv.Batch;
 
-/** The method that the batch of {@link dev.logkv.LogKV#write} has for the server. */
+/**
+ * The methods that the batch of {@link dev.logkv.LogKV#write} has for the server and the command.
+ */
 public interface ServingBatch extends Batch {
 
     /**
@@ -14,4 +16,10 @@ public interface ServingBatch extends Batch {
      * <p>The declaration is not checked. A caller that ignores the delay runs into stalls sooner.
      */
     Batch deferThrottling();
+
+    /**
+     * Lets the following puts bypass unique indexes, because they were checked, or are copied from
+     * another store.
+     */
+    Batch allowUncheckedPuts();
 }

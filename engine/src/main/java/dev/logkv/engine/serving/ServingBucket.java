@@ -29,6 +29,12 @@ public interface ServingBucket extends Bucket {
             byte[] key, Instant liveAt, Function<? super MemorySegment, ? extends R> reader);
 
     /**
+     * Throws {@link IllegalStateException} if a put would bypass an index that refuses it, so that
+     * the caller can refuse one request instead of a whole batch.
+     */
+    void checkPut();
+
+    /**
      * Returns how long a caller that {@linkplain ServingBatch#deferThrottling throttles itself}
      * should withhold its writes to any bucket before it asks again; zero if it may write now. A
      * write may still wait for the write lock, the next log segment or disk space. Once a stall has

@@ -124,4 +124,12 @@ final class Arguments {
         byte[] to = range.to();
         return to == null ? NONE : to;
     }
+
+    /**
+     * Returns the given expiry. Without one, a put removes its entry's expiry, and an update keeps
+     * it.
+     */
+    static Expiry expiry(@Nullable Expiry given, boolean isPut) {
+        return given != null ? given : isPut ? Expiry.never() : Expiry.keep();
+    }
 }

@@ -69,6 +69,9 @@ final class BatchBuilder implements ServingBatch {
      */
     private List<Consumer<Transaction>> deferred = List.of();
 
+    /** Set by the thread that adds the puts. */
+    private boolean allowsUncheckedPuts;
+
     /**
      * Creates an empty batch.
      *
@@ -109,13 +112,16 @@ final class BatchBuilder implements ServingBatch {
 
     @Override
     public Batch put(Bucket bucket, byte[] key, byte[] value) {
-        return add(OperationKind.PUT, enlist(bucket), key, value, Operation.NEVER);
+        return add(OperationKind.PUT, enlistForPut(bucket), key, value, Operation.NEVER);
     }
 
     @Override
     public Batch put(Bucket bucket, byte[] key, byte[] value, Duration timeToLive) {
         return addExpiring(
-                enlist(bucket), key, value, Arguments.expiryMillis(timeToLive, clock.millis()));
+                enlistForPut(bucket),
+                key,
+                value,
+                Arguments.expiryMillis(timeToLive, clock.millis()));
     }
 
     @Override
@@ -125,7 +131,7 @@ final class BatchBuilder implements ServingBatch {
 
     @Override
     public Batch put(Bucket bucket, byte[] key, byte[] value, Instant expiry) {
-        return addExpiring(enlist(bucket), key, value, Arguments.expiryMillis(expiry));
+        return addExpiring(enlistForPut(bucket), key, value, Arguments.expiryMillis(expiry));
     }
 
     @Override
@@ -190,6 +196,19 @@ final class BatchBuilder implements ServingBatch {
             buckets = with(buckets, own);
         }
         return own;
+    }
+
+    private StoreBucket enlistForPut(Bucket bucket) {
+        if (!allowsUncheckedPuts) {
+            StoreBucket.of(bucket, store).checkPut();
+        }
+        return enlist(bucket);
+    }
+
+    @Override
+    public Batch allowUncheckedPuts() {
+        allowsUncheckedPuts = true;
+        return this;
     }
 
     private Batch addExpiring(

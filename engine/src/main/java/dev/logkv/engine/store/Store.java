@@ -95,6 +95,13 @@ final class Store extends StoreBucket implements LogKV {
     }
 
     @Override
+    public boolean dropIndex(String bucket, String index) {
+        checkOpen();
+        parts.isolation().scope().check();
+        return types.buckets().dropIndex(bucket, index);
+    }
+
+    @Override
     public @Nullable Bucket findBucket(String name) {
         checkOpen();
         return name.isEmpty() ? this : catalog.find(name);
@@ -134,7 +141,7 @@ final class Store extends StoreBucket implements LogKV {
             mutation = batch.finish();
         }
         if (batch.hasDeferred()) {
-            transactions.run(transaction -> batch.replay(transaction, this), durability);
+            transactions.runForWrite(transaction -> batch.replay(transaction, this), durability);
         } else if (mutation.operations() > 0) {
             parts.groupCommit().write(mutation, durability);
         }
@@ -156,7 +163,7 @@ final class Store extends StoreBucket implements LogKV {
     @Override
     public Transaction begin() {
         checkOpen();
-        parts.isolation().scope().checkRead(parts.events());
+        parts.isolation().scope().checkRead();
         return new StoreTransaction(parts, true, null);
     }
 
@@ -181,7 +188,6 @@ final class Store extends StoreBucket implements LogKV {
     @Override
     public Snapshot snapshot() {
         checkOpen();
-        parts.isolation().scope().checkRead(parts.events());
         return new StoreSnapshot(parts);
     }
 

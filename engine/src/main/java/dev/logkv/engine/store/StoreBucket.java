@@ -21,7 +21,6 @@ import dev.logkv.engine.load.Loads;
 import dev.logkv.engine.read.ReadPath;
 import dev.logkv.engine.serving.Peek;
 import dev.logkv.engine.serving.ServingBucket;
-import dev.logkv.engine.task.Events;
 import dev.logkv.engine.typed.BucketMap;
 import dev.logkv.engine.write.GroupCommit;
 import dev.logkv.engine.write.Mutation;
@@ -61,6 +60,8 @@ class StoreBucket implements ServingBucket {
          * StoreTypes#beforeFirstWrite}, and then allowed.
          */
         REPORTED,
+        /** Deletions are allowed, and each put must first pass {@link #checkPut}. */
+        GUARDED,
         /** Writes are allowed without being reported. */
         FREE,
         /** Writes throw, because an open typed bucket manages this bucket. */
@@ -77,7 +78,7 @@ class StoreBucket implements ServingBucket {
     private final TransactionScope transacting;
     private final Transactions transactions;
     private final StarvationGuard starvationGuard;
-    private final Events events;
+
     private final Loads loads;
     private final Throttle throttle;
     private final InstantSource clock;
@@ -135,7 +136,7 @@ class StoreBucket implements ServingBucket {
         this.transacting = parts.isolation().scope();
         this.transactions = new Transactions(parts);
         this.starvationGuard = parts.isolation().starvationGuard();
-        this.events = parts.events();
+
         this.loads = parts.loads();
         this.throttle = parts.pressure().throttle();
         this.clock = parts.expiryClock();
@@ -211,7 +212,7 @@ class StoreBucket implements ServingBucket {
      */
     void refuseWrites(boolean refuses) {
         synchronized (guard) {
-            access = refuses ? Access.REFUSED : Access.FREE;
+            access = refuses ? Access.REFUSED : Access.GUARDED;
         }
     }
 
@@ -241,12 +242,31 @@ class StoreBucket implements ServingBucket {
         }
     }
 
+    @Override
+    public void checkPut() {
+        if (access != Access.FREE) {
+            checkUniqueIndexes();
+        }
+    }
+
+    private void checkUniqueIndexes() {
+        if (access == Access.REFUSED) {
+            checkAccess();
+        }
+        requireNonNull(types).checkNoUniqueIndex(name);
+        synchronized (guard) {
+            if (access == Access.GUARDED) {
+                access = Access.FREE;
+            }
+        }
+    }
+
     private void checkAccess() {
         if (access == Access.REPORTED) {
             synchronized (guard) {
                 if (access == Access.REPORTED) {
                     requireNonNull(types).beforeFirstWrite(this);
-                    access = Access.FREE;
+                    access = Access.GUARDED;
                 }
             }
         }
@@ -275,7 +295,7 @@ class StoreBucket implements ServingBucket {
     private void checkRead() {
         checkExists();
         if (transacting.isUsed && !isInternal) {
-            transacting.checkRead(events);
+            transacting.checkRead();
             if (isMigrating) {
                 transacting.checkNotInPass(name);
             }
@@ -337,6 +357,9 @@ class StoreBucket implements ServingBucket {
         }
         if (transacting.get() != null) {
             throw transacting.refusal();
+        }
+        if (kind != OperationKind.DELETE) {
+            checkPut();
         }
         checkWritable();
         append(kind, key, value, expiryMillis, durability);
@@ -404,6 +427,7 @@ class StoreBucket implements ServingBucket {
             Load.Source<X> source, ProgressListener progress, ToLongFunction<LongSupplier> finisher)
             throws X {
         transacting.check();
+        checkPut();
         checkWritable();
         return loads.load(
                 id,
@@ -421,7 +445,7 @@ class StoreBucket implements ServingBucket {
     @Override
     public boolean compareAndSet(
             byte[] key, byte @Nullable [] expected, byte @Nullable [] next, Durability durability) {
-        return compareAndSet(key, expected, next, Expiry.never(), durability);
+        return compareAndSet(key, expected, next, Expiry.keep(), durability);
     }
 
     @Override
@@ -493,7 +517,7 @@ class StoreBucket implements ServingBucket {
 
     @Override
     public long add(byte[] key, long delta, Durability durability) {
-        return add(key, delta, Expiry.never(), durability);
+        return add(key, delta, Expiry.keep(), durability);
     }
 
     @Override
@@ -534,7 +558,7 @@ class StoreBucket implements ServingBucket {
     @Override
     public byte @Nullable [] compute(
             byte[] key, UnaryOperator<byte @Nullable []> function, Durability durability) {
-        return compute(key, function, Expiry.never(), durability);
+        return compute(key, function, Expiry.keep(), durability);
     }
 
     @Override
@@ -571,7 +595,19 @@ class StoreBucket implements ServingBucket {
     @Override
     public <K, V> ConcurrentNavigableMap<K, V> asMap(
             KeyCodec<K> keys, Codec<V> values, Expiry expiry) {
-        return new BucketMap<>(new StoreSource(this, expiry, starvationGuard), keys, values);
+        return new BucketMap<>(
+                new StoreSource(this, requireNonNull(expiry), starvationGuard), keys, values);
+    }
+
+    @Override
+    public <K, V> ConcurrentNavigableMap<K, V> asMap(KeyCodec<K> keys, Codec<V> values) {
+        return new BucketMap<>(new StoreSource(this, null, starvationGuard), keys, values);
+    }
+
+    /** Returns whether a key has an entry, even one that has expired. */
+    boolean isStored(byte[] key) {
+        return readPath.<Boolean>read(id, key, ReadPath.LATEST, Long.MIN_VALUE, null, value -> true)
+                != null;
     }
 
     /** Removes an entry if it is unchanged and still the first of a range. */
@@ -603,9 +639,14 @@ class StoreBucket implements ServingBucket {
             byte[] key, boolean deletes, Expiry expiry, Durability durability, Update.Rule rule) {
         Arguments.checkKey(key);
         transacting.check();
+        if (!deletes) {
+            checkPut();
+        }
         checkWritable();
         announce(
-                deletes ? OperationKind.DELETE : putKind(!expiry.equals(Expiry.never())),
+                deletes
+                        ? OperationKind.DELETE
+                        : putKind(expiry.resolve(null, Instant.EPOCH) != null),
                 key,
                 Mutation.NO_VALUE);
         // Read the key once and discard the result, so that any disk I/O happens before the write

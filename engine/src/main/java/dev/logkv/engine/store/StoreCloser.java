@@ -2,6 +2,7 @@ package dev.logkv.engine.store;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.fs.Cleanup;
+import dev.logkv.engine.fs.FullDevice;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.read.Health;
@@ -11,6 +12,7 @@ import dev.logkv.engine.task.OutOfMemory;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.write.Faults;
 import dev.logkv.engine.write.SegmentSupply;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -190,10 +192,15 @@ final class StoreCloser {
                 run(parts.writePath()::endLog);
             }
             run(this::deleteUnused);
+            // A segment that the shrinker starts may not be durable.
+            Segment last = parts.state().view().segments()[0];
             if (shrinks && failure == null) {
                 run(shrinker::atClose);
                 // Delete the shrinker's new segment, in case the log failed to roll to it.
                 run(this::deleteUnused);
+            }
+            if (reader == null && failure == null && !parts.health().isReadOnly()) {
+                run(() -> recordLogEnd(last));
             }
             hasEndedLog = true;
         }
@@ -265,6 +272,17 @@ final class StoreCloser {
                 unused.segment().close();
             } else {
                 parts.segments().factory().delete(unused.segment());
+            }
+        }
+    }
+
+    /** Records where the log ends. The data is safe without that, so a failure is only logged. */
+    private void recordLogEnd(Segment last) {
+        try {
+            parts.tables().recordLogEnd(last.header().number(), last.header().capacity());
+        } catch (IOException e) {
+            if (!FullDevice.isReasonOf(e)) {
+                parts.events().warn("the end of the log was not recorded in the manifest: %s", e);
             }
         }
     }

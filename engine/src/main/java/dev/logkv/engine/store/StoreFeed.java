@@ -18,6 +18,7 @@ import dev.logkv.engine.read.Health;
 import dev.logkv.engine.task.Queues;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -40,6 +41,9 @@ final class StoreFeed implements ChangeFeed {
      * batches.
      */
     private static final long AHEAD_BYTES = 1 << 20;
+
+    /** The limit of {@link #nextBatches}. */
+    private static final int BATCHES_MAX = 2_000;
 
     /** The initial polling interval in milliseconds; it doubles while no batch arrives. */
     private static final long POLL_MILLIS_MIN = 1;
@@ -178,7 +182,7 @@ final class StoreFeed implements ChangeFeed {
         return deliver(poll());
     }
 
-    private synchronized @Nullable ChangeBatch deliver(@Nullable ChangeBatch batch) {
+    private synchronized <T extends @Nullable Object> T deliver(T batch) {
         created = pending;
         pending = NO_BUCKETS;
         return batch;
@@ -193,25 +197,35 @@ final class StoreFeed implements ChangeFeed {
             if (ahead.isEmpty()) {
                 run("changes", this::readAhead);
             }
-            FeedReader.Found found = ahead.peek();
-            ChangeBatch batch = null;
-            if (found != null) {
-                // Remove the batch from the buffer last. The two calls before that allocate, and
-                // running out of memory must not lose the batch.
-                batch = select(found.batch());
-                note(found);
-                ahead.remove();
-            }
-            point = found == null ? reader.point() : found.end();
-            sequence = Math.max(sequence, point.sequence());
-            if (found == null) {
+            if (ahead.isEmpty()) {
+                moveTo(reader.point());
                 return null;
             }
+            ChangeBatch batch = take();
             if (batch != null) {
-                givenSequence = point.sequence();
                 return batch;
             }
         }
+    }
+
+    /** Removes the first buffered batch, and returns its selected part or null. */
+    private @Nullable ChangeBatch take() {
+        FeedReader.Found found = ahead.element();
+        // Remove the batch from the buffer last. The two calls before that allocate, and
+        // running out of memory must not lose the batch.
+        ChangeBatch batch = select(found.batch());
+        note(found);
+        ahead.remove();
+        moveTo(found.end());
+        if (batch != null) {
+            givenSequence = point.sequence();
+        }
+        return batch;
+    }
+
+    private void moveTo(FeedPoint next) {
+        point = next;
+        sequence = Math.max(sequence, point.sequence());
     }
 
     /**
@@ -277,6 +291,51 @@ final class StoreFeed implements ChangeFeed {
 
     @Override
     public @Nullable ChangeBatch next(Duration timeout) throws InterruptedException {
+        return deliver(await(timeout));
+    }
+
+    @Override
+    public List<ChangeBatch> nextBatches(Duration timeout) throws InterruptedException {
+        var batches = new ArrayList<ChangeBatch>(BATCHES_MAX);
+        ChangeBatch first = await(timeout);
+        if (first != null) {
+            batches.add(first);
+            takeBuffered(batches);
+        }
+        return deliver(batches);
+    }
+
+    /** Adds the batches that need no I/O, whose failure would lose the earlier ones. */
+    private synchronized void takeBuffered(List<ChangeBatch> batches) {
+        try {
+            while (!ahead.isEmpty() && batches.size() < BATCHES_MAX) {
+                ChangeBatch batch = take();
+                if (batch != null) {
+                    batches.add(batch);
+                }
+            }
+        } catch (OutOfMemoryError e) {
+            // The next call returns the rest.
+        }
+    }
+
+    private @Nullable ChangeBatch await(Duration timeout) throws InterruptedException {
+        ChangeBatch ready = poll();
+        if (ready != null || !timeout.isPositive()) {
+            return ready;
+        }
+        if (storeReader != null) {
+            return pollUntil(timeout);
+        }
+        try {
+            parts.groupCommit().beginAwait();
+            return pollUntil(timeout);
+        } finally {
+            parts.groupCommit().endAwait();
+        }
+    }
+
+    private @Nullable ChangeBatch pollUntil(Duration timeout) throws InterruptedException {
         long end = System.nanoTime() + min(timeout, TIMEOUT_MAX).toNanos();
         long pause = POLL_MILLIS_MIN;
         long syncWait = POLL_MILLIS_MIN;
@@ -285,7 +344,7 @@ final class StoreFeed implements ChangeFeed {
             ChangeBatch batch = poll();
             long left = end - System.nanoTime();
             if (batch != null || left <= 0) {
-                return deliver(batch);
+                return batch;
             }
             long leftMillis = TimeUnit.NANOSECONDS.toMillis(left) + 1;
             Thread.sleep(Math.min(pause, leftMillis));

@@ -16,10 +16,13 @@ import org.jspecify.annotations.Nullable;
 final class StoreSource implements MapSource {
 
     private final StoreBucket bucket;
-    private final Expiry expiry;
+
+    /** The expiry of all writes, or null if the map names none. */
+    private final @Nullable Expiry expiry;
+
     private final StarvationGuard starvationGuard;
 
-    StoreSource(StoreBucket bucket, Expiry expiry, StarvationGuard starvationGuard) {
+    StoreSource(StoreBucket bucket, @Nullable Expiry expiry, StarvationGuard starvationGuard) {
         this.expiry = expiry;
         this.bucket = bucket;
         this.starvationGuard = starvationGuard;
@@ -36,18 +39,26 @@ final class StoreSource implements MapSource {
     }
 
     @Override
-    public boolean compareAndSet(byte[] key, byte @Nullable [] expected, byte @Nullable [] next) {
-        return bucket.compareAndSet(key, expected, next, expiry);
+    public boolean compareAndSet(
+            byte[] key, byte @Nullable [] expected, byte @Nullable [] next, boolean isPut) {
+        return bucket.compareAndSet(key, expected, next, Arguments.expiry(expiry, isPut));
+    }
+
+    @Override
+    public void deleteExpired(byte[] key) {
+        if (bucket.isStored(key)) {
+            bucket.compute(key, present -> present);
+        }
     }
 
     @Override
     public byte @Nullable [] putIfAbsent(byte[] key, byte[] value) {
-        return bucket.putIfAbsent(key, value, expiry);
+        return bucket.putIfAbsent(key, value, Arguments.expiry(expiry, true));
     }
 
     @Override
     public byte @Nullable [] compute(byte[] key, UnaryOperator<byte @Nullable []> function) {
-        return bucket.compute(key, function, expiry);
+        return bucket.compute(key, function, Arguments.expiry(expiry, false));
     }
 
     @Override

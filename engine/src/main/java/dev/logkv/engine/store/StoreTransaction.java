@@ -32,7 +32,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -151,7 +153,7 @@ final class StoreTransaction implements Transaction {
     }
 
     private byte @Nullable [] get(int bucket, byte[] key) {
-        return find(bucket, key, (value, ignored) -> bytesOf(value));
+        return find(bucket, key, (value, ignored) -> bytesOf(value), null);
     }
 
     @Override
@@ -165,11 +167,20 @@ final class StoreTransaction implements Transaction {
     }
 
     private @Nullable Entry entry(int bucket, byte[] key) {
-        return find(
-                bucket,
-                key,
-                (value, expiry) ->
-                        new Entry(key.clone(), bytesOf(value), StoreCursor.instantOf(expiry)));
+        return find(bucket, key, entryOf(key), null);
+    }
+
+    /**
+     * Reads an entry. If it has expired but is still stored, passes it to a consumer instead,
+     * because a clock that goes back would revive it.
+     */
+    @Nullable Entry entry(Bucket bucket, byte[] key, Consumer<Entry> ifExpired) {
+        return find(idOf(bucket), key, entryOf(key), ifExpired);
+    }
+
+    private static ValueReader<Entry> entryOf(byte[] key) {
+        return (value, expiry) ->
+                new Entry(key.clone(), bytesOf(value), StoreCursor.instantOf(expiry));
     }
 
     /**
@@ -185,7 +196,7 @@ final class StoreTransaction implements Transaction {
     @Override
     public <R extends @Nullable Object> @Nullable R read(
             Bucket bucket, byte[] key, Function<? super MemorySegment, ? extends R> reader) {
-        return find(idOf(bucket), key, (value, ignored) -> reader.apply(value));
+        return find(idOf(bucket), key, (value, ignored) -> reader.apply(value), null);
     }
 
     /**
@@ -193,7 +204,7 @@ final class StoreTransaction implements Transaction {
      * threads.
      */
     private <R extends @Nullable Object> @Nullable R find(
-            int bucket, byte[] key, ValueReader<R> reader) {
+            int bucket, byte[] key, ValueReader<R> reader, @Nullable Consumer<R> ifExpired) {
         Arguments.checkKey(key);
         byte[] copy = key.clone();
         OwnWrites.Write write;
@@ -208,7 +219,7 @@ final class StoreTransaction implements Transaction {
             }
         }
         return write == null
-                ? readStored(bucket, copy, reader)
+                ? readStored(bucket, copy, reader, ifExpired)
                 : reader.apply(valueOf(write), write.expiryMillis());
     }
 
@@ -217,17 +228,23 @@ final class StoreTransaction implements Transaction {
      * may then have dropped the version to be read.
      */
     private <R extends @Nullable Object> @Nullable R readStored(
-            int bucket, byte[] key, ValueReader<R> reader) {
+            int bucket, byte[] key, ValueReader<R> reader, @Nullable Consumer<R> ifExpired) {
         ReadSet found = new ReadSet();
         boolean[] isPresent = {false};
-        Function<MemorySegment, R> noting =
+        Function<MemorySegment, @Nullable R> noting =
                 value -> {
+                    if (ifExpired != null && found.expiryMillis() <= beginning.millis()) {
+                        ifExpired.accept(reader.apply(value, found.expiryMillis()));
+                        return null;
+                    }
                     isPresent[0] = true;
                     sees(found.expiryMillis());
                     return reader.apply(value, found.expiryMillis());
                 };
+        long millis = ifExpired == null ? beginning.millis() : Long.MIN_VALUE;
         R result =
-                readPath.read(bucket, key, beginning.sequence(), beginning.millis(), found, noting);
+                readPath.<@Nullable R>read(
+                        bucket, key, beginning.sequence(), millis, found, noting);
         if (!isPresent[0]) {
             checkOpen();
         }
@@ -237,7 +254,13 @@ final class StoreTransaction implements Transaction {
     @Override
     public <K, V> ConcurrentNavigableMap<K, V> asMap(
             Bucket bucket, KeyCodec<K> keys, Codec<V> values, Expiry expiry) {
-        return new BucketMap<>(source(bucket, expiry), keys, values);
+        return new BucketMap<>(source(bucket, Objects.requireNonNull(expiry)), keys, values);
+    }
+
+    @Override
+    public <K, V> ConcurrentNavigableMap<K, V> asMap(
+            Bucket bucket, KeyCodec<K> keys, Codec<V> values) {
+        return new BucketMap<>(source(bucket, null), keys, values);
     }
 
     /** Adds a key to the read set without reading it. The key is retained and must not change. */
@@ -269,7 +292,7 @@ final class StoreTransaction implements Transaction {
         return beginning.sequence();
     }
 
-    TransactionSource source(Bucket bucket, Expiry expiry) {
+    TransactionSource source(Bucket bucket, @Nullable Expiry expiry) {
         checkOpen();
         return new TransactionSource(
                 this, StoreBucket.of(bucket, parts.writePath()), expiry, clock);

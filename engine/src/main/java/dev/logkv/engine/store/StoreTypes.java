@@ -3,6 +3,7 @@ package dev.logkv.engine.store;
 import dev.logkv.Batch;
 import dev.logkv.Bucket;
 import dev.logkv.Durability;
+import dev.logkv.Entry;
 import dev.logkv.Expiry;
 import dev.logkv.Load;
 import dev.logkv.LogKV;
@@ -15,6 +16,7 @@ import dev.logkv.engine.index.Host;
 import dev.logkv.engine.index.KeyObserver;
 import dev.logkv.engine.index.Rows;
 import dev.logkv.engine.index.TypedBuckets;
+import dev.logkv.engine.index.UniqueIndexes;
 import dev.logkv.engine.serving.CacheOnly;
 import dev.logkv.engine.version.TokenFile;
 import dev.logkv.engine.write.Faults;
@@ -23,6 +25,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -77,10 +80,18 @@ final class StoreTypes implements Host {
                         if (buckets.beforeFirstWrite(bucket)) {
                             parts.events()
                                     .warn(
-                                            "a write to '%s' bypasses its indexes. The application rebuilds them at its next start, which fails if the write violates an index",
+                                            "a write to '%s' bypasses its indexes. The application rebuilds them at its next start",
                                             bucket.name());
                         }
                     });
+        }
+    }
+
+    /** Refuses an untyped put to a bucket that has a unique index. */
+    void checkNoUniqueIndex(String bucket) {
+        Bucket rows = isForReading() ? null : db.findBucket(Rows.TYPES);
+        if (rows != null) {
+            CacheOnly.suspend(() -> UniqueIndexes.checkNone(bucket, unguarded(rows)));
         }
     }
 
@@ -290,6 +301,24 @@ final class StoreTypes implements Host {
     @Override
     public Object lockOf(Transaction transaction) {
         return ((StoreTransaction) transaction).lock;
+    }
+
+    @Override
+    public <R extends @Nullable Object> R transact(
+            Function<Transaction, R> write, Durability durability) {
+        parts.health().checkOpen();
+        return new Transactions(parts).runForWrite(write, durability);
+    }
+
+    @Override
+    public void checkDirectRead() {
+        parts.isolation().scope().checkRead();
+    }
+
+    @Override
+    public @Nullable Entry entry(
+            Transaction transaction, Bucket bucket, byte[] key, Consumer<Entry> ifExpired) {
+        return ((StoreTransaction) transaction).entry(bucket, key, ifExpired);
     }
 
     @Override

@@ -1,17 +1,14 @@
 package dev.logkv.engine.store;
 
-import dev.logkv.Bucket;
 import dev.logkv.engine.codec.ThreadStripes;
-import dev.logkv.engine.task.Events;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A thread-local flag that is set while a thread runs the body of a transaction, to catch access
  * that bypasses the transaction. A direct write is rejected: it would not be part of the
- * transaction, and would be repeated on each retry. A direct read causes a warning, because it is
- * not checked for conflicts.
+ * transaction, and would be repeated on each retry. So is a direct read, which is not checked for
+ * conflicts.
  */
 final class TransactionScope extends ThreadLocal<TransactionScope.@Nullable CallbackKind> {
 
@@ -19,7 +16,10 @@ final class TransactionScope extends ThreadLocal<TransactionScope.@Nullable Call
     enum CallbackKind {
         /** The body of {@code transact}, which should read through its transaction. */
         BODY,
-        /** The function of {@code compute}, which has no transaction to read through. */
+        /**
+         * The function of {@code compute}, or an index function, which has no transaction to read
+         * through.
+         */
         FUNCTION,
         /**
          * A migration or index function that runs over all records of a bucket, and has no
@@ -40,8 +40,6 @@ final class TransactionScope extends ThreadLocal<TransactionScope.@Nullable Call
      */
     boolean isUsed;
 
-    private final AtomicBoolean hasWarned = new AtomicBoolean();
-
     /** Marks the calling thread as running a callback, until {@link #exit}. */
     void enter(CallbackKind callback) {
         // Write the flag only once, because a write invalidates a cache line that every get reads.
@@ -61,36 +59,15 @@ final class TransactionScope extends ThreadLocal<TransactionScope.@Nullable Call
         return ThreadStripes.start(ThreadStripes.own(), ThreadStripes.INTS);
     }
 
-    /** Logs a warning the first time that a transaction body reads outside its transaction. */
-    void checkRead(Events events) {
-        if (RUNNING.getPlain(stripe()) != 0 && !hasWarned.get() && get() == CallbackKind.BODY) {
-            warn(events);
+    /**
+     * Throws if the calling thread runs a transaction's body, which must read through its
+     * transaction.
+     */
+    void checkRead() {
+        if (RUNNING.getPlain(stripe()) != 0 && get() == CallbackKind.BODY) {
+            throw new IllegalStateException(
+                    "cannot read the store directly inside transact, because updates could be lost: read through the transaction, as with bucket.in(tx) or tx.get(bucket, key). To read outside it on purpose, use a snapshot");
         }
-    }
-
-    private void warn(Events events) {
-        if (hasWarned.compareAndSet(false, true)) {
-            events.warn(
-                    "the body of transact reads outside its transaction at %s. Such a read is not"
-                            + " checked for conflicts and misses the transaction's writes, so"
-                            + " updates can be lost: use Transaction.get, entry, scan or asMap."
-                            + " This is logged once for each open store",
-                    caller());
-        }
-    }
-
-    private static String caller() {
-        return StackWalker.getInstance()
-                .walk(frames -> frames.filter(TransactionScope::isUserCode).findFirst())
-                .map(Object::toString)
-                .orElse("an unknown place");
-    }
-
-    private static boolean isUserCode(StackWalker.StackFrame frame) {
-        String name = frame.getClassName();
-        return !name.startsWith("dev.logkv.engine.")
-                && !name.startsWith("java.")
-                && !name.startsWith(Bucket.class.getName());
     }
 
     /** Throws if the calling thread is inside a callback, where direct writes are not allowed. */

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Backs a typed map with a bucket as seen by a transaction.
  *
- * @param expiry the expiry policy for the values that the map stores
+ * @param expiry the expiry policy for the values that the map stores, or null if it names none
  */
 record TransactionSource(
-        StoreTransaction transaction, Bucket bucket, Expiry expiry, InstantSource clock)
+        StoreTransaction transaction, Bucket bucket, @Nullable Expiry expiry, InstantSource clock)
         implements MapSource {
 
     @Override
@@ -34,12 +34,13 @@ record TransactionSource(
     }
 
     @Override
-    public boolean compareAndSet(byte[] key, byte @Nullable [] expected, byte @Nullable [] next) {
+    public boolean compareAndSet(
+            byte[] key, byte @Nullable [] expected, byte @Nullable [] next, boolean isPut) {
         synchronized (transaction.lock) {
             Entry present = transaction.entry(bucket, key);
             boolean isExpected = Arrays.equals(valueOf(present), expected);
             if (isExpected) {
-                replace(key, present, next);
+                replace(key, present, next, isPut);
             }
             return isExpected;
         }
@@ -50,7 +51,7 @@ record TransactionSource(
         synchronized (transaction.lock) {
             Entry present = transaction.entry(bucket, key);
             if (present == null) {
-                replace(key, null, value);
+                replace(key, null, value, true);
             }
             return valueOf(present);
         }
@@ -66,10 +67,21 @@ record TransactionSource(
 
     /** Like {@link #compute}, for a transaction that no other thread can use meanwhile. */
     byte @Nullable [] computeUnshared(byte[] key, UnaryOperator<byte @Nullable []> function) {
-        Entry present = transaction.entry(bucket, key);
+        boolean[] hasExpired = {false};
+        Entry present = transaction.entry(bucket, key, expired -> hasExpired[0] = true);
         byte[] next = function.apply(valueOf(present));
-        replace(key, present, next);
+        replace(key, present, next, false);
+        if (next == null && hasExpired[0]) {
+            delete(key);
+        }
         return next;
+    }
+
+    @Override
+    public void deleteExpired(byte[] key) {
+        synchronized (transaction.lock) {
+            var ignored = transaction.entry(bucket, key, expired -> delete(key));
+        }
     }
 
     @Override
@@ -82,10 +94,13 @@ record TransactionSource(
         transaction.deleteRange(bucket, range);
     }
 
-    private void replace(byte[] key, @Nullable Entry present, byte @Nullable [] next) {
+    private void replace(
+            byte[] key, @Nullable Entry present, byte @Nullable [] next, boolean isPut) {
         if (next != null) {
             Instant now = Instant.ofEpochMilli(clock.millis());
-            Instant until = expiry.resolve(present == null ? null : present.expiry(), now);
+            Instant until =
+                    Arguments.expiry(expiry, isPut)
+                            .resolve(present == null ? null : present.expiry(), now);
             if (until == null) {
                 transaction.put(bucket, key, next);
             } else {

@@ -10,6 +10,7 @@ import dev.logkv.engine.store.TransactionScope.CallbackKind;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.write.Invitation;
 import dev.logkv.engine.write.StarvationGuard;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +77,16 @@ final class Transactions {
     }
 
     /**
-     * Runs {@link Bucket#compute} as a transaction on one key. The caller must not modify the key
+     * Runs a transaction that the engine has begun for a single write, whose callbacks may read the
+     * store.
+     */
+    <T extends @Nullable Object> T runForWrite(
+            Function<Transaction, T> body, Durability durability) {
+        return run(CallbackKind.FUNCTION, body::apply, durability);
+    }
+
+    /**
+     * * Runs {@link Bucket#compute} as a transaction on one key. The caller must not modify the key
      * array.
      */
     byte @Nullable [] compute(

@@ -16,6 +16,7 @@ import dev.logkv.engine.compaction.StepContext;
 import dev.logkv.engine.compaction.TreeTools;
 import dev.logkv.engine.compaction.WorkControl;
 import dev.logkv.engine.entry.KeySpan;
+import dev.logkv.engine.fs.FullDevice;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.log.SegmentSizes;
 import dev.logkv.engine.measure.Recorded;
@@ -386,10 +387,10 @@ public final class CompactionTask implements Task {
             return true;
         }
         if (!run.scrubMore(step.tools().shape().stepBytes())) {
-            if (!isSettled) {
+            if (!forgetEdits() || !isSettled) {
                 events.warn(
-                        "the compaction of %s has left deleted values in the value log, because the"
-                                + " disk is too full to relocate the live values: free some disk space and"
+                        "the compaction of %s has left deleted data in the value log or the manifest, because the"
+                                + " disk is too full to rewrite them: free some disk space and"
                                 + " compact again",
                         context.directory().path());
             }
@@ -397,6 +398,19 @@ public final class CompactionTask implements Task {
             requests.finish(run.request, run.failure());
         }
         return false;
+    }
+
+    /** Removes the keys of deleted tables from the manifest. Returns false if the disk is full. */
+    private boolean forgetEdits() throws IOException {
+        try {
+            context.tables().forgetEdits();
+            return true;
+        } catch (IOException e) {
+            if (FullDevice.isReasonOf(e)) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     /**

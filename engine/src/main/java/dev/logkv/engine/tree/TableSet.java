@@ -319,6 +319,16 @@ public final class TableSet implements OpenFiles {
         deleteUndecided();
     }
 
+    /** See {@link Manifest#recordLogEnd}. */
+    public void recordLogEnd(long segment, long fileBytes) throws IOException {
+        manifest.recordLogEnd(segment, fileBytes);
+    }
+
+    /** See {@link Manifest#forgetEdits}. */
+    synchronized void forgetEdits() throws IOException {
+        manifest.forgetEdits();
+    }
+
     /**
      * Ensures that the edit of a failed {@link #install} never takes effect, although it may
      * already be in the manifest file.

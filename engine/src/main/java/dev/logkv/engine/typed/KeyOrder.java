@@ -6,6 +6,7 @@ import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,9 @@ public final class KeyOrder<T> {
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Bound(byte[] bytes, boolean hasZone, byte @Nullable [] inexact) {}
+
+    private static final Set<String> TIMES =
+            Set.of("instant", "date", "dateTime", "yearMonth", "offsetDateTime", "zonedDateTime");
 
     private final KeyCodec<T> codec;
     private final Schema schema;
@@ -140,6 +144,31 @@ public final class KeyOrder<T> {
             }
         }
         return Schemas.of(codec).hasReversedPart();
+    }
+
+    /**
+     * Returns the leading components of a bound that name a group of keys, such as the symbol
+     * before a time. These are all but the bound's last component, up to the first time. The result
+     * is empty if there are none.
+     */
+    public byte[] groupOf(Bound bound) {
+        KeyCodec<?> stored = codec;
+        while (stored instanceof MappedCodec<?, ?> mapped) {
+            stored = mapped.stored();
+        }
+        int end = 0;
+        if (stored instanceof KeyTuple<?> tuple && bound.bytes.length > 0) {
+            for (KeyCodec<?> part : tuple.parts().subList(0, tuple.parts().size() - 1)) {
+                boolean isTime =
+                        leaves(Schemas.of(part)).anyMatch(leaf -> TIMES.contains(leaf.kind()));
+                int next = isTime ? bound.bytes.length : KeyPart.end(part, bound.bytes, end);
+                if (next >= bound.bytes.length && (isTime || !bound.hasZone)) {
+                    break;
+                }
+                end = next;
+            }
+        }
+        return Arrays.copyOf(bound.bytes, end);
     }
 
     /** Returns the byte prefix that selects exactly the keys with the given leading components. */

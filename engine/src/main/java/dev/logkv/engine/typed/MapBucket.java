@@ -81,7 +81,7 @@ final class MapBucket<K, V> {
         while (true) {
             byte[] present = bucket.reader().get(key);
             V old = decode(present); // decode before writing, because decoding may fail
-            if (bucket.compareAndSet(key, present, next)) {
+            if (bucket.compareAndSet(key, present, next, true)) {
                 return old;
             }
         }
@@ -102,13 +102,16 @@ final class MapBucket<K, V> {
         while (true) {
             byte[] present = bucket.reader().get(key);
             if (present == null) {
+                if (next == null) {
+                    bucket.deleteExpired(key);
+                }
                 return null;
             }
             V old = values.decode(present);
             if (!condition.test(old)) {
                 return null;
             }
-            if (bucket.compareAndSet(key, present, replacement)) {
+            if (bucket.compareAndSet(key, present, replacement, false)) {
                 return old;
             }
         }

@@ -18,7 +18,18 @@ public interface MapSource {
     /** Returns whether an iterator may prefetch entries. */
     boolean allowsReadAhead();
 
-    boolean compareAndSet(byte[] key, byte @Nullable [] expected, byte @Nullable [] next);
+    /**
+     * Replaces a value if it is the expected one.
+     *
+     * @param isPut whether the write replaces the whole entry, and so by default its expiry too
+     */
+    boolean compareAndSet(
+            byte[] key, byte @Nullable [] expected, byte @Nullable [] next, boolean isPut);
+
+    /**
+     * Deletes a key's entry if that has expired, so that a clock that goes back cannot revive it.
+     */
+    void deleteExpired(byte[] key);
 
     byte @Nullable [] putIfAbsent(byte[] key, byte[] value);
 
@@ -29,7 +40,7 @@ public interface MapSource {
      * removes nothing, if the entry has changed since that read.
      */
     default boolean removeFirst(Range range, byte[] key, byte[] value) {
-        return compareAndSet(key, value, null);
+        return compareAndSet(key, value, null, false);
     }
 
     /**

@@ -106,7 +106,7 @@ final class PagedIterator<E> implements Iterator<E> {
             }
             returned = null;
             if (hasValues) {
-                bucket.compareAndSet(entry.key(), entry.value(), null);
+                bucket.compareAndSet(entry.key(), entry.value(), null, false);
             } else {
                 bucket.delete(entry.key());
             }

@@ -251,6 +251,29 @@ public final class Manifest implements AutoCloseable {
     }
 
     /**
+     * Records the last segment of a closed log, so that its absence is noticed. The edit adds a
+     * segment without references, and so leaves the version unchanged.
+     */
+    public synchronized void recordLogEnd(long segment, long fileBytes) throws IOException {
+        if (segment > version.log().number()) {
+            if (editBytes() > 0 || isLinked()) {
+                roll();
+            }
+            install(new Edit(List.of(new VersionChange.AddSegment(segment, fileBytes))));
+        }
+    }
+
+    /**
+     * Starts a new file if the current one has edits, which name the first and last keys of deleted
+     * tables.
+     */
+    public synchronized void forgetEdits() throws IOException {
+        if (file == null || file.hasEdits()) {
+            roll();
+        }
+    }
+
+    /**
      * Like {@link #roll}, for a store whose only valid file is its manifest. The new manifest
      * records that the log has not been started. If the process dies before it creates the first
      * segment, the missing log is then not mistaken for data loss.

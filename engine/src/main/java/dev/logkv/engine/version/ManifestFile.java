@@ -33,6 +33,7 @@ final class ManifestFile implements AutoCloseable {
     private final StoreFile file;
     private final ManifestHeader header;
     private long end;
+    private boolean hasEdits;
 
     private ManifestFile(StoreFile file, ManifestHeader header, long end) {
         this.file = file;
@@ -122,6 +123,10 @@ final class ManifestFile implements AutoCloseable {
         return bytes;
     }
 
+    boolean hasEdits() {
+        return hasEdits;
+    }
+
     boolean hasRoom(long bytes) {
         return bytes <= header.capacity() - end;
     }
@@ -133,6 +138,7 @@ final class ManifestFile implements AutoCloseable {
         file.write(end, MemorySegment.ofArray(record));
         file.fsync();
         end += record.length;
+        hasEdits = true;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.logkv.engine.version;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.entry.SegmentId;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.SegmentFiles;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param hashSeed seed of the key hash in all tables
  * @param version the version after all edits
  * @param end the offset at which the edits end
+ * @param lastSegment the last segment of the log when the store was closed, or 0 if that is not
+ *     recorded
  * @param torn a description of the incomplete record that follows the edits, or null if there is
  *     none
  */
@@ -29,6 +32,7 @@ public record StoredManifest(
         long hashSeed,
         Version version,
         long end,
+        long lastSegment,
         @Nullable String torn) {
 
     /**
@@ -40,14 +44,25 @@ public record StoredManifest(
     /**
      * Reads the newest manifest of a directory, or returns null if it has none. Modifies no files.
      *
-     * @throws LogKVException.Corruption if it is corrupt. An older manifest is no fallback, because
-     *     it may list deleted tables
+     * @throws LogKVException.Corruption if it is corrupt, or the last segment that it records is
+     *     missing. An older manifest is no fallback, because it may list deleted tables
      * @throws LogKVException.UnsupportedFormat if a newer release wrote it
      */
     public static @Nullable StoredManifest newest(Directory directory) throws IOException {
         long number = newestNumber(directory);
         NodeMarker.checkIsNot(number, directory);
-        return number == 0 ? null : read(directory, ManifestFiles.name(number), number);
+        if (number == 0) {
+            return null;
+        }
+        StoredManifest manifest = read(directory, ManifestFiles.name(number), number);
+        if (manifest.lastSegment != 0
+                && !directory.list().contains(SegmentFiles.name(manifest.lastSegment))) {
+            throw new LogKVException.Corruption(
+                    SegmentFiles.name(manifest.lastSegment),
+                    0,
+                    "the file is missing; it is the last segment of the log");
+        }
+        return manifest;
     }
 
     /** Returns the highest manifest number in a directory, or 0 if there is no manifest. */
@@ -67,7 +82,14 @@ public record StoredManifest(
         }
         ManifestHeader header = ManifestHeader.read(bytes, name, number);
         ManifestScanner scanner = new ManifestScanner(name, bytes, header);
-        Version version = replay(scanner);
+        scanner.next();
+        Version version = scanner.version();
+        long lastSegment = 0;
+        while (scanner.next()) {
+            Edit edit = scanner.edit();
+            version = scanner.apply(edit, version);
+            lastSegment = lastSegment(edit, version);
+        }
         return new StoredManifest(
                 number,
                 bytes.length,
@@ -75,16 +97,18 @@ public record StoredManifest(
                 header.hashSeed(),
                 version,
                 scanner.end(),
+                lastSegment,
                 scanner.isBlankAfter() ? null : scanner.stop());
     }
 
-    private static Version replay(ManifestScanner scanner) {
-        scanner.next();
-        Version version = scanner.version();
-        while (scanner.next()) {
-            version = scanner.apply(scanner.edit(), version);
-        }
-        return version;
+    /** Returns the segment of an edit by {@link Manifest#recordLogEnd}, or 0 for any other edit. */
+    private static long lastSegment(Edit edit, Version version) {
+        return edit.changes().size() == 1
+                        && edit.changes().getFirst() instanceof VersionChange.AddSegment added
+                        && SegmentId.isOfLog(added.id())
+                        && added.id() > version.log().number()
+                ? added.id()
+                : 0;
     }
 
     /** Returns the name of the file. */

@@ -9,6 +9,7 @@ import dev.logkv.engine.task.Signal;
 import dev.logkv.engine.task.Task;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,11 @@ public final class GroupCommit implements Task {
 
     /** The longest interval between background fsyncs while the log has a hold. */
     private static final long HELD_INTERVAL_MILLIS = 1_000;
+
+    /** The longest interval between background fsyncs while a feed's consumer waits. */
+    private static final long AWAITED_INTERVAL_MILLIS = 25;
+
+    private final AtomicInteger waitingConsumers = new AtomicInteger();
 
     /** Milliseconds between background fsyncs; 0 for none. */
     private final long intervalMillis;
@@ -259,6 +265,19 @@ public final class GroupCommit implements Task {
         barrier.await(signal);
     }
 
+    /**
+     * Syncs buffered writes promptly until {@link #endAwait}, because a feed returns only durable
+     * batches.
+     */
+    public void beginAwait() {
+        waitingConsumers.incrementAndGet();
+        signal.send();
+    }
+
+    public void endAwait() {
+        waitingConsumers.decrementAndGet();
+    }
+
     private void checkNotClosed() {
         if (closed) {
             throw Health.closedException(null);
@@ -374,6 +393,9 @@ public final class GroupCommit implements Task {
         long interval = intervalMillis == 0 ? Long.MAX_VALUE : intervalMillis;
         if (isLogHeld.getAsBoolean()) {
             interval = Math.min(interval, HELD_INTERVAL_MILLIS);
+        }
+        if (waitingConsumers.get() > 0) {
+            interval = Math.min(interval, AWAITED_INTERVAL_MILLIS);
         }
         return interval == Long.MAX_VALUE ? interval : lastSyncMillis + interval;
     }

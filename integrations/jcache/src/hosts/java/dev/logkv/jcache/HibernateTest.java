@@ -95,7 +95,7 @@ class HibernateTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"?logkv.start.empty=true&logkv.max.bytes=1GB", "?logkv.version=%s"})
+    @ValueSource(strings = {"", "?logkv.start.empty=true&logkv.max.bytes=1GB", "?logkv.version=%s"})
     void renamedField_leavesTheColumnsAsTheyAre(String query) throws Exception {
         try (Warnings warnings = new Warnings()) {
             for (String field : List.of("city", "place")) {
@@ -119,18 +119,6 @@ class HibernateTest {
                         });
             }
             assertThat(warnings.lines()).isEmpty();
-        }
-    }
-
-    @Test
-    void persistentCacheWithoutAVersion_isLogged() throws Exception {
-        try (Warnings warnings = new Warnings()) {
-            run(release("city"), "", HibernateTest::visit);
-
-            assertThat(warnings.lines())
-                    .singleElement()
-                    .asString()
-                    .contains("logkv.start.empty=true", "logkv.version");
         }
     }
 

@@ -2,7 +2,6 @@ package dev.logkv.jcache;
 
 import dev.logkv.Codec;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import javax.cache.configuration.CompleteConfiguration;
 import javax.cache.configuration.Configuration;
 import javax.cache.configuration.MutableConfiguration;
@@ -18,32 +17,20 @@ final class Configurations {
 
     /** Returns a completed copy of the configuration, owned by the cache. */
     static <K, V> LogKVConfiguration<K, V> complete(
-            String cache,
-            Configuration<K, V> given,
-            Settings.OfCache settings,
-            ClassLoader classLoader) {
+            Configuration<K, V> given, Settings.OfCache settings, ClassLoader classLoader) {
         LogKVConfiguration<K, V> copy =
                 given instanceof LogKVConfiguration<K, V> own
                         ? new LogKVConfiguration<>(own, own.keyCodec(), own.valueCodec())
-                        : serialized(cache, given, settings, classLoader);
+                        : serialized(given, settings, classLoader);
         copy.setStatisticsEnabled(copy.isStatisticsEnabled() || settings.hasStatistics());
         return copy;
     }
 
     @SuppressWarnings("unchecked") // Serialization handles every type
     private static <K, V> LogKVConfiguration<K, V> serialized(
-            String cache,
-            Configuration<K, V> given,
-            Settings.OfCache settings,
-            ClassLoader classLoader) {
-        Consumer<String> onChangedClass =
-                settings.isUnreadableMiss() ? Serialization.REFUSE : warningFor(cache);
-        Codec<?> keys =
-                new Serialization(
-                        classLoader, settings.filter(), /* isForKeys= */ true, onChangedClass);
-        Codec<?> values =
-                new Serialization(
-                        classLoader, settings.filter(), /* isForKeys= */ false, onChangedClass);
+            Configuration<K, V> given, Settings.OfCache settings, ClassLoader classLoader) {
+        Codec<?> keys = new Serialization(classLoader, settings.filter(), /* isForKeys= */ true);
+        Codec<?> values = new Serialization(classLoader, settings.filter(), /* isForKeys= */ false);
         CompleteConfiguration<K, V> complete =
                 given instanceof CompleteConfiguration<K, V> all
                         ? all
@@ -62,14 +49,5 @@ final class Configurations {
         Duration duration = new Duration(TimeUnit.MILLISECONDS, settings.expiry().toMillis());
         configuration.setExpiryPolicyFactory(ModifiedExpiryPolicy.factoryOf(duration));
         return new ModifiedExpiryPolicy(duration);
-    }
-
-    private static Consumer<String> warningFor(String cache) {
-        OneWarning warning = new OneWarning();
-        return change ->
-                warning.log(
-                        ("the cache %s returns an entry although %s; new fields are null or 0"
-                                        + " (%s=miss treats such entries as misses)")
-                                .formatted(cache, change, LogKVCachingProvider.UNREADABLE));
     }
 }

@@ -7,15 +7,6 @@ import java.lang.reflect.Field;
  */
 final class Hibernate {
 
-    static final String UNVERSIONED_WARNING =
-            "Hibernate uses a persistent cache without a version. It caches an entity's fields by"
-                    + " position, so after a field is renamed, added or removed it can write values"
-                    + " to the wrong columns of the database. Add "
-                    + LogKVCachingProvider.START_EMPTY
-                    + "=true to the cache's URI, or "
-                    + LogKVCachingProvider.VERSION
-                    + " with a value that changes with each release";
-
     private static final String PACKAGE = "org.hibernate.cache.";
 
     /**

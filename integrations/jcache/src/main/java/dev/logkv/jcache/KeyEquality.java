@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Detects key classes whose {@code equals} disagrees with their {@link CanonicalForm}, and logs a
@@ -15,9 +16,6 @@ final class KeyEquality {
 
     private static final int RECENT_KEYS = 1024;
 
-    /** One key in this many is compared with its deserialized copy. */
-    private static final int SAMPLE_INTERVAL = 256;
-
     private final Content content;
     private final Function<StoredKey, Object> decoder;
     private final OneWarning warning = new OneWarning();
@@ -27,9 +25,6 @@ final class KeyEquality {
      * this.
      */
     private final LinkedHashMap<Integer, byte[]> recent = new LinkedHashMap<>();
-
-    /** Guarded by this. */
-    private long calls;
 
     KeyEquality(Content content, Function<StoredKey, Object> decoder) {
         this.content = content;
@@ -42,20 +37,11 @@ final class KeyEquality {
      * keys share the entry.
      */
     StoredKey unify(Object key, int hash, StoredKey encoded) {
-        byte[] other;
-        boolean isSampled;
-        synchronized (this) {
-            other = remember(hash, encoded.id());
-            isSampled = calls++ % SAMPLE_INTERVAL == 0;
-        }
-        if (isSampled && compare(key, encoded) == Outcome.DIFFERENT) {
-            warn(
-                    key,
-                    "depends on more than serialized content, so different keys can share an"
-                            + " entry");
-        }
+        byte[] other = remember(hash, encoded.id());
         Stored found = Arrays.equals(other, encoded.id()) ? null : content.find(other);
-        if (found == null || compare(key, StoredKey.read(other, found.value())) != Outcome.EQUAL) {
+        if (found == null
+                || compare(key, () -> decoder.apply(StoredKey.read(other, found.value())))
+                        != Outcome.EQUAL) {
             return encoded;
         }
         remember(hash, other);
@@ -75,11 +61,13 @@ final class KeyEquality {
         return previous == null ? id : previous;
     }
 
-    /** Whether a key equals a stored key that has the same id but different bytes. */
-    boolean matches(Object key, StoredKey stored) {
+    /** Whether a key equals the stored key that has the same id. */
+    boolean matches(Object key, Supplier<Object> stored) {
         Outcome outcome = compare(key, stored);
         if (outcome == Outcome.DIFFERENT) {
-            warn(key, "distinguishes keys with equal fields, which then replace each other");
+            warn(
+                    key,
+                    "depends on more than their serialized fields, so their entries are not found");
         } else if (outcome == Outcome.UNKNOWN) {
             warn(
                     key,
@@ -96,11 +84,9 @@ final class KeyEquality {
         UNKNOWN
     }
 
-    private Outcome compare(Object key, StoredKey other) {
+    private Outcome compare(Object key, Supplier<Object> other) {
         try {
-            return Objects.deepEquals(key, decoder.apply(other))
-                    ? Outcome.EQUAL
-                    : Outcome.DIFFERENT;
+            return Objects.deepEquals(key, other.get()) ? Outcome.EQUAL : Outcome.DIFFERENT;
         } catch (RuntimeException ignored) {
             return Outcome.UNKNOWN;
         }

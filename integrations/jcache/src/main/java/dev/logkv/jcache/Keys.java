@@ -64,7 +64,7 @@ final class Keys<K> {
     }
 
     private StoredKey identify(K key) {
-        if (serialization == null || key instanceof Enum || DIRECT.contains(key.getClass())) {
+        if (serialization == null || isDirect(key)) {
             return StoredKey.of(bytes(key));
         }
         // Call hashCode before serializing, because it may set a field that caches the hash.
@@ -83,7 +83,7 @@ final class Keys<K> {
     @SuppressWarnings("unchecked") // encoding checks the type
     StoredKey recode(byte[] bytes) {
         return serialization != null
-                ? identify((K) serialization.refusingChangedClasses().decode(bytes))
+                ? identify((K) serialization.decode(bytes))
                 : StoredKey.of(bytes);
     }
 
@@ -95,10 +95,22 @@ final class Keys<K> {
         return codec.decode(key.bytes(), () -> "read a key");
     }
 
-    /** Whether the entry stored under a key's id belongs to that key. */
+    /**
+     * Whether the entry stored under a key's id belongs to that key. Equal bytes do not prove that
+     * for a serialized key, whose {@code equals} may depend on a transient field.
+     */
     boolean owns(K key, StoredKey encoded, byte[] stored) {
         StoredKey owner = StoredKey.read(encoded.id(), stored);
-        return Arrays.equals(owner.bytes(), encoded.bytes()) || equality.matches(key, owner);
+        if (!Arrays.equals(owner.bytes(), encoded.bytes())) {
+            return equality.matches(key, () -> decode(owner));
+        }
+        return serialization == null
+                || isDirect(key)
+                || equality.matches(key, () -> serialization.copy(owner.bytes()));
+    }
+
+    private static boolean isDirect(Object key) {
+        return key instanceof Enum || DIRECT.contains(key.getClass());
     }
 
     /**

@@ -36,7 +36,8 @@ final class LogKVCacheManager implements CacheManager {
     /** The names of all caches that this manager has created. Guarded by this. */
     private final Set<String> created = new TreeSet<>();
 
-    private final OneWarning unversionedHibernate = new OneWarning();
+    /** The names of the caches that Hibernate has asked for. Guarded by this. */
+    private final Set<String> ofHibernate = new TreeSet<>();
 
     private volatile boolean isClosed;
 
@@ -106,7 +107,7 @@ final class LogKVCacheManager implements CacheManager {
                 new LogKVCache<>(
                         this,
                         cacheName,
-                        Configurations.complete(cacheName, configuration, own, classLoader),
+                        Configurations.complete(configuration, own, classLoader),
                         store.cache(cacheName),
                         own,
                         clock);
@@ -118,6 +119,7 @@ final class LogKVCacheManager implements CacheManager {
         }
         caches.put(cacheName, cache);
         created.add(cacheName);
+        emptyForHibernate(cache);
         return cache;
     }
 
@@ -153,20 +155,25 @@ final class LogKVCacheManager implements CacheManager {
     @SuppressWarnings("unchecked") // JCache leaves the types to the caller here
     public synchronized <K, V> @Nullable Cache<K, V> getCache(String cacheName) {
         checkOpen();
-        warnIfHibernateIsUnversioned(requireNonNull(cacheName, "cacheName"));
-        return (Cache<K, V>) caches.get(cacheName);
+        LogKVCache<?, ?> cache = caches.get(requireNonNull(cacheName, "cacheName"));
+        if (cache != null) {
+            emptyForHibernate(cache);
+        }
+        return (Cache<K, V>) cache;
     }
 
     /**
-     * Warns once if Hibernate uses a persistent cache that has no configured version. The check is
-     * in {@code getCache}, which Hibernate calls for every cache, even one that it does not create.
+     * Empties a persistent cache without a version when Hibernate first asks for it. Hibernate
+     * caches an entity's fields by position, so an entry of another release could make it write to
+     * the wrong columns. Timestamps stay, since they only invalidate other entries.
      */
-    private void warnIfHibernateIsUnversioned(String cacheName) {
-        if (!store.isInMemory()
-                && !unversionedHibernate.isLogged()
-                && Hibernate.isCalling()
-                && settings.of(cacheName).version().isEmpty()) {
-            unversionedHibernate.log(Hibernate.UNVERSIONED_WARNING);
+    private void emptyForHibernate(Cache<?, ?> cache) {
+        String name = cache.getName();
+        if (!store.isInMemory() && !ofHibernate.contains(name) && Hibernate.isCalling()) {
+            if (settings.of(name).version().isEmpty() && !Hibernate.isTimestampsRegion(name)) {
+                cache.clear();
+            }
+            ofHibernate.add(name);
         }
     }
 

@@ -60,9 +60,9 @@ public final class LogKVCachingProvider implements CachingProvider {
     public static final String EXPIRY = "logkv.expiry";
 
     /**
-     * Setting: {@code miss} treats an entry as absent if it cannot be decoded or the fields of its
-     * class have changed. The default, {@code fail}, throws {@link CacheException} if it cannot be
-     * decoded.
+     * Setting: the default, {@code miss}, treats an entry as absent if it cannot be decoded or the
+     * fields of its class have changed. With {@code fail}, reading it throws {@link
+     * CacheException}.
      */
     public static final String UNREADABLE = "logkv.unreadable";
 

@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,29 +25,21 @@ import org.jspecify.annotations.Nullable;
  * @param classLoader resolves the classes
  * @param filter restricts deserialization in addition to the JVM-wide filter; null for none
  * @param isForKeys whether equal objects within a value are written as one shared object
- * @param onChangedClass receives a message if a decoded object may lack fields; may throw to reject
- *     the object
  */
-record Serialization(
-        ClassLoader classLoader,
-        @Nullable ObjectInputFilter filter,
-        boolean isForKeys,
-        Consumer<String> onChangedClass)
+record Serialization(ClassLoader classLoader, @Nullable ObjectInputFilter filter, boolean isForKeys)
         implements Codec<Object> {
-
-    /** An {@code onChangedClass} that makes the object unreadable. */
-    static final Consumer<String> REFUSE =
-            change -> {
-                throw new IllegalArgumentException(change);
-            };
 
     static boolean isOfJdk(Class<?> type) {
         ClassLoader loader = type.getClassLoader();
         return loader == null || loader.equals(ClassLoader.getPlatformClassLoader());
     }
 
-    Serialization refusingChangedClasses() {
-        return new Serialization(classLoader, filter, isForKeys, REFUSE);
+    /**
+     * Copies an object from bytes that this process has just written, and that therefore need no
+     * filter.
+     */
+    Object copy(byte[] bytes) {
+        return new Serialization(classLoader, null, isForKeys).decode(bytes);
     }
 
     @Override
@@ -76,7 +67,7 @@ record Serialization(
         Object object = read(bytes, classes);
         Class<?> changed = ChangedClasses.find(classes);
         if (changed != null) {
-            onChangedClass.accept(
+            throw new IllegalArgumentException(
                     "its class has changed: " + changed.getName() + " has different fields now");
         }
         return object;

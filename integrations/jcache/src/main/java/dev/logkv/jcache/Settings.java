@@ -201,7 +201,7 @@ final class Settings {
                 mustKeepAll ? Long.MAX_VALUE : maxBytes,
                 mustKeepAll ? null : expiry,
                 parse(cache, UNREADABLE, text -> SettingValues.isFirst(text, "miss", "fail"))
-                        .orElse(false),
+                        .orElse(true),
                 startsEmpty ? uniqueVersion : version,
                 isTrue(cache, STATISTICS));
     }

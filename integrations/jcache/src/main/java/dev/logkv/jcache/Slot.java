@@ -22,6 +22,9 @@ final class Slot<K, V> implements AutoCloseable {
     private boolean isLookedUp;
     private @Nullable Stored stored;
 
+    /** The value that the lookup has decoded, until it is returned or the entry changes. */
+    private @Nullable V decoded;
+
     /**
      * Whether an entry is stored under this key's bucket key but counts as absent, because it is
      * unreadable or belongs to another cache key.
@@ -51,9 +54,16 @@ final class Slot<K, V> implements AutoCloseable {
      * here.
      */
     private @Nullable Stored stored() {
+        return stored(true);
+    }
+
+    private @Nullable Stored stored(boolean checksValue) {
         if (!isLookedUp) {
             Stored found = content.find(encoded.id());
-            isOccupied = found != null && !isUsable(found);
+            isOccupied =
+                    found != null
+                            && !(entries.keys().owns(key, encoded, found.value())
+                                    && (!checksValue || isReadable(found)));
             isLookedUp = true;
             stored = isOccupied ? null : found;
             if (stored != null && stored.hasExpired(now())) {
@@ -63,9 +73,12 @@ final class Slot<K, V> implements AutoCloseable {
         return stored;
     }
 
-    private boolean isUsable(Stored found) {
-        return entries.keys().owns(key, encoded, found.value())
-                && (!entries.values().isUnreadableMiss() || decode(found) != null);
+    private boolean isReadable(Stored found) {
+        if (!entries.values().isUnreadableMiss()) {
+            return true;
+        }
+        decoded = decode(found);
+        return decoded != null;
     }
 
     boolean isPresent() {
@@ -79,7 +92,9 @@ final class Slot<K, V> implements AutoCloseable {
             return null;
         }
         content.recordRead(encoded.id());
-        return decode(present);
+        V value = decoded == null ? decode(present) : decoded;
+        decoded = null;
+        return value;
     }
 
     private @Nullable V decode(Stored entry) {
@@ -101,7 +116,9 @@ final class Slot<K, V> implements AutoCloseable {
             write(value, Content.NEVER);
             return true;
         }
-        Stored old = stored();
+        // Decoding the old value is costly, and only decides between the expiry of a new and an
+        // updated entry.
+        Stored old = stored(!entries.listeners().isEmpty() || entries.values().hasMissed());
         long now = now();
         long end = old == null ? Content.GONE : endOfUpdated(old, now);
         if (end == Content.GONE) {
@@ -135,6 +152,7 @@ final class Slot<K, V> implements AutoCloseable {
         isLookedUp = true;
         isOccupied = false;
         stored = written;
+        decoded = null;
         return written;
     }
 

@@ -9,8 +9,6 @@ import org.jspecify.annotations.Nullable;
 /** Encodes and decodes a cache's values, and applies the {@code logkv.unreadable} setting. */
 final class Values<V> {
 
-    private static final String MISS = LogKVCachingProvider.UNREADABLE + "=miss";
-
     private final CheckedCodec<V> codec;
     private final boolean isUnreadableMiss;
     private final OneWarning missed = new OneWarning();
@@ -23,6 +21,11 @@ final class Values<V> {
     /** Whether an entry counts as present only if its value can be decoded. */
     boolean isUnreadableMiss() {
         return isUnreadableMiss;
+    }
+
+    /** Whether an unreadable entry has been found. */
+    boolean hasMissed() {
+        return missed.isLogged();
     }
 
     void check(V value) {
@@ -47,7 +50,10 @@ final class Values<V> {
         } catch (Unreadable e) {
             if (!isUnreadableMiss) {
                 throw new CacheException(
-                        e.getMessage() + " (" + MISS + " treats such entries as misses)",
+                        e.getMessage()
+                                + " ("
+                                + LogKVCachingProvider.UNREADABLE
+                                + "=miss treats such entries as misses)",
                         e.getCause());
             }
             missed.log(e.getMessage() + "; such entries are misses, and are not logged again");

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Entries whose classes another release of the application has changed. */
 class ChangedClassTest {
 
-    private static final String MISS = "?logkv.unreadable=miss";
+    private static final String FAIL = "?logkv.unreadable=fail";
 
     private static ClassLoader first;
     private static ClassLoader second;
@@ -84,15 +84,15 @@ class ChangedClassTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"Plain", "Pinned", "Item", "Child", "Gone"})
-    void changedValue_withTheSetting_isAbsentForEveryOperation(String type) throws Exception {
-        Cache<Object, Object> before = restart(first, MISS);
+    void changedValue_isAbsentForEveryOperation(String type) throws Exception {
+        Cache<Object, Object> before = restart(first, "");
         for (int key = 0; key < 8; key++) {
             before.put(key, List.of(create(type)));
         }
         before.put("same", create("Same"));
 
         try (Warnings warnings = new Warnings()) {
-            Cache<Object, Object> cache = restart(second, MISS);
+            Cache<Object, Object> cache = restart(second, "");
 
             assertThat(cache).extracting(Cache.Entry::getKey).containsExactly("same");
             assertThat(cache.get(0)).isNull();
@@ -106,35 +106,22 @@ class ChangedClassTest {
             assertThat(cache.getAll(Set.of(2, 3))).hasSize(2);
             assertThat(warnings.lines()).singleElement().asString().contains("Shop$" + type);
         }
-        assertThat(restart(first, MISS).get(4)).as("removed, after a rollback").isNull();
+        assertThat(restart(first, "").get(4)).as("removed, after a rollback").isNull();
     }
 
-    @Test
-    void changedValue_byDefault_failsAndNamesTheSetting() throws Exception {
-        restart(first, "").put(1, create("Plain"));
+    @ParameterizedTest
+    @ValueSource(strings = {"Plain", "Item"})
+    void changedValue_withTheSetting_fails(String type) throws Exception {
+        restart(first, FAIL).put(1, create(type));
 
-        assertThatThrownBy(() -> restart(second, "").get(1))
+        assertThatThrownBy(() -> restart(second, FAIL).get(1))
                 .isInstanceOf(CacheException.class)
-                .hasMessageContaining("its class has changed")
-                .hasMessageContaining("logkv.unreadable=miss");
-    }
-
-    @Test
-    void changeThatSerializationTolerates_byDefault_isLogged() throws Exception {
-        restart(first, "").put(1, create("Item"));
-
-        try (Warnings warnings = new Warnings()) {
-            assertThat(restart(second, "").get(1)).hasToString("Item[euros=0]");
-            assertThat(warnings.lines())
-                    .singleElement()
-                    .asString()
-                    .contains("Shop$Item has different fields", "logkv.unreadable=miss");
-        }
+                .hasMessageContaining("its class has changed");
     }
 
     @Test
     void keyOfLayout1WhoseClassHasChanged_doesNotBecomeAnotherKey() throws Exception {
-        Serialization codec = new Serialization(first, null, /* isForKeys= */ true, ignored -> {});
+        Serialization codec = new Serialization(first, null, /* isForKeys= */ true);
         try (LogKV store = LogKV.open(directory)) {
             store.bucket("shop").put(codec.encode(create("Item")), codec.encode("of 7 cents"));
         }
@@ -157,7 +144,7 @@ class ChangedClassTest {
         provider.close();
 
         Cache<String, Long> cache =
-                provider.getCacheManager(URI.create(directory.toUri() + MISS), null)
+                provider.getCacheManager(directory.toUri(), null)
                         .createCache(
                                 "shop",
                                 new MutableConfiguration<String, Long>()
@@ -179,7 +166,7 @@ class ChangedClassTest {
             before.put(create("Gone"), 1);
             before.put(create("Plain"), 2);
             before.put(List.of(create("Gone")), 3);
-            Cache<Object, Object> cache = restart(second, "");
+            Cache<Object, Object> cache = restart(second, FAIL);
             Bucket bucket = cache.unwrap(Bucket.class);
             byte[] firstId = requireNonNull(bucket.first()).key();
             Iterator<Cache.Entry<Object, Object>> entries = cache.iterator();

@@ -80,6 +80,16 @@ class KeysTest {
         Node(Object[] links) {
             this.links = links;
         }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Node that && links.length == that.links.length;
+        }
+
+        @Override
+        public int hashCode() {
+            return links.length;
+        }
     }
 
     private static final class Tagged implements Serializable {
@@ -242,14 +252,16 @@ class KeysTest {
             assertThat(warnings.lines())
                     .singleElement()
                     .asString()
-                    .contains("Sorting, whose equals distinguishes");
+                    .contains("Sorting, whose equals depends on more");
         }
     }
 
     @Test
-    void equalsThatSeesATransientField_isLogged() {
+    void equalsThatSeesATransientField_neverGetsAnotherKeysValue() {
         try (Warnings warnings = new Warnings()) {
             cache.put(new Tagged("acme"), 1);
+
+            assertThat(cache.get(new Tagged("globex"))).isNull();
 
             assertThat(warnings.lines())
                     .singleElement()

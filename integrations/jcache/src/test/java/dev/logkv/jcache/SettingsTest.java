@@ -176,7 +176,8 @@ class SettingsTest {
 
     @Test
     void filterInTheUri_namesTheClassThatItRejects() {
-        Cache<Object, Object> cache = cache(restart("logkv.serial.filter=java.base/*;!*"), "c");
+        Cache<Object, Object> cache =
+                cache(restart("logkv.unreadable=fail&logkv.serial.filter=java.base/*;!*"), "c");
         cache.put("k", List.of(new Timestamp(0)));
 
         assertThatThrownBy(() -> cache.get("k"))

@@ -9,6 +9,7 @@ import dev.logkv.Bucket;
 import dev.logkv.Codec;
 import dev.logkv.KeyCodec;
 import java.io.Serializable;
+import java.net.URI;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Properties;
@@ -34,7 +35,7 @@ class ValuesTest {
     }
 
     private <V> Cache<String, V> cache(Codec<V> values) {
-        return provider.getCacheManager()
+        return provider.getCacheManager(URI.create("logkv:memory?logkv.unreadable=fail"), null)
                 .createCache("orders", new LogKVConfiguration<>(NAMES, values));
     }
 
@@ -44,8 +45,7 @@ class ValuesTest {
                 new Serialization(
                         ValuesTest.class.getClassLoader(),
                         /* filter= */ null,
-                        /* isForKeys= */ false,
-                        ignored -> {}));
+                        /* isForKeys= */ false));
     }
 
     @Test
@@ -151,6 +151,7 @@ class ValuesTest {
     void filter_keepsOtherClassesOut() {
         Properties properties = new Properties();
         properties.setProperty(LogKVCachingProvider.SERIAL_FILTER, "java.base/*;!*");
+        properties.setProperty(LogKVCachingProvider.UNREADABLE, "fail");
         CacheManager manager = provider.getCacheManager(null, null, properties);
         Cache<Object, Object> cache = manager.createCache("any", new MutableConfiguration<>());
         cache.put("numbers", List.of(4, 11));

@@ -3,6 +3,7 @@ package dev.logkv.server.spi;
 import dev.logkv.Batch;
 import dev.logkv.Bucket;
 import dev.logkv.Range;
+import dev.logkv.engine.serving.ServingBatch;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -24,6 +25,8 @@ public record Effects(List<Changes> buckets, long bytes, boolean grows, boolean 
     public record Changes(String bucket, List<Range> deletedRanges, Collection<Write> writes) {
         /** Adds the changes to a batch, for the store's bucket of that name. */
         public void addTo(Batch batch, Bucket target) {
+            ((ServingBatch) batch).allowUncheckedPuts(); // the command has checked them
+
             for (Range range : deletedRanges) {
                 batch.deleteRange(target, range);
             }

@@ -145,6 +145,13 @@ public final class BucketView {
         return this;
     }
 
+    /** Throws {@link IllegalStateException} if a put would bypass an index that refuses it. */
+    public void checkPut() {
+        if (stored != null) {
+            stored.checkPut();
+        }
+    }
+
     public byte @Nullable [] get(byte[] key) {
         return getStart(new Cell(key), Long.MAX_VALUE);
     }

@@ -37,7 +37,7 @@ final class ReadCounter {
     /** The methods of these types that read no further entry. */
     private static final Set<String> FREE =
             Set.of(
-                    "close name writeDelay reader sequence expiry key keySegment value valueSegment estimateCount put delete deleteRange load"
+                    "close name checkPut writeDelay reader sequence expiry key keySegment value valueSegment estimateCount put delete deleteRange load"
                             .split(" "));
 
     private final LongAdder entries = new LongAdder();

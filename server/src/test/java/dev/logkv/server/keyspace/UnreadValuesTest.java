@@ -19,7 +19,7 @@ class UnreadValuesTest {
     /** Nearly the longest inline string. */
     private static final String VALUE = "v".repeat(8_000);
 
-    @RegisterExtension final TestServer server = new TestServer();
+    @RegisterExtension final TestServer server = new TestServer().unverified();
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

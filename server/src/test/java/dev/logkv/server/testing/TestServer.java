@@ -39,6 +39,7 @@ public final class TestServer implements BeforeEachCallback, AfterEachCallback {
     private LogKV store;
     private LogKVServer server;
     private RespClient client;
+    private boolean verifiesReads = true;
 
     public TestServer() {
         this(_ -> {});
@@ -48,9 +49,20 @@ public final class TestServer implements BeforeEachCallback, AfterEachCallback {
         this.settings = settings;
     }
 
+    /** Turns off the verification of reads, which copies the bytes that it checks. */
+    public TestServer unverified() {
+        verifiesReads = false;
+        return this;
+    }
+
     @Override
     public void beforeEach(ExtensionContext context) {
-        store = LogKV.inMemory(Options.builder().expiryClock(() -> Instant.EPOCH).build());
+        store =
+                LogKV.inMemory(
+                        Options.builder()
+                                .verifyReads(verifiesReads)
+                                .expiryClock(() -> Instant.EPOCH)
+                                .build());
         start();
     }
 

@@ -150,6 +150,13 @@ public final class BucketCommands {
     private static void write(
             Call call, BucketView bucket, byte @Nullable [] value, long deadline) {
         boolean live = deadline == Write.NO_DEADLINE || deadline > call.now();
+        if (live && value != null) {
+            try {
+                bucket.checkPut();
+            } catch (IllegalStateException e) {
+                throw new CommandException("ERR " + e.getMessage());
+            }
+        }
         bucket.write(new Cell(key(call, 2)), live ? value : null, deadline);
     }
 

@@ -73,7 +73,7 @@ class StoreUpdateTest {
             }
             assertThat(db.add(new byte[] {0}, 1)).isEqualTo(6);
             clock.advance(2_000);
-            assertThat(db.get(new byte[] {0})).as("a counter does not expire").isNotNull();
+            assertThat(db.get(new byte[] {0})).as("a counter keeps its expiry").isNull();
             assertThat(db.add(new byte[] {1}, 1)).isEqualTo(1);
             assertThat(db.putIfAbsent(new byte[] {2}, KEY)).isNull();
             db.close();

@@ -305,19 +305,18 @@ public class DamageTest {
         }
     }
 
-    /** The log does not record that a later segment existed, so its loss is undetectable. */
+    /** Only a clean close records that a later segment existed. */
     @Test
-    void open_newestSegmentMissing_comesUpBeforeIt() throws IOException {
-        for (DamagedStore store : List.of(bufferedBehind(), closed())) {
-            String name = store.logs().lastKey();
-            int expected =
-                    store.parts.stream()
-                            .filter(part -> part.file().equals(name))
-                            .mapToInt(part -> store.point(part.sequence()))
-                            .findFirst()
-                            .orElse(store.history.begun());
-            assertThat(store.open(store.without(name))).isEqualTo(new Opened(expected));
-        }
+    void open_newestSegmentMissingAfterAKill_comesUpBeforeIt() throws IOException {
+        DamagedStore store = bufferedBehind();
+        String name = store.logs().lastKey();
+        int expected =
+                store.parts.stream()
+                        .filter(part -> part.file().equals(name))
+                        .mapToInt(part -> store.point(part.sequence()))
+                        .findFirst()
+                        .orElse(store.history.begun());
+        assertThat(store.open(store.without(name))).isEqualTo(new Opened(expected));
     }
 
     @Test

@@ -334,8 +334,12 @@ class RepairTest {
         DamagedStore before =
                 DamagedStore.withTables(5, SmallTrees.OPTIONS, shape, script.actions());
         script.add(StoreAction.write(Change.deleteRange("", "", ""), SYNC));
-        script.add(StoreAction.write(Change.put("key01", "newest"), SYNC));
-        script.add(new StoreAction.Compact());
+        // A manual compaction would start a new manifest.
+        for (int i = 0; i < 4; i++) {
+            script.add(StoreAction.write(Change.put("key01", "newest"), SYNC));
+            script.add(new StoreAction.Flush());
+            script.add(new StoreAction.Pass(120_000));
+        }
         DamagedStore after =
                 DamagedStore.withTables(5, SmallTrees.OPTIONS, shape, script.actions());
         SortedMap<String, byte[]> damaged = new TreeMap<>(after.files);

@@ -53,7 +53,7 @@ final class VerifiedReadsTest {
     void reads_bitFlippedAfterFirstRead_areRightOrThrow(Compression compression)
             throws IOException {
         try (FlippableStore store =
-                new FlippableStore(Options.builder().verifyReads(true).compression(compression))) {
+                new FlippableStore(Options.builder().compression(compression))) {
             LogKV db = store.db();
             write(db, KEYS);
             db.compact();
@@ -82,7 +82,7 @@ final class VerifiedReadsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void cursor_bitFlippedWhileItIsOpen_keepsItsVerifiedCopy(boolean flushed) throws IOException {
-        try (FlippableStore store = new FlippableStore(Options.builder().verifyReads(true))) {
+        try (FlippableStore store = new FlippableStore(Options.builder())) {
             putCounter(store, flushed);
             try (Cursor cursor = store.db().scan(Range.all())) {
                 cursor.next();
@@ -96,7 +96,7 @@ final class VerifiedReadsTest {
     /** A reverse scan meets a key's old versions first, and verifies a block in parts. */
     @Test
     void reverseScan_newestVersionFlipped_neverReturnsAnOlderOne() throws IOException {
-        try (FlippableStore store = new FlippableStore(Options.builder().verifyReads(true))) {
+        try (FlippableStore store = new FlippableStore(Options.builder())) {
             LogKV db = store.db();
             List<Snapshot> snapshots = new ArrayList<>();
             for (int version = 0; version < 3; version++) {
@@ -136,7 +136,7 @@ final class VerifiedReadsTest {
     @ParameterizedTest
     @ValueSource(ints = {300, 530_000})
     void get_bitFlippedInALongBatch_failsOnlyForItsOperation(int count) throws IOException {
-        Options.Builder options = Options.builder().verifyReads(true).segmentBytes(16 << 20);
+        Options.Builder options = Options.builder().segmentBytes(16 << 20);
         try (FlippableStore store = new FlippableStore(options)) {
             LogKV db = store.db();
             db.write(
@@ -162,7 +162,7 @@ final class VerifiedReadsTest {
     /** The order is kept, so it must never be built from a corrupt key. */
     @Test
     void scan_keyFlippedBeforeTheMemtableIsSorted_throws() throws IOException {
-        try (FlippableStore store = new FlippableStore(Options.builder().verifyReads(true))) {
+        try (FlippableStore store = new FlippableStore(Options.builder())) {
             IntStream.range(0, 100).forEach(i -> store.db().put(key(i), KEY));
             store.db().put(COUNTER, KEY);
             store.flipIn(COUNTER);
@@ -175,7 +175,7 @@ final class VerifiedReadsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void readModifyWrite_withoutTheOption_verifies(boolean flushed) throws IOException {
-        try (FlippableStore store = new FlippableStore(Options.builder())) {
+        try (FlippableStore store = new FlippableStore(Options.builder().verifyReads(false))) {
             LogKV db = store.db();
             putCounter(store, flushed);
             assertThat(db.add(key(2), 0)).isZero();
@@ -205,7 +205,7 @@ final class VerifiedReadsTest {
 
     @Test
     void flush_bitFlippedInAYoungSegment_neverStoresIt() throws IOException {
-        try (FlippableStore store = new FlippableStore(Options.builder())) {
+        try (FlippableStore store = new FlippableStore(Options.builder().verifyReads(false))) {
             putCounter(store, false);
             store.flipIn(COUNTER);
             assertThatThrownBy(store.db()::flush).isInstanceOf(LogKVException.class);
@@ -215,7 +215,7 @@ final class VerifiedReadsTest {
     @Test
     void compact_bitFlippedAfterFirstRead_neverStoresIt() throws IOException {
         for (int round = 0; round < 40; round++) {
-            try (FlippableStore store = new FlippableStore(Options.builder())) {
+            try (FlippableStore store = new FlippableStore(Options.builder().verifyReads(false))) {
                 LogKV db = store.db();
                 model.clear();
                 write(db, KEYS / 2);

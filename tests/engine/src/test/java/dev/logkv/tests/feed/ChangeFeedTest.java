@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -71,6 +72,26 @@ class ChangeFeedTest {
             assertThat(drains.stream().flatMap(drain -> drain.join().stream()))
                     .hasSize(2_000)
                     .doesNotHaveDuplicates();
+        }
+    }
+
+    @Test
+    void nextBatches_returnsABacklogInOrder_inFewCalls() throws InterruptedException {
+        try (ChangeFeed feed = db.changes("many", FeedStart.now())) {
+            for (int i = 0; i < 3_000; i++) {
+                db.put(bytes("k" + i), bytes(""), Durability.BUFFERED);
+            }
+            db.sync();
+
+            var batches = new ArrayList<>(feed.nextBatches(Duration.ofMinutes(1)));
+            assertThat(feed.sequence()).isEqualTo(batches.getLast().sequence());
+            batches.addAll(feed.nextBatches(Duration.ofMinutes(1)));
+
+            assertThat(batches.stream().map(ChangeBatch::sequence))
+                    .hasSize(3_000)
+                    .isSorted()
+                    .doesNotHaveDuplicates();
+            assertThat(feed.nextBatches(Duration.ZERO)).isEmpty();
         }
     }
 

@@ -15,6 +15,7 @@ import dev.logkv.Snapshot;
 import dev.logkv.Transaction;
 import dev.logkv.tests.support.LoggedMessages;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +102,7 @@ class TransactionViewsTest {
     }
 
     @Test
-    void transact_bodyReadsPastItsTransaction_warnsOnceAndNamesTheCall() {
+    void transact_bodyReadsPastItsTransaction_isRefused() {
         List<Consumer<LogKV>> reads =
                 List.of(
                         s -> s.get(KEY),
@@ -109,22 +110,35 @@ class TransactionViewsTest {
                         s -> s.getAll(List.of(KEY)),
                         s -> s.read(KEY, ignored -> 1),
                         s -> s.first(),
-                        s -> s.snapshot().close(),
                         s -> s.begin().close(),
                         s -> assertThat(s.asMap(KeyCodec.ofInt(), Codec.ofLong()).get(1)).isNull());
-        for (Consumer<LogKV> read : reads) {
-            List<String> warnings =
-                    warningsOf(
-                            store -> {
-                                for (int i = 0; i < 3; i++) {
-                                    store.transact(
-                                            t -> {
-                                                read.accept(store);
-                                                return t;
-                                            });
+        try (LogKV store = LogKV.inMemory()) {
+            var typed = store.bucket("typed", KeyCodec.ofInt(), Codec.ofLong());
+            var all = new ArrayList<>(reads);
+            all.add(s -> typed.get(1));
+            all.add(s -> assertThat(typed.query().count()).isZero());
+            for (Consumer<LogKV> read : all) {
+                assertThatIllegalStateException()
+                        .isThrownBy(
+                                () ->
+                                        store.transact(
+                                                t -> {
+                                                    read.accept(store);
+                                                    return t;
+                                                }))
+                        .withMessageContaining("read through the transaction");
+            }
+
+            typed.put(1, 5L);
+            Long outside =
+                    store.transact(
+                            t -> {
+                                typed.in(t).put(1, 6L);
+                                try (Snapshot snapshot = store.snapshot()) {
+                                    return typed.in(snapshot).get(1);
                                 }
                             });
-            assertThat(warnings).singleElement().asString().contains("outside its transaction");
+            assertThat(outside).isEqualTo(5L);
         }
     }
 

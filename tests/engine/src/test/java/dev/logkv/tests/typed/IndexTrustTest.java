@@ -30,6 +30,7 @@ import dev.logkv.Range;
 import dev.logkv.Transaction;
 import dev.logkv.TypedBucket;
 import dev.logkv.TypedEntry;
+import dev.logkv.engine.serving.ServingBatch;
 import dev.logkv.tests.support.LoggedMessages;
 import dev.logkv.tests.typed.Users.User;
 import java.io.IOException;
@@ -40,6 +41,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +49,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -90,6 +93,16 @@ class IndexTrustTest {
             this.write = write;
         }
     }
+
+    private static final Set<Bypass> PUTS =
+            Set.of(
+                    Bypass.PUT,
+                    Bypass.SYNCED_PUT,
+                    Bypass.EXPIRY,
+                    Bypass.UPDATE,
+                    Bypass.COMPUTE,
+                    Bypass.BATCH,
+                    Bypass.LOAD);
 
     @TempDir private Path root;
 
@@ -147,6 +160,15 @@ class IndexTrustTest {
                 });
     }
 
+    /** Writes a record as a release that does not check for unique indexes. */
+    private void putUnchecked(byte[] value) {
+        db.write(
+                batch ->
+                        ((ServingBatch) batch)
+                                .allowUncheckedPuts()
+                                .put(db.bucket("users"), KEY, value));
+    }
+
     /** Opens the store as a release without indexes does, which deletes unfinished manifests. */
     private void reopenAsAnOlderRelease() throws IOException {
         db.close();
@@ -163,17 +185,27 @@ class IndexTrustTest {
         assertThat(users.verifyIndexes()).isEmpty();
 
         reopen();
+        if (PUTS.contains(bypass)) {
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> bypass.write.accept(db, db.bucket("users")))
+                    .withMessageContaining("unique index 'email'");
+            assertThat(db.bucket("users").entry(KEY))
+                    .isEqualTo(new Entry(KEY, VALUES.encode(user("u1")), null));
+            assertThat(db.dropIndex("users", "email")).isTrue();
+        }
         bypass.write.accept(db, db.bucket("users"));
         reopen();
 
-        assertThat(warningsOf(this::openUsers)).isNotEmpty();
+        // The other indexes have the same entries for the record that the puts store.
+        assertThat(warningsOf(this::openUsers).isEmpty())
+                .isEqualTo(PUTS.contains(bypass) && bypass != Bypass.EXPIRY);
     }
 
     @Test
     void writeOfBytes_begunBeforeTheBucketWasOpened_cannotCommit() {
         reopen();
         try (Transaction tx = db.begin()) {
-            tx.put(db.bucket("users"), KEY, OTHER);
+            tx.delete(db.bucket("users"), KEY);
             openUsers();
 
             assertThatIllegalStateException().isThrownBy(tx::commit);
@@ -210,7 +242,8 @@ class IndexTrustTest {
     }
 
     @Test
-    void reopen_afterWritesToOtherBuckets_readsNoRecord() {
+    void reopen_afterWritesToOtherBuckets_readsOnlyASample() {
+        users.load(Users.numbered(MANY));
         reopen();
         db.bucket("other").put(KEY, OTHER);
         db.compact();
@@ -218,7 +251,7 @@ class IndexTrustTest {
 
         Users.open(db, List.of(counted));
 
-        assertThat(calls).hasValue(0);
+        assertThat(calls).hasValue(128);
         db.close();
         assertThat(LogKV.verify(store).notes()).isEmpty();
     }
@@ -226,7 +259,7 @@ class IndexTrustTest {
     @Test
     void olderRelease_thatWrote_causesARebuild() throws IOException {
         reopenAsAnOlderRelease();
-        db.bucket("users").put(KEY, OTHER);
+        putUnchecked(OTHER);
         reopen();
         db.bucket("another", KEYS, VALUES, ALL); // gives the store a new token
         reopen();
@@ -236,13 +269,14 @@ class IndexTrustTest {
 
     @Test
     void olderRelease_thatOnlyOpened_causesOneCheck() throws IOException {
+        users.load(Users.numbered(MANY));
         reopenAsAnOlderRelease();
         assertThat(warningsOf(this::openUsers)).isEmpty();
         reopen();
 
         Users.open(db, List.of(counted));
 
-        assertThat(calls).hasValue(0);
+        assertThat(calls).hasValue(128);
     }
 
     @Test
@@ -283,7 +317,7 @@ class IndexTrustTest {
                 } else {
                     reopen();
                 }
-                db.bucket("users").put(KEY, VALUES.encode(user("by " + isOlder)));
+                putUnchecked(VALUES.encode(user("by " + isOlder)));
                 reader.refresh();
                 assertThatIllegalStateException()
                         .isThrownBy(() -> read.get(BY_EMAIL, "by " + isOlder))
@@ -312,12 +346,18 @@ class IndexTrustTest {
     void laterRun_withFewerIndexes_dropsTheOthersAtItsFirstWrite() {
         reopen();
         var fewer = Users.open(db, List.of(BY_TAG));
-        assertThat(fewer.get(1)).isNotNull();
+        assertThatIllegalStateException()
+                .isThrownBy(() -> fewer.put(1, user("u0")))
+                .withMessageContaining("dropIndex");
+        assertThat(fewer.get(1)).isEqualTo(user("u1"));
+        assertThatIllegalStateException().isThrownBy(() -> db.dropIndex("users", "tag"));
+        assertThat(db.dropIndex("users", "email")).isTrue();
+        assertThat(db.dropIndex("users", "email")).isFalse();
         assertThat(db.bucket(".indexes").first()).isNotNull();
 
         List<String> warnings = warningsOf(() -> fewer.put(1, user("new")));
 
-        assertThat(warnings).singleElement().asString().contains("[email, place]");
+        assertThat(warnings).singleElement().asString().contains("[place]");
         reopen();
         assertThat(db.bucket(".indexes").first()).isNull();
         openUsers();
@@ -354,7 +394,7 @@ class IndexTrustTest {
     void rows_importedFromAnEarlierState_areNotTrusted() {
         List<Entry> rows = entriesOf(".types");
         reopen();
-        db.bucket("users").put(KEY, OTHER);
+        putUnchecked(OTHER);
 
         rows.forEach(row -> db.bucket(".types").put(row.key(), row.value()));
 
@@ -404,18 +444,34 @@ class IndexTrustTest {
     }
 
     @Test
-    void changedFunction_withoutANewVersion_isFoundByQueriesAndTheCheck() {
-        users.put(1, user("u1"), Expiry.after(Duration.ofDays(1)));
+    void changedFunction_isRebuiltByTheOpen() {
+        List<Function<User, String>> functions =
+                List.of(user -> "x" + user.email(), user -> null, User::email);
+        for (Function<User, String> function : functions) {
+            reopen();
+            var changed =
+                    Users.open(
+                            db, List.of(Index.of("email", KeyCodec.ofString(), function).unique()));
+
+            assertThat(changed.verifyIndexes()).isEmpty();
+        }
+    }
+
+    @Test
+    void changedFunction_thatEscapesTheSample_isFoundByQueriesAndTheCheck() {
+        users.load(Users.numbered(MANY));
         reopen();
         Index<User, String> changed =
-                Index.of("email", KeyCodec.ofString(), (User user) -> "x" + user.email()).unique();
+                Index.of(
+                                "email",
+                                KeyCodec.ofString(),
+                                (User user) -> "u500".equals(user.email()) ? "x" : user.email())
+                        .unique();
         var wrong = Users.open(db, List.of(changed));
 
-        for (String email : List.of("u0", "u1")) {
-            assertThatIllegalStateException()
-                    .isThrownBy(() -> wrong.get(changed, email))
-                    .withMessageContaining("raise its version");
-        }
+        assertThatIllegalStateException()
+                .isThrownBy(() -> wrong.get(changed, "u500"))
+                .withMessageContaining("raise its version");
         assertThat(wrong.verifyIndexes()).hasSize(1);
         wrong.rebuildIndexes(ProgressListener.NONE);
         assertThat(wrong.verifyIndexes()).isEmpty();
@@ -601,9 +657,24 @@ class IndexTrustTest {
 
         assertThatThrownBy(() -> users.load(Stream.of(new TypedEntry<>(7, user("new")))))
                 .isInstanceOf(DuplicateKey.class);
-        assertThatIllegalStateException().isThrownBy(() -> users.get(BY_EMAIL, "new"));
-        users.delete(1);
-        users.buildIndexes(ProgressListener.NONE);
+        assertThatThrownBy(
+                        () ->
+                                users.load(
+                                        Stream.of(
+                                                new TypedEntry<>(7, user("x")),
+                                                new TypedEntry<>(8, user("x")))))
+                .isInstanceOf(DuplicateKey.class);
+        assertThat(users.get(7)).isNull();
+
+        // Only the final records count: two swap their addresses, and one is replaced within the
+        // load.
+        users.load(
+                Stream.of(
+                        new TypedEntry<>(7, user("u0")),
+                        new TypedEntry<>(0, user("new")),
+                        new TypedEntry<>(1, user("u0")),
+                        new TypedEntry<>(7, user("u7"))));
+        assertThat(users.query(BY_EMAIL).keys()).containsExactly(0, 1, 2, 7);
         assertThat(users.verifyIndexes()).isEmpty();
     }
 
