@@ -66,7 +66,7 @@ ask() {
     printf '%b' "$2" >&3
     cat <&3
 }
-"${command[@]}" ./kv serve "a store" --port 0 --http-port 0 --scripts 2>"$work/server.log" &
+"${command[@]}" ./kv serve "a store" --port 0 --http-port 0 2>"$work/server.log" &
 server=$!
 for _ in $(seq 300); do
     ! grep -q 'ready for' "$work/server.log" || break

@@ -9,7 +9,6 @@ services:
       dockerfile: deploy/image/Dockerfile
     environment:
       LOGKV_PASSWORD: ${LOGKV_PASSWORD:?choose a password}
-      LOGKV_SCRIPTS: "true"
     ports:
       - 127.0.0.1:6379:6379
       - 127.0.0.1:9121:9121

@@ -98,7 +98,7 @@ def imports_in_other_charsets():
 
 def node_with_scripts_and_migrate_over_tls():
     node = serve("node", *logkv(
-        "serve node --port 7001 --http-port 9121 --scripts --json-type --cluster-init --tls-cert /tls/tls.crt --tls-key /tls/tls.key"
+        "serve node --port 7001 --http-port 9121 --cluster-init --tls-cert /tls/tls.crt --tls-key /tls/tls.key"
         " --cluster-tls-cert /tls/tls.crt --cluster-tls-key /tls/tls.key --cluster-tls-ca /tls/ca.crt"))
     source = serve("source", *logkv("serve first"))
     run(*logkv("migrate redis://127.0.0.1:6379 rediss://127.0.0.1:7001 --target-tls-ca /tls/ca.crt"))

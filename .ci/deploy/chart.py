@@ -16,7 +16,7 @@ from suite import CHECKOUT, expect, log, main, refused, run, wait_for
 CHART = CHECKOUT / "deploy/chart"
 VALUES = {
     "image": {"repository": "localhost/logkv"},
-    "args": ["--scripts"],
+    "args": [],
     "cluster": {"enabled": True, "zones": True, "shards": 2},
     "tls": {"secret": "tls"},
     "backup": {"repository": "s3://backups/cluster", "keySecret": "backup-key", "environmentSecret": "s3"},

@@ -60,7 +60,7 @@ def prometheus_scrapes_with_tls_and_a_password():
     for job, (port, options) in JOBS.items():
         serve(job, "env", "LOGKV_JAVA_OPTIONS=-Xmx128m", "logkv/bin/logkv", "serve", job, f"--port={port}",
               f"--http-port={port + 100}", "--password-file=password", "--tls-cert=tls/tls.crt",
-              "--tls-key=tls/tls.key", f"--backup={job}-backup", "--scripts", *options)
+              "--tls-key=tls/tls.key", f"--backup={job}-backup", *options)
     Path("prometheus.json").write_text(json.dumps({
         "global": {"scrape_interval": "2s", "evaluation_interval": "2s"},
         "rule_files": [str(MONITORING / "alerts.yaml")],

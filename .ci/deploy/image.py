@@ -91,7 +91,7 @@ def zstd_without_a_temporary_directory():
 def logkv_commands_keep_their_defaults():
     expect("logkv", run(*ONCE, "logkv", "--version"))
     expect("json-type yes", run(*ONCE, f"--env=LOGKV_PASSWORD={PASSWORD}", "--env=LOGKV_JSON_TYPE=true", "logkv", "serve", "--check"))
-    expect("# scripts: no", run(*ONCE, f"--env=LOGKV_PASSWORD={PASSWORD}", "logkv", "serve", "--check"))
+    expect("# scripts: yes", run(*ONCE, f"--env=LOGKV_PASSWORD={PASSWORD}", "logkv", "serve", "--check"))
 
 
 main(prepare, engine_loads_the_image, no_start_without_a_password, runtime_has_the_cache_and_root_certificates,

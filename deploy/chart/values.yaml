@@ -10,7 +10,7 @@ image:
   # The architecture for which you have built the image. Pods run only on such machines; "" allows any.
   architecture: amd64
 
-# Further arguments of 'logkv serve', such as [--scripts, --json-type, --compression=zstd]. A cluster should have --no-replica-serve-stale-data.
+# Further arguments of 'logkv serve', such as [--no-scripts, --compression=zstd].
 args: []
 
 # With the key "password". By default, one is generated.

@@ -113,11 +113,11 @@ public final class Index<V, I> {
 
     /**
      * Returns a copy of this index with the given version number for its function; the default is
-     * 1. A stored index is rebuilt if its version, uniqueness or key codec differs from the
-     * declared one. The store cannot see the code of a record's constructor, or of a custom or
-     * {@linkplain KeyCodec#map mapped} codec. To detect changes in that code, each open checks the
-     * first and last 100 records. Raise the version after a change that might affect only other
-     * records.
+     * 1. A stored index is rebuilt if its version or key codec differs from the declared one, or if
+     * it becomes unique. The store cannot see the code of the function, of a record's constructor,
+     * or of a custom or {@linkplain KeyCodec#map mapped} codec. To detect changes in that code,
+     * each open checks the first and last 32 records and entries. Raise the version after a change
+     * that might affect only other records.
      */
     public Index<V, I> version(int number) {
         return new Index<>(name, codec, function, number, isUnique, isDeferred);

@@ -200,7 +200,9 @@ public interface TypedBucket<K, V> {
      * @param entries the records, fastest in the order of their keys. Records without an expiry get
      *     this view's expiry
      * @return the number of distinct keys stored
-     * @throws DuplicateKey if two records have the same key in a unique index. Nothing was stored
+     * @throws DuplicateKey if two records have the same key in a unique index. Nothing was stored,
+     *     unless another thread wrote the duplicate during the load. Then change or delete it, and
+     *     call {@link #buildIndexes}
      */
     long load(Stream<TypedEntry<K, V>> entries);
 

@@ -97,6 +97,8 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
             case LogKVException store -> handleStore(store);
             case IllegalStateException missing when EngineTools.isMissingCompressor(missing) ->
                     said(missing.getMessage(), ExitCodes.UNUSABLE);
+            case IllegalStateException refusal when EngineTools.isUncheckedWrite(refusal) ->
+                    said(refusal.getMessage(), ExitCodes.UNUSABLE);
             case IllegalArgumentException argument -> said(argument.getMessage(), ExitCodes.USAGE);
             case BucketText.Unusable codecs -> said(codecs.getMessage(), ExitCodes.UNUSABLE);
             case Interruption interruption ->

@@ -41,8 +41,8 @@ class FunctionsTest {
         server.expect("FCALL F 1 k 5", ":5");
         assertThat(server.run("FCALL_RO f 1 k 5")).contains("write flag");
 
-        server.restart(_ -> {});
-        assertThat(server.run("FCALL f 0")).contains("--scripts");
+        server.restart(options -> options.scripts(false));
+        assertThat(server.run("FCALL f 0")).contains("--no-scripts");
         assertThat(server.run("FUNCTION LIST WITHCODE")).contains("incrby");
         server.expect("FUNCTION DELETE f", "+OK");
         server.expect("FUNCTION LIST", "[]");

@@ -11,6 +11,7 @@ import dev.logkv.server.lane.Backend;
 import dev.logkv.server.lane.HomeBackend;
 import dev.logkv.server.lane.LoadingBackend;
 import dev.logkv.server.lane.LocalBackend;
+import dev.logkv.server.load.RepairPass;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.net.CertificateWatch;
 import dev.logkv.server.net.EventLoops;
@@ -104,6 +105,9 @@ public final class LogKVServer implements AutoCloseable {
         this.store = store;
         this.options = options;
         this.ownsStore = ownsStore;
+        if (store != null && !SERVED.contains(store)) {
+            finishRepair(store);
+        }
         certificates = watchCertificates(options, cluster);
         loop = EventLoops.start("logkv-server");
         if (store != null && !SERVED.add(store)) {
@@ -157,6 +161,12 @@ public final class LogKVServer implements AutoCloseable {
         }
     }
 
+    static void finishRepair(LogKV store) {
+        RepairPass.runIfDue(
+                store,
+                damage -> LOG.log(System.Logger.Level.WARNING, "after the repair, " + damage));
+    }
+
     private Committer committer(LogKV served) {
         return new StoreCommitter(served, options.get(Option.DURABILITY));
     }
@@ -207,7 +217,8 @@ public final class LogKVServer implements AutoCloseable {
                         options.get(Option.IO_THREADS),
                         options.ports().settings(),
                         compactions,
-                        backups);
+                        backups,
+                        options.get(Option.AFTER_SAVE));
         String exposed = options.ports().exposedAddress();
         if (exposed != null && node.acl().users().all().stream().anyMatch(User::isOpen)) {
             LOG.log(
@@ -368,6 +379,7 @@ public final class LogKVServer implements AutoCloseable {
             throw alreadyServed();
         }
         store = loaded;
+        finishRepair(loaded);
         CompletableFuture<?> served = core.endLoading(new LocalBackend(loaded, committer(loaded)));
         // Stop waiting if the event loop dies.
         var _ = ended.exceptionally(served::completeExceptionally);

@@ -1,6 +1,7 @@
 package dev.logkv.server;
 
 import dev.logkv.LogKV;
+import dev.logkv.server.acl.User;
 import dev.logkv.server.client.BlockingClient;
 import dev.logkv.server.client.ClientTls;
 import dev.logkv.server.client.Endpoint;
@@ -139,7 +140,14 @@ final class NodeStartup {
                         options.get(Option.CLOCK),
                         preparer,
                         bound.raftPort(),
-                        given.policy()));
+                        given.policy(),
+                        authenticatesClients()));
+    }
+
+    private boolean authenticatesClients() {
+        Tls tls = options.find(Option.TLS);
+        return (tls != null && tls.isMutual())
+                || options.users().read().all().stream().noneMatch(User::isOpen);
     }
 
     private static ClusterProvider loadProvider() {

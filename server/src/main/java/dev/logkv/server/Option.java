@@ -2,6 +2,7 @@ package dev.logkv.server;
 
 import dev.logkv.Compression;
 import dev.logkv.Durability;
+import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.server.acl.User;
 import dev.logkv.server.client.Endpoint;
@@ -99,10 +100,11 @@ final class Option<T> {
     static final Option<Backups.Target> BACKUP = new Option<>();
     static final Option<Consumer<Path>> RESTORE = new Option<>();
 
-    static final Option<Boolean> JSON_TYPE = of(false);
+    static final Option<Consumer<LogKV>> AFTER_SAVE = of(_ -> {});
+    static final Option<Boolean> JSON_TYPE = of(true);
 
     // Scripts.
-    static final Option<Boolean> SCRIPTS = of(false);
+    static final Option<Boolean> SCRIPTS = of(true);
     static final Option<InterpreterProvider> INTERPRETER = of(Option::fromClassPath);
     static final Option<Duration> SCRIPT_TIME_MAX = of(Duration.ofSeconds(5));
 
@@ -125,8 +127,8 @@ final class Option<T> {
     static final Option<NodeName> ADVERTISED = new Option<>();
     static final Option<String> ZONE = word("zone").orElse(POLICY.zone());
     static final Option<String> SENTINEL_NAME = word("Sentinel name");
-    static final Option<Boolean> LOCAL_EVENTS = of(false);
-    static final Option<Boolean> STALE_READS = of(true);
+    static final Option<Boolean> LOCAL_EVENTS = of(true);
+    static final Option<Boolean> STALE_READS = of(false);
     static final Option<Duration> ELECTION_TIMEOUT =
             Option.<Duration>ranged(
                             "the election timeout in milliseconds", Duration::toMillis, 200, 60_000)

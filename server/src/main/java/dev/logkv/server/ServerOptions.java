@@ -184,6 +184,13 @@ public final class ServerOptions {
         return limits;
     }
 
+    /** Returns a builder that starts with these settings. */
+    public Builder toBuilder() {
+        var builder = new Builder();
+        builder.values = values;
+        return builder;
+    }
+
     /** Collects the settings. Not thread-safe. */
     public static final class Builder {
         private Option.Values values = Option.Values.NONE;
@@ -387,8 +394,8 @@ public final class ServerOptions {
 
         /**
          * Sets whether a node of a cluster sends keyspace events only to its own subscribers, as in
-         * Redis Cluster. That suits clients that subscribe on every master, such as Redisson. By
-         * default, events reach the subscribers of all nodes. Use the same value on every node.
+         * Redis Cluster. That is the default. If false, events reach the subscribers of all nodes.
+         * Use the same value on every node.
          */
         public Builder localKeyspaceEvents(boolean local) {
             return set(Option.LOCAL_EVENTS, local);
@@ -396,8 +403,8 @@ public final class ServerOptions {
 
         /**
          * Sets whether a follower that reaches no leader serves reads from its own data, which may
-         * be stale. The default is true. If false, the follower redirects or refuses such reads.
-         * {@code CONFIG SET replica-serve-stale-data} overrides this until the server stops.
+         * be stale. By default, the follower redirects or refuses such reads. {@code CONFIG SET
+         * replica-serve-stale-data} overrides this until the server stops.
          */
         public Builder replicaServeStaleData(boolean serves) {
             return set(Option.STALE_READS, serves);
@@ -494,16 +501,26 @@ public final class ServerOptions {
         }
 
         /**
-         * Sets whether the {@code JSON.*} commands exist. They always do once a document has been
-         * stored, after which releases before 0.8.0 refuse the store.
+         * Sets an action that {@code SAVE} and {@code BGSAVE} run after their fsync, such as
+         * writing a copy of the store. It runs on a thread of its own, and its exception fails the
+         * save.
+         */
+        public Builder afterSave(Consumer<LogKV> action) {
+            return set(Option.AFTER_SAVE, Objects.requireNonNull(action));
+        }
+
+        /**
+         * Sets whether the {@code JSON.*} commands exist, as they do by default. They always do
+         * once a document has been stored, after which releases before 0.8.0 refuse the store.
          */
         public Builder jsonType(boolean enabled) {
             return set(Option.JSON_TYPE, enabled);
         }
 
         /**
-         * Sets whether clients may run Lua scripts. That loads native code, and needs {@code
-         * logkv-lua} on the class path. Allow scripts only to trusted clients.
+         * Sets whether clients may run Lua scripts, as they may by default. The first script loads
+         * native code, and fails unless {@code logkv-lua} is on the class path. Allow scripts only
+         * to trusted clients.
          */
         public Builder scripts(boolean enabled) {
             return set(Option.SCRIPTS, enabled);

@@ -45,6 +45,7 @@ final class ShardPreparation {
      * @throws IllegalStateException if a reserved bucket holds other data; nothing was changed
      */
     static void run(LogKV store, Set<UUID> scanned) {
+        LogKVServer.finishRepair(store);
         var overlay = new Overlay(store, Long.MAX_VALUE);
         Layout.initialize(overlay);
 

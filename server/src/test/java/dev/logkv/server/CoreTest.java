@@ -75,7 +75,8 @@ class CoreTest {
                         1,
                         Map.of(),
                         new Compactions(core.stores(), null),
-                        new Backups(null, core.stores(), null)));
+                        new Backups(null, core.stores(), null),
+                        _ -> {}));
     }
 
     @BeforeEach

@@ -349,7 +349,7 @@ class FairnessTest {
         connect(13, GET).forEach(peer -> peer.readsBytes = 0);
         run();
         Peer worker =
-                connect(1, "INCR n\r\n" + GET.repeat(6) + GET_LARGEST + "INCR n\r\n").getFirst();
+                connect(1, "INCR n\r\n" + GET.repeat(6) + GET_LARGEST + "GET n\r\n").getFirst();
         worker.readsBytes = 0;
 
         run();
@@ -359,7 +359,7 @@ class FairnessTest {
 
         peers.forEach(peer -> peer.readsBytes = Integer.MAX_VALUE);
         run();
-        assertThat(worker.output).startsWith(":1\r\n").endsWith("v\r\n:3\r\n");
+        assertThat(worker.output).startsWith(":1\r\n").endsWith("v\r\n$1\r\n2\r\n");
         assertThat(node.statistics().get(Counter.TOTAL_INTERRUPTED_PIPELINES))
                 .as("before the large reply, and not after it")
                 .isEqualTo(1);

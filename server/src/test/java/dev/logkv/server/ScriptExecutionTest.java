@@ -1,9 +1,7 @@
 package dev.logkv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.logkv.LogKV;
 import dev.logkv.server.measure.UnsupportedCommands;
 import dev.logkv.server.node.Stores;
 import dev.logkv.server.testing.AclFiles;
@@ -63,7 +61,7 @@ class ScriptExecutionTest {
 
     @Test
     void script_disabled_isLoggedOnce() {
-        server.restart(_ -> {});
+        server.restart(options -> options.scripts(false));
         var lines = new CopyOnWriteArrayList<String>();
         Logger logger = Logger.getLogger(UnsupportedCommands.class.getName());
         logger.setFilter(line -> !lines.add(line.getMessage()));
@@ -74,14 +72,14 @@ class ScriptExecutionTest {
             logger.setFilter(null);
         }
 
-        assertThat(lines).singleElement().asString().contains("'eval'", "--scripts");
+        assertThat(lines).singleElement().asString().contains("'eval'", "--no-scripts");
     }
 
     @Test
     void scriptCommands_disabled_nameTheFlagAndFailATransaction() {
-        server.restart(_ -> {});
+        server.restart(options -> options.scripts(false));
         String disabled =
-                "-ERR scripts are disabled; start the server with --scripts to enable them, or embed it with ServerOptions.Builder.scripts(true)";
+                "-ERR scripts are disabled; the server was started with --no-scripts, or with scripts(false)";
 
         server.expect("EVALSHA " + PING_SHA + " 0", disabled);
         server.expect("SCRIPT LOAD PING", disabled);
@@ -92,13 +90,11 @@ class ScriptExecutionTest {
     }
 
     @Test
-    void start_withoutTheLuaModule_namesIt() {
-        ServerOptions options = ServerOptions.builder().port(0).scripts(true).build();
+    void script_withoutTheLuaModule_namesIt_andOtherCommandsWork() {
+        server.restart(_ -> {});
 
-        try (LogKV store = LogKV.inMemory()) {
-            assertThatThrownBy(() -> LogKVServer.start(store, options))
-                    .hasMessageContaining("dev.logkv:logkv-lua");
-        }
+        assertThat(server.run("EVAL PING 0")).contains("scripts cannot run", "dev.logkv:logkv-lua");
+        server.expect("SET a 1", "+OK");
     }
 
     @Test

@@ -175,7 +175,7 @@ final class BullMq extends ServerPart {
         Server server = server(sandbox, kind, false, List.of());
         int port = server.port();
         try {
-            server.start(kind == ServerKind.LOGKV ? new String[] {"--scripts"} : new String[0]);
+            server.start();
             run(sandbox, "node", load, "run", port, "warm-up", warmUp, backlog, concurrency);
             double cpuBefore = server.cpuSeconds();
             String output =

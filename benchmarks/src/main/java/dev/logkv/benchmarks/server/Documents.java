@@ -76,9 +76,7 @@ final class Documents extends ServerPart {
         var running = new ArrayList<Server>();
         for (ServerKind kind : kinds) {
             Server server = server(sandbox, kind, false, List.of());
-            if (kind == ServerKind.LOGKV) {
-                server.addArguments("--json-type");
-            }
+
             server.start();
             server.suspend();
             running.add(server);

@@ -1,6 +1,7 @@
 package dev.logkv.cli.admin;
 
 import dev.logkv.LogKV;
+import dev.logkv.Options;
 import dev.logkv.Repair;
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.CommandFailure;
@@ -8,8 +9,10 @@ import dev.logkv.cli.command.ExitCodes;
 import dev.logkv.cli.command.NodeLayout;
 import dev.logkv.cli.command.ProgressTask;
 import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.console.KeyText;
 import dev.logkv.cli.console.Output;
 import dev.logkv.cli.option.StoreDirectory;
+import dev.logkv.server.load.RepairPass;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +88,8 @@ public final class RepairCommand implements Callable<Integer> {
         repair.notes().forEach(note -> out.line("note: " + note));
         repair.losses().forEach(loss -> out.line(loss.message()));
         repair.doubts().forEach(doubt -> out.line("in doubt: " + doubt));
+        out.flush();
+        rebuildRedisKeys(repair, out);
         out.line(
                 "%s: %s operations in %s; the original files are in %s"
                         .formatted(
@@ -93,5 +98,24 @@ public final class RepairCommand implements Callable<Integer> {
                                 repair.store(),
                                 repair.original()));
         out.flush();
+    }
+
+    /**
+     * Does now what a server would do at its start, so that the damaged keys are listed with the
+     * other losses.
+     */
+    private static void rebuildRedisKeys(Repair repair, Output out) {
+        Options options =
+                Options.builder().compression(LogKV.compressionOf(repair.store())).build();
+        try (LogKV db = LogKV.open(repair.store(), options)) {
+            RepairPass.runIfDue(
+                    db,
+                    damage -> {
+                        if (!repair.isComplete()) {
+                            out.line(KeyText.onOneLine(damage));
+                            out.flush();
+                        }
+                    });
+        }
     }
 }

@@ -81,8 +81,7 @@ final class RedisDirectives {
                     case "tls-ca-cert-file", "tls-auth-clients" ->
                             "'tls-ca' requires client certificates";
                     case "tls-port" -> "use 'port', which requires TLS once 'tls-cert' is set";
-                    case "lua-time-limit", "busy-reply-threshold" ->
-                            "use 'scripts yes' and 'script-time'";
+                    case "lua-time-limit", "busy-reply-threshold" -> "use 'script-time'";
                     case "replicaof",
                             "slaveof",
                             "masterauth",

@@ -12,11 +12,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.TypeConversionException;
 
 /**
@@ -44,9 +42,6 @@ public final class RedisSettings {
     private final List<String> unnecessary = new ArrayList<>();
     private final List<String> modules = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
-
-    /** The directive that loads a JSON module, if any. */
-    private @Nullable Directive jsonModule;
 
     RedisSettings(List<String> arguments, Schema schema, Streams streams) throws IOException {
         this.schema = schema;
@@ -154,26 +149,20 @@ public final class RedisSettings {
     }
 
     /**
-     * Adds the defaults that make the server behave like Redis, such as enabled scripts, and
-     * translates {@code maxmemory}.
+     * Adds the defaults that make the server behave like Redis, and translates {@code maxmemory}.
      *
      * @param all the settings from all sources, which take precedence over these defaults
      */
     void complete(Map<String, Setting> all) {
-        all.putIfAbsent("scripts", setting("scripts", Schema.YES, "redis-server"));
-        if (Objects.requireNonNull(all.get("scripts")).values().contains(Schema.YES)) {
+        if (isOn(all, "scripts")) {
             // Redis never aborts a script, so use the highest time limit that LogKV accepts.
             all.putIfAbsent("script-time", setting("script-time", "1d", "redis-server"));
             if (!parameters.containsKey("lua-time-limit")) {
                 parameters.putIfAbsent("busy-reply-threshold", "5000");
             }
         }
-        if (jsonModule != null) {
-            all.putIfAbsent(JSON_TYPE, setting(JSON_TYPE, Schema.YES, jsonModule.origin()));
-            if (Objects.requireNonNull(all.get(JSON_TYPE)).values().contains(Schema.YES)) {
-                modules.removeIf(RedisDirectives::isJsonModule);
-                notes.add("the JSON module is applied as 'json-type yes'");
-            }
+        if (isOn(all, JSON_TYPE)) {
+            modules.removeIf(RedisDirectives::isJsonModule);
         }
         all.putIfAbsent("dir", setting("dir", STORE, "redis-server"));
         Directive memory = directives.get("maxmemory");
@@ -283,9 +272,7 @@ public final class RedisSettings {
             throw new IllegalArgumentException("'loadmodule' needs a value");
         }
         String file = directive.values().getFirst().replaceFirst(".*/", "");
-        if (RedisDirectives.isJsonModule(file)) {
-            jsonModule = directive;
-        } else if (!RedisDirectives.isBundledModule(file)) {
+        if (!RedisDirectives.isJsonModule(file) && !RedisDirectives.isBundledModule(file)) {
             throw new IllegalArgumentException(
                     "LogKV cannot apply 'loadmodule " + file + "'; LogKV has no modules");
         }
@@ -335,5 +322,10 @@ public final class RedisSettings {
 
     private Setting setting(String name, String value, String origin) {
         return schema.setting(name, value, Setting.Source.REDIS, origin);
+    }
+
+    private static boolean isOn(Map<String, Setting> all, String onByDefault) {
+        Setting given = all.get(onByDefault);
+        return given == null || given.values().contains(Schema.YES);
     }
 }

@@ -27,6 +27,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -145,7 +146,16 @@ public final class DeleteCommand implements Callable<Integer> {
                 bounds.range(bound -> json.key(bound, hex)).andThen(this::checked);
         try (Stores.Session session = store.openExisting()) {
             Bucket target = target(session.db());
-            Range range = selected.apply(json.text(session.db(), bucket));
+            BucketText text = json.text(session.db(), bucket);
+            Range range = selected.apply(text);
+            String lone = bounds.lone();
+            Range group = lone == null ? null : text.groupOf(json.key(lone, hex));
+            if (group != null
+                    && Stream.of(target.first(range), target.first(range.reversed()))
+                            .anyMatch(end -> end != null && !group.contains(end.key()))) {
+                throw CommandFailure.usage(
+                        "this range has a bound at one end only, and reaches other leading components; add --prefix, or bound the other end too");
+            }
             remove(
                     session.db(),
                     () -> EntryCount.of(target, range),

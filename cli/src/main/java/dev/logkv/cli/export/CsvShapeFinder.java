@@ -11,6 +11,7 @@ final class CsvShapeFinder {
     private boolean isText = true;
     private @Nullable TableFinder table = new TableFinder();
     private boolean hasColumns;
+    private boolean hasBackslashes;
 
     /** Creates a finder that avoids text which an import into the same bucket would misread. */
     CsvShapeFinder(BucketText text) {
@@ -22,6 +23,9 @@ final class CsvShapeFinder {
         if (table != null && !table.observe(key, value)) {
             hasColumns = table.isAtLine();
             table = null;
+        }
+        for (int i = 1; table != null && !hasBackslashes && i < value.length; i++) {
+            hasBackslashes = value[i] == '\\' && value[i - 1] == '\\'; // as JSON escapes it
         }
         // A table row is always text, and so is the key built from it.
         isText = isText && (table != null || (KeyText.isUtf8(key) && KeyText.isUtf8(value)));
@@ -46,5 +50,10 @@ final class CsvShapeFinder {
      */
     boolean hasColumns() {
         return hasColumns;
+    }
+
+    /** Returns whether a cell of the table has a backslash. */
+    boolean hasBackslashes() {
+        return hasBackslashes;
     }
 }

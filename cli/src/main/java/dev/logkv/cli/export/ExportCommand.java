@@ -376,7 +376,7 @@ public final class ExportCommand implements Callable<Integer> {
         visit("inspect", source, cursor -> finder.observe(cursor.key(), cursor.value()));
         CsvShape shape = finder.shape();
         if (shape instanceof CsvShape.Table table) {
-            notices().keyToImportWith(table);
+            notices().keyToImportWith(table, finder.hasBackslashes());
         } else if (finder.hasColumns()) {
             notices().keysAreNoColumns();
         }

@@ -83,10 +83,12 @@ final class ExportNotices {
         }
     }
 
-    void keyToImportWith(CsvShape.Table table) {
+    void keyToImportWith(CsvShape.Table table, boolean hasBackslashes) {
         String list = String.join(",", table.key());
         streams.say(
-                "to import this, use --key "
+                "to import this, use "
+                        + (hasBackslashes ? "--no-escapes " : "")
+                        + "--key "
                         + (list.matches("[\\w.,:/@%+-]+")
                                 ? list
                                 : "'" + list.replace("'", "'\\''") + "'"));

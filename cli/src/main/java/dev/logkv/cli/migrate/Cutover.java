@@ -6,7 +6,6 @@ import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.migrate.Report.Kind;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +18,12 @@ import org.jspecify.annotations.Nullable;
  * pass. The writes stay paused only if the target is complete.
  */
 final class Cutover {
+
+    /**
+     * A pause that in effect lasts until the source is stopped. Writes after its end would be lost.
+     */
+    static final Duration ENDLESS = Duration.ofDays(3650);
+
     /**
      * The source is paused once a verification pass takes at most this long, because few changes
      * then remain for the final pass.
@@ -45,10 +50,8 @@ final class Cutover {
      *
      * @param pause how long writes stay paused afterwards; null if the user stops the writers
      * @param isFailoverDisabled whether the user ensures that no replica is promoted meanwhile
-     * @param acceptedRefusals the commands that the target may refuse
      */
-    record Options(
-            @Nullable Duration pause, boolean isFailoverDisabled, List<String> acceptedRefusals) {}
+    record Options(@Nullable Duration pause, boolean isFailoverDisabled) {}
 
     private final Deployment source;
     private final Destination target;
@@ -152,7 +155,8 @@ final class Cutover {
      * statistics and the stream.
      */
     private boolean verifyUnpaused(Reconciler reconciler, Replayer replayer) {
-        SourceWrites writes = target.progress.retry(() -> new SourceWrites(source, null));
+        SourceWrites writes =
+                target.progress.retry(() -> new SourceWrites(source, target.deployment, null));
         long before = replayer.changeCount(true);
         boolean wasIdle = verify(reconciler, replayer, false);
         Map<String, Long> calls = target.progress.retry(writes::since);
@@ -184,8 +188,11 @@ final class Cutover {
         }
         if (isComplete) {
             target.progress.say(
-                    "point the application at the target now. The source's writes stay paused for %s; stop the source before then, or run CLIENT UNPAUSE on it to switch back"
-                            .formatted(Humanize.clock(duration.toSeconds())));
+                    "point the application at the target now. The source's writes stay paused%s; stop the source, or run CLIENT UNPAUSE on it to switch back"
+                            .formatted(
+                                    duration.equals(ENDLESS)
+                                            ? ""
+                                            : " for only " + Humanize.clock(duration.toSeconds())));
         }
         return isComplete;
     }

@@ -74,10 +74,10 @@ final class Destination {
     void checkJson(BooleanSupplier hasSourceDocuments) {
         if (!hasJson && hasSourceDocuments.getAsBoolean()) {
             progress.warn(
-                    "the source has JSON documents, which the target will not get; to copy them, start the target with "
+                    "the source has JSON documents, which the target will not get; to copy them, start the target "
                             + (progress.retry(new Inventory(deployment)::isLogKV)
-                                    ? "--json-type"
-                                    : "its JSON module")
+                                    ? "without --no-json-type"
+                                    : "with its JSON module")
                             + ", and migrate again with --replace");
         }
     }

@@ -61,7 +61,7 @@ final class Follower {
         target = migration.destination(source);
         libraries = new Libraries(target, migration.replaces);
         cutover = new Cutover(source, target, options, migration.timeout);
-        refused = new RefusedCommands(source, target, options.acceptedRefusals());
+        refused = new RefusedCommands(source, target);
         missing = new MissingCommands(source, migration);
     }
 

@@ -1,6 +1,7 @@
 package dev.logkv.cli.migrate;
 
 import dev.logkv.server.resp.Text;
+import java.util.HashSet;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -19,7 +20,9 @@ final class LoggedJson {
     private static final Pattern PLAIN_PATH =
             Pattern.compile(
                     "\\.|(?:\\$|[A-Za-z_]\\w*+)?"
-                            + "(?:\\.[A-Za-z_][\\w-]*+|\\[(?:\\d++|-1|\"[^\"\\\\]*+\"|'[^'\\\\]*+')])*+");
+                            + "(?:\\.\\w[\\w-]*+|\\[(?:\\d++|-1|\"[^\"\\\\]*+\"|'[^'\\\\]*+')])*+");
+
+    private static final Pattern SMALL_INTEGER = Pattern.compile("\\[?-?\\d{1,15}]?");
 
     private final Destination target;
     private final boolean isFromRedis8;
@@ -53,6 +56,9 @@ final class LoggedJson {
             case "SET", "MERGE" -> require(!reply.isNull());
             // Not every server deletes a key together with its last child.
             case "DEL", "FORGET" -> require(isRoot(path) || ask("EXISTS", key) == 1);
+            // Valkey calculates in its own way with fractions and large numbers.
+            case "NUMINCRBY", "NUMMULTBY" ->
+                    require(isFromRedis8 || SMALL_INTEGER.matcher(reply.text()).matches());
             default -> {}
         }
     }
@@ -62,17 +68,29 @@ final class LoggedJson {
             case "DEL", "FORGET", "ARRAPPEND", "ARRINSERT", "ARRPOP", "STRAPPEND", "TOGGLE" -> true;
             // Valkey removes the expiry time when the root is replaced.
             case "SET" -> isFromRedis8 || !isRoot(path) || ask("PTTL", key) < 0;
-            case "MSET" -> isFromRedis8 && setsOnlyRoots(words);
+            case "MSET" -> isPortableBatch(words);
             case "MERGE", "CLEAR", "ARRTRIM" -> isFromRedis8;
             // Redis may keep an array's numbers in fewer bits than a double has.
-            case "NUMINCRBY", "NUMMULTBY" -> isFromRedis8 && !path.matches("(?s).*\\d]");
+            case "NUMINCRBY", "NUMMULTBY" ->
+                    isFromRedis8
+                            ? !path.matches("(?s).*\\d]")
+                            : SMALL_INTEGER.matcher(Text.of(words.getLast())).matches();
             default -> false;
         };
     }
 
-    private static boolean setsOnlyRoots(List<byte[]> words) {
-        for (int i = 2; i < words.size(); i += 3) {
-            if (!isRoot(Text.of(words.get(i)))) {
+    /**
+     * Returns whether each part of a {@code JSON.MSET} is like a {@code JSON.SET} that no other
+     * part affects.
+     */
+    private boolean isPortableBatch(List<byte[]> words) {
+        var keys = new HashSet<String>();
+        for (int i = 1; i + 2 < words.size(); i += 3) {
+            String path = Text.of(words.get(i + 1));
+            boolean isFirstOfKey = keys.add(Text.of(words.get(i)));
+            if (!PLAIN_PATH.matcher(path).matches()
+                    || !(isFirstOfKey || isRoot(path))
+                    || !isPortable("SET", words.get(i), path, words)) {
                 return false;
             }
         }

@@ -121,7 +121,7 @@ public final class MigrateCommand implements Callable<Integer> {
             paramLabel = "TIME",
             converter = DurationConverter.class,
             description =
-                    "With --follow: how long the source's writes stay paused after a successful cutover. Default: 1h.")
+                    "With --follow: how long the source's writes stay paused after a successful cutover. Default: until you stop the source, or run CLIENT UNPAUSE on it.")
     private @Nullable Duration pause;
 
     @Option(
@@ -142,9 +142,15 @@ public final class MigrateCommand implements Callable<Integer> {
             paramLabel = "COMMAND",
             split = ",",
             description =
-                    "With --follow: cut over although the target refuses these commands, because"
+                    "Succeed although the target lacks or refuses these commands, or runs them differently, because"
                             + " the application will no longer send them.")
     private List<String> acceptedRefusals = new ArrayList<>();
+
+    @Option(
+            names = "--assume-idle",
+            description =
+                    "Succeed although the source has no INFO commandstats, which would show its writes.")
+    private boolean assumesIdle;
 
     @Option(
             names = "--source-password-file",
@@ -218,6 +224,7 @@ public final class MigrateCommand implements Callable<Integer> {
                         new Migration(to, databases, timeout, replace, streams, quiet.isSet());
                 var interrupts = new InterruptReporter(streams, migration::state)) {
             report = migration.report;
+            report.accept(acceptedRefusals, assumesIdle);
             if (interrupts.run(() -> migration.run(() -> copy(migration, from))) != ExitCodes.OK) {
                 return ExitCodes.INTERRUPTED;
             }
@@ -234,8 +241,8 @@ public final class MigrateCommand implements Callable<Integer> {
         if (!follow && (cutoverFile != null || pause != null || noPause)) {
             throw CommandFailure.usage("--cutover-file, --pause and --no-pause need --follow");
         }
-        if (!follow && (failoverDisabled || !acceptedRefusals.isEmpty())) {
-            throw CommandFailure.usage("--failover-disabled and --accept-refused need --follow");
+        if (!follow && failoverDisabled) {
+            throw CommandFailure.usage("--failover-disabled needs --follow");
         }
         if (pause != null && (noPause || pause.toSeconds() < 1)) {
             throw CommandFailure.usage(
@@ -274,8 +281,8 @@ public final class MigrateCommand implements Callable<Integer> {
             FileCopy.run(migration, Path.of(source));
         } else if (follow) {
             var request = new CutoverRequest(cutoverFile, context.streams());
-            Duration time = noPause ? null : Objects.requireNonNullElse(pause, Duration.ofHours(1));
-            var options = new Cutover.Options(time, failoverDisabled, acceptedRefusals);
+            Duration time = noPause ? null : Objects.requireNonNullElse(pause, Cutover.ENDLESS);
+            var options = new Cutover.Options(time, failoverDisabled);
             new Follower(migration, from, request, options).run();
         } else if (pattern != null) {
             new ScanCopy(migration, from, healthCounter)

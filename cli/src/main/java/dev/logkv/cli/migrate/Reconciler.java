@@ -112,12 +112,19 @@ final class Reconciler {
         if (!differing.isEmpty()) {
             writer.adjust(differing);
             differing = differing(differing);
+            for (KeyState key : differing) {
+                // A key with a deadline may have expired on the target first.
+                if (key.deadline() < 0 || target.reader.deadline(key.name()) != Clocks.ABSENT) {
+                    replayer.jsonEffects().blame(new KeyName(database, key.name()));
+                }
+            }
             recopiedCount += writer.write(differing);
         }
         Set<KeyState> left = new HashSet<>(differing);
         KeyVerifier.verify(target, database, differing).forEach(left::remove);
         for (KeyState key : keys) {
             writer.reportLoss(key);
+            replayer.jsonEffects().forget(new KeyName(database, key.name()));
             Request length = lengthIfLarge(key);
             if (length != null && !left.contains(key)) {
                 changed.trust(new KeyName(database, key.name()), length);

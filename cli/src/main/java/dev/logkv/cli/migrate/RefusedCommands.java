@@ -1,13 +1,10 @@
 package dev.logkv.cli.migrate;
 
 import dev.logkv.cli.console.Humanize;
-import dev.logkv.cli.migrate.Report.Kind;
 import dev.logkv.cli.migrate.Report.Tally;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -40,17 +37,12 @@ final class RefusedCommands {
 
     private final Deployment source;
     private final Destination target;
-    private final Set<String> accepted;
     private final Map<String, Tally> tallies = new TreeMap<>();
     private long scriptCount;
 
-    RefusedCommands(Deployment source, Destination target, List<String> accepted) {
+    RefusedCommands(Deployment source, Destination target) {
         this.source = source;
         this.target = target;
-        this.accepted =
-                accepted.stream()
-                        .map(name -> name.toUpperCase(Locale.ROOT))
-                        .collect(Collectors.toSet());
         scriptCount = countScripts();
     }
 
@@ -111,20 +103,16 @@ final class RefusedCommands {
         target.checkJson(() -> command.startsWith(LoggedJson.PREFIX));
         // Cut off the arguments that an "unknown command" error quotes: they are application data.
         String reason = refusal.reason().split(", with args beginning", 2)[0];
-        tallies.put(command, new Tally(command, count, reason, accepted.contains(command)));
-        if (!accepted.contains(command)) {
-            target.report.add(
-                    Kind.REFUSED,
-                    Subject.SOURCE,
-                    "its command %s%s would fail after the switch: %s; remove the cause, or repeat with --accept-refused %1$s"
-                            .formatted(
-                                    command,
-                                    command.equals(TRANSACTION) ? " (a transaction or script)" : "",
-                                    reason));
-        }
+        tallies.put(command, new Tally(command, count, reason, target.report.isAccepted(command)));
+        target.report.addRefused(
+                command, command.equals(TRANSACTION) ? " (a transaction or script)" : "", reason);
     }
 
     private long countScripts() {
         return new Inventory(source).callCount(source.topology().owner(0), SCRIPT_COMMANDS);
+    }
+
+    boolean isAccepted(String command) {
+        return target.report.isAccepted(command);
     }
 }

@@ -27,6 +27,7 @@ final class Replayer {
     private final ChangedKeys changed;
     private final TargetWatch watch;
     private final RefusedCommands refused;
+    private final JsonEffects jsonEffects;
     private final boolean isTargetCluster;
     private final CommandKeys commandKeys;
     private final RespInput input;
@@ -68,6 +69,7 @@ final class Replayer {
         this.target = target;
         this.changed = changed;
         this.refused = refused;
+        jsonEffects = new JsonEffects(refused);
         isTargetCluster = target.progress.retry(target.deployment::topology).isCluster();
         commandKeys = new CommandKeys(source, target.progress);
         input = new RespInput(link::read);
@@ -198,8 +200,12 @@ final class Replayer {
         boolean keepsTrust = isSent && keys.size() == 1 && !command.expiresFields();
         keys.forEach(key -> record(new KeyName(database, key), keepsTrust));
         if (isSent) {
+            keys.forEach(key -> jsonEffects.add(new KeyName(database, key), command));
             enqueue(command.name(), command.request(keys.getFirst()));
-        } else if (!fits) {
+        } else {
+            jsonEffects.forgetAll();
+        }
+        if (!fits) {
             refused.add(
                     command.name(),
                     Writes.tooLarge(command.requestBytes(), target.requestBytesMax));
@@ -254,6 +260,7 @@ final class Replayer {
                         e.getMessage()
                                 + "; the keys of the last commands will be compared with the source");
                 requests.forEach(this::distrust);
+                jsonEffects.forgetAll();
                 // Waits for the target, so that the following commands are not lost too.
                 target.progress.retry(
                         () ->
@@ -271,5 +278,9 @@ final class Replayer {
 
     private void distrust(Request request) {
         changed.distrust(new KeyName(database, request.route));
+    }
+
+    JsonEffects jsonEffects() {
+        return jsonEffects;
     }
 }

@@ -95,6 +95,9 @@ final class Report {
     private final List<Problem> listed = new ArrayList<>();
     private final Set<Mark> reported = new HashSet<>();
     private final Map<String, Missing> missing = new TreeMap<>();
+    private final Set<String> accepted = new HashSet<>();
+    private final Set<String> refused = new HashSet<>();
+    private boolean assumesIdle;
     private long problemCount;
     long copiedKeys;
     long verifiedKeys;
@@ -135,15 +138,52 @@ final class Report {
         }
     }
 
-    /** Warns of a missing command, or updates its count if it is known. It is not a problem. */
+    /**
+     * Sets the commands whose refusal is no problem, and whether writes that cannot be seen are
+     * none.
+     */
+    void accept(List<String> commands, boolean isIdleAssumed) {
+        commands.forEach(name -> accepted.add(name.toUpperCase(Locale.ROOT)));
+        assumesIdle = isIdleAssumed;
+    }
+
+    boolean isAccepted(String command) {
+        return accepted.contains(command) || accepted.contains(firstWord(command));
+    }
+
+    private static String firstWord(String command) {
+        return command.split(" ", 2)[0];
+    }
+
+    /** Adds a command that the source has served, and that the target lacks. */
     void add(Missing command) {
-        if (missing.put(command.command(), command) == null) {
-            progress.warn(
-                    "the source has served %s of %s, which would fail after the switch: %s"
-                            .formatted(
-                                    count(command.count(), "call", "calls"),
-                                    command.command(),
-                                    command.reason()));
+        missing.put(command.command(), command);
+        addRefused(
+                command.command(),
+                " (%s so far)".formatted(count(command.count(), "call", "calls")),
+                command.reason());
+    }
+
+    /**
+     * Adds a problem for a command that would not work after the switch, once, and unless it is
+     * accepted.
+     */
+    void addRefused(String command, String remark, String reason) {
+        if (!isAccepted(command) && refused.add(command)) {
+            add(
+                    Kind.REFUSED,
+                    Subject.SOURCE,
+                    "its command %s%s would fail after the switch: %s; remove the cause, or repeat with --accept-refused %s"
+                            .formatted(command, remark, reason, firstWord(command)));
+        }
+    }
+
+    void addUnseenWrites() {
+        if (!assumesIdle) {
+            add(
+                    Kind.NOT_IDLE,
+                    Subject.SOURCE,
+                    "it has no INFO commandstats, so its writes cannot be seen; allow that command, or stop all writers and repeat with --assume-idle");
         }
     }
 

@@ -30,7 +30,7 @@ import java.util.regex.Pattern;
  */
 public final class SavedData {
     /** The end of the error for a document or JSON command that the server cannot take. */
-    static final String JSON_ADVICE = "; add --json-type to load JSON documents";
+    static final String JSON_ADVICE = "; omit --no-json-type to load JSON documents";
 
     private static final Pattern SNAPSHOT = Pattern.compile("(?s)(REDIS|VALKEY).*");
     private static final int MAGIC_BYTES = 6;
@@ -68,11 +68,8 @@ public final class SavedData {
         template.jsonType(hasJson);
         // Skip checksum verification on reads, since this process has just written all the data.
         Options options =
-                template.build()
-                        .storeOptions()
-                        .verifyReads(false)
-                        .stallTimeout(SavedCommands.TIMEOUT)
-                        .build();
+                template.build().storeOptions().stallTimeout(SavedCommands.TIMEOUT).build();
+
         try (LogKV store = LogKV.open(directory, options)) {
             long snapshotBytes = data.loadSnapshot(files.getFirst(), store);
             var parts = new ArrayList<SavedCommands.Part>();

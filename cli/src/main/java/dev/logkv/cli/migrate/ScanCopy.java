@@ -48,7 +48,10 @@ final class ScanCopy {
         progress = migration.progress;
         report = migration.report;
         progress.measure(source::receivedBytes);
-        writes = new SourceWrites(source, counter);
+        writes = new SourceWrites(source, target, counter);
+        if (!writes.areVisible()) {
+            report.addUnseenWrites();
+        }
         losses = new SourceLosses(from);
         missing = new MissingCommands(source, migration);
     }

@@ -28,6 +28,7 @@ final class SourceWrites {
     private record Counts(Map<String, Long> calls, long counter) {}
 
     private final Deployment source;
+    private final Deployment target;
     private final byte @Nullable [] counter;
     private final Inventory inventory;
 
@@ -43,9 +44,10 @@ final class SourceWrites {
      * Records each master's command counts, as the baseline for {@link #since}. {@code counter} is
      * the key of {@code --health-counter}, if any.
      */
-    SourceWrites(Deployment source, byte @Nullable [] counter) {
+    SourceWrites(Deployment source, Deployment target, byte @Nullable [] counter) {
         this.counter = counter;
         this.source = source;
+        this.target = target;
         inventory = new Inventory(source);
         countsExpiry =
                 inventory.isReplica()
@@ -109,10 +111,21 @@ final class SourceWrites {
         return value.isNull() ? 0 : value.number();
     }
 
+    /** Returns whether every master reports the calls of its commands. */
+    boolean areVisible() {
+        return before.values().stream().noneMatch(counts -> counts.calls().isEmpty());
+    }
+
+    /**
+     * Asks the target if the source hides its commands. A command that neither describes may write.
+     */
     private boolean isWrite(Endpoint node, String command) {
         Reply reply = source.call(node, "COMMAND", "INFO", command);
-        return reply.refusal() == null
-                && !reply.at(0).isNull()
-                && reply.at(0).at(2).list().stream().anyMatch(flag -> flag.text().equals("write"));
+        if (reply.refusal() != null || reply.at(0).isNull()) {
+            reply = target.call(Request.keyless("COMMAND", "INFO", command));
+        }
+        return reply.refusal() != null
+                || reply.at(0).isNull()
+                || reply.at(0).at(2).list().stream().anyMatch(flag -> flag.text().equals("write"));
     }
 }

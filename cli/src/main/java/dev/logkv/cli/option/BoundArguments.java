@@ -53,4 +53,12 @@ public final class BoundArguments {
         }
         return KeyBounds.range(start, lower, upper);
     }
+
+    /**
+     * Returns the only one of {@code --from} and {@code --to}, if there is no prefix either;
+     * otherwise null.
+     */
+    public @Nullable String lone() {
+        return prefix != null || (from != null && to != null) ? null : from != null ? from : to;
+    }
 }

@@ -58,6 +58,12 @@ final class TableConverter implements Converter {
         int width = row.size();
         List<String> cells = rows.cells(row, plan.shape() == Plan.Shape.WHOLE_ROW, !isExport);
         if (typed == null) {
+            // An export has commas, or a quoted header.
+            if (plan.shape() == Plan.Shape.PAIR
+                    && table.separator() != ','
+                    && !table.hasQuotedHeader()) {
+                rows.checkBackslashes();
+            }
             return plan.shape() == Plan.Shape.PAIR ? pair(cells) : wholeRow(cells);
         }
         // Copy the quoting first, because a conversion may read ahead, which reuses the row. The

@@ -604,4 +604,25 @@ public final class BucketText {
     private String rawAdvice() {
         return rawForm.isEmpty() ? "" : "; for raw bytes, use " + rawForm;
     }
+
+    /**
+     * Returns the keys that share the first component of a bound with several. Returns null for any
+     * other bound, or if that component is a time, and so orders the keys instead of grouping them.
+     */
+    public @Nullable Range groupOf(Field bound) {
+        StoredCodecs known = isRaw(bound) ? null : codecs();
+        if (known == null
+                || !known.keys().isCompositeKey()
+                || !bound.text().matches("(?s)[\\[{].*")) {
+            return null;
+        }
+        Object tree = Json.tree(bound.text());
+        List<?> parts =
+                tree instanceof Map<?, ?> named ? new ArrayList<>(named.values()) : (List<?>) tree;
+        boolean isTime =
+                known.keys().components().getFirst().scalarKind().matches("instant|date|.*[Tt]ime");
+        return parts.size() < 2 || isTime
+                ? null
+                : Range.prefix(known.keys().encodeBound(parts.subList(0, 1)));
+    }
 }

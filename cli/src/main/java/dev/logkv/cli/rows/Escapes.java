@@ -14,7 +14,7 @@ final class Escapes {
      * Also the escapes of PostgreSQL's text format and of MySQL's client. In CSV, they are more
      * likely part of a Windows path.
      */
-    private static final Pattern OF_TEXT_FORMATS = Pattern.compile("\\\\[\\\\\n\tnrt]");
+    private static final Pattern OF_TEXT_FORMATS = Pattern.compile("\\\\[\\\\\n\tbfnrtv]");
 
     /** The characters that can follow a backslash, and what each pair stands for. */
     private static final String WRITTEN = "bfnrtv0\\\n\t\",;|";

@@ -2,25 +2,24 @@ package dev.logkv.cli.serve;
 
 import dev.logkv.LogKV;
 import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.command.DiskStores;
 import dev.logkv.cli.config.RedisSettings;
+import dev.logkv.server.spi.ClusterProvider;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Finds Redis's snapshots and append-only files in a server's directory or volume. Without {@code
- * --as-redis-server}, these files cause only a warning: the server must still start, so that {@code
- * logkv migrate} can copy their data into it.
- */
+/** Finds Redis's snapshots and append-only files in a server's directory or volume. */
 final class RedisFiles {
     private static final String NAMES = "{*.rdb,*.aof,appendonlydir}";
 
@@ -41,33 +40,30 @@ final class RedisFiles {
     private RedisFiles() {}
 
     /**
-     * Returns a warning if the store's directory or its container volume holds Redis data files.
+     * Refuses to create an empty store in a directory, or a container's volume, that holds Redis's
+     * data.
      */
-    static Optional<String> warning(Path directory) {
+    static void checkNone(Path directory) {
         Path absolute = directory.toAbsolutePath().normalize();
+        if (DiskStores.holdsStore(absolute) || ClusterProvider.isMember(absolute)) {
+            return;
+        }
         List<Path> files = new ArrayList<>(filesIn(absolute));
         Path volume = absolute.getParent();
         if (volume != null && absolute.endsWith(IMAGE_DIRECTORY)) {
             files.addAll(filesIn(volume));
         }
-        if (files.isEmpty()) {
-            return Optional.empty();
+        if (!files.isEmpty()) {
+            throw CommandFailure.unusable(
+                    "found files of Redis, which this server would not load: %s%s. To load them, run 'logkv serve --as-redis-server --dir %s'. Otherwise move them away, and copy their data with 'logkv migrate'"
+                            .formatted(
+                                    files.stream()
+                                            .limit(FILES_SHOWN)
+                                            .map(Path::toString)
+                                            .collect(Collectors.joining(", ")),
+                                    files.size() > FILES_SHOWN ? " and more" : "",
+                                    files.getFirst().getParent()));
         }
-        // Suggest migrating from the file only for a lone snapshot. An append-only file beside it
-        // would have newer data.
-        String remedy =
-                files.size() == 1 && files.getFirst().toString().endsWith(".rdb")
-                        ? "run 'logkv migrate " + files.getFirst()
-                        : "start Redis on them and run 'logkv migrate redis://REDIS";
-        return Optional.of(
-                "found files of Redis, whose data this server does not read: %s%s. To copy the data, %s redis://THIS-SERVER' before clients write here. Then move the files away to end this warning"
-                        .formatted(
-                                files.stream()
-                                        .limit(FILES_SHOWN)
-                                        .map(Path::toString)
-                                        .collect(Collectors.joining(", ")),
-                                files.size() > FILES_SHOWN ? " and more" : "",
-                                remedy));
     }
 
     /**
@@ -113,15 +109,25 @@ final class RedisFiles {
         return files.isEmpty() ? Long.MIN_VALUE : files.getLast().toFile().lastModified();
     }
 
-    private static List<Path> snapshot(RedisSettings redis) {
-        Path file = redis.directory().resolve(redis.value("dbfilename", "dump.rdb"));
+    static Path snapshotPath(RedisSettings redis) {
+        return redis.directory().resolve(redis.value("dbfilename", "dump.rdb"));
+    }
+
+    static Path manifest(RedisSettings redis) {
+        return redis.directory()
+                .resolve(
+                        redis.value("appenddirname", "appendonlydir"),
+                        redis.value("appendfilename", "appendonly.aof") + ".manifest");
+    }
+
+    static List<Path> snapshot(RedisSettings redis) {
+        Path file = snapshotPath(redis);
         return Files.notExists(file) ? List.of() : List.of(file);
     }
 
-    private static List<Path> appendOnly(RedisSettings redis) throws IOException {
+    static List<Path> appendOnly(RedisSettings redis) throws IOException {
         String name = redis.value("appendfilename", "appendonly.aof");
-        Path parts = redis.directory().resolve(redis.value("appenddirname", "appendonlydir"));
-        Path manifest = parts.resolve(name + ".manifest");
+        Path manifest = manifest(redis);
         if (Files.notExists(manifest)) {
             Path single = redis.directory().resolve(name); // before Redis 7
             return Files.notExists(single) ? List.of() : List.of(single);
@@ -135,7 +141,7 @@ final class RedisFiles {
             if (entry.group(2) != null && !entry.group(2).equals("h")) { // 'h' marks obsolete parts
                 files.add(
                         entry.group(2).equals("b") ? 0 : files.size(),
-                        parts.resolve(entry.group(1)));
+                        manifest.resolveSibling(entry.group(1)));
             }
         }
         return files;
@@ -156,5 +162,15 @@ final class RedisFiles {
         }
         files.sort(null);
         return files;
+    }
+
+    /** Returns the line of a file in a receipt, as it will be under a name. */
+    static String identity(Path file, Path name) throws IOException {
+        try (var in = new RandomAccessFile(file.toFile(), "r")) {
+            var end = new byte[Math.clamp(in.length(), 0, 2 * Long.BYTES)];
+            in.seek(in.length() - end.length);
+            in.readFully(end);
+            return name.getFileName() + " " + in.length() + " " + HexFormat.of().formatHex(end);
+        }
     }
 }

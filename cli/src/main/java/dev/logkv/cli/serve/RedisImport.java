@@ -10,20 +10,18 @@ import dev.logkv.cli.migrate.SavedData;
 import dev.logkv.server.ServerOptions;
 import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 
 /**
  * Creates a server's store from the files of the Redis that it replaces. The store is built under
- * another name, so it is either complete or absent. Redis's files stay unchanged, and a
- * <em>receipt</em> file beside the store identifies them as they were when the store was created,
- * so that later writes by Redis are detected.
+ * another name, so it is either complete or absent. A <em>receipt</em> file beside the store
+ * identifies Redis's files as they were when the store was created, so that later writes by Redis
+ * are detected.
  */
 final class RedisImport {
     private final FirstStart start;
@@ -44,8 +42,8 @@ final class RedisImport {
      */
     List<Path> filesToLoad() throws IOException {
         if (DiskStores.holdsStore(store)) {
-            if (!Files.exists(receipt) || !checkUnchanged(RedisFiles.all(redis))) {
-                RedisFiles.warning(store).ifPresent(ServerLog::warn);
+            if (Files.exists(receipt)) {
+                checkUnchanged(RedisFiles.all(redis));
             }
             if (Files.exists(receipt) && Files.size(receipt) == 0) {
                 RedisFiles.warnOfOtherVolumes(); // the store began empty
@@ -53,6 +51,18 @@ final class RedisImport {
             return List.of();
         }
         List<Path> files = RedisFiles.toLoad(redis);
+        for (Path file : files) {
+            if (RedisSnapshots.isPlaceholder(file)) {
+                throw CommandFailure.unusable(
+                        "LogKV has served this directory, but its store %s is missing. Restore it. Otherwise delete the placeholder %s, to start empty or from a snapshot; Redis's old files end with %s"
+                                .formatted(
+                                        store,
+                                        file.getFileName().toString().equals("placeholder.aof")
+                                                ? file.getParent()
+                                                : file,
+                                        RedisSnapshots.OLD_SUFFIX));
+            }
+        }
         if (!files.isEmpty()) {
             return files;
         }
@@ -68,7 +78,7 @@ final class RedisImport {
             start.writeReceipt(List.of());
         }
         RedisFiles.warnOfOtherVolumes();
-        RedisFiles.warning(store).ifPresent(ServerLog::warn);
+        RedisFiles.checkNone(store);
         return List.of();
     }
 
@@ -92,23 +102,19 @@ final class RedisImport {
         }
     }
 
-    /** Throws if Redis's files differ from the receipt. Returns whether there are any files. */
-    private boolean checkUnchanged(List<Path> files) throws IOException {
-        if (!Files.readAllLines(receipt).containsAll(identities(files))) {
-            throw CommandFailure.unusable(
-                    "Redis has written %s since the store %s was created. To keep LogKV's data, move Redis's files away. To load them instead, and lose all writes to LogKV, move the store away"
-                            .formatted(files, store));
+    /** Throws if a file is neither as it was loaded, nor from LogKV. */
+    private void checkUnchanged(List<Path> files) throws IOException {
+        List<String> known = Files.readAllLines(receipt);
+        for (Path file : files) {
+            String identity = RedisFiles.identity(file, file);
+            if (!known.contains(identity)
+                    && !known.contains(RedisSnapshots.OWN + identity)
+                    && !RedisSnapshots.isPlaceholder(file)) {
+                throw CommandFailure.unusable(
+                        "Redis has written %s since the store %s was created. To keep LogKV's data, move Redis's files away. To load them instead, and lose all writes to LogKV, move the store away"
+                                .formatted(files, store));
+            }
         }
-        if (!files.isEmpty()) {
-            warnOfStale(files);
-        }
-        return !files.isEmpty();
-    }
-
-    private static void warnOfStale(List<Path> files) {
-        ServerLog.warn(
-                "LogKV has loaded %s, but never updates Redis's files, not even for BGSAVE. Use --backup instead of any job that copies them, and move them away to end this warning"
-                        .formatted(files));
     }
 
     private void createStore(
@@ -125,7 +131,7 @@ final class RedisImport {
             start.writeReceipt(identities);
             start.installScratch();
             ServerLog.info("loaded " + summary);
-            warnOfStale(files);
+
         } catch (CommandFailure | LogKVException | IOException | UncheckedIOException e) {
             streams.say(
                     "cannot load the data of Redis, whose files are unchanged. Remove the cause that follows, or move all of them away to start empty");
@@ -141,17 +147,7 @@ final class RedisImport {
     private static List<String> identities(List<Path> files) throws IOException {
         var lines = new ArrayList<String>();
         for (Path file : files) {
-            try (var in = new RandomAccessFile(file.toFile(), "r")) {
-                var end = new byte[Math.clamp(in.length(), 0, 2 * Long.BYTES)];
-                in.seek(in.length() - end.length);
-                in.readFully(end);
-                lines.add(
-                        file.getFileName()
-                                + " "
-                                + in.length()
-                                + " "
-                                + HexFormat.of().formatHex(end));
-            }
+            lines.add(RedisFiles.identity(file, file));
         }
         return lines;
     }

@@ -98,12 +98,12 @@ enum ServeOption {
             text("CLASSES").sets(() -> ServerOptions.Builder::notifyKeyspaceEvents),
             "Publish keyspace events of these classes, as in Redis; Spring Session needs Egx. Default: none."),
     LOCAL_KEYSPACE_EVENTS(
-            toggle().sets(() -> ServerOptions.Builder::localKeyspaceEvents),
-            "In a cluster, send each keyspace event only to the subscribers on its key's master, as Redis Cluster does. Default: to those on all nodes."),
+            onByDefault().sets(() -> ServerOptions.Builder::localKeyspaceEvents),
+            "In a cluster, send each keyspace event only to the subscribers on its key's master, as Redis Cluster does. Otherwise it reaches those on all nodes. Default: yes."),
     REPLICA_SERVE_STALE_DATA(
             toggle().with(option -> option.negatable(true))
                     .sets(() -> ServerOptions.Builder::replicaServeStaleData),
-            "In a cluster, let a follower that reaches no leader serve reads, which may be stale. Otherwise it redirects or refuses them. Default: yes."),
+            "In a cluster, let a follower that reaches no leader serve reads, which may be stale. Otherwise it redirects or refuses them. Default: no."),
     BACKUP(
             value("REPOSITORY", BackupLocation.class)
                     .neededBy("--restore-if-empty and the --backup-* options"),
@@ -127,11 +127,11 @@ enum ServeOption {
             toggle().needs(BACKUP),
             "Take the repository over although another copy or cluster is using it, or has newer backups there. Give it for one start only."),
     JSON_TYPE(
-            toggle().sets(() -> ServerOptions.Builder::jsonType),
-            "Accept the JSON commands, such as JSON.SET. After the first document they are always on, and releases before 0.8.0 refuse the store."),
+            onByDefault().sets(() -> ServerOptions.Builder::jsonType),
+            "Accept the JSON commands, such as JSON.SET. After the first document they are always on, and releases before 0.8.0 refuse the store. Default: yes."),
     SCRIPTS(
-            toggle().sets(() -> ServerOptions.Builder::scripts),
-            "Run Lua scripts (EVAL), which job queues and locks need. This loads native code; allow scripts only to trusted clients."),
+            onByDefault().sets(() -> ServerOptions.Builder::scripts),
+            "Run Lua scripts (EVAL), which job queues and locks need. The first script loads native code; allow scripts only to trusted clients. Default: yes."),
     SCRIPT_TIME(
             time("DURATION").needs(SCRIPTS).sets(() -> ServerOptions.Builder::scriptTimeMax),
             "Abort and undo a script that runs for longer. Default: 5s."),
@@ -186,6 +186,7 @@ enum ServeOption {
 
     /** An option's type and rules. */
     private static final class Rules<T> {
+        private boolean isOnByDefault;
         private Consumer<OptionSpec.Builder> syntax = _ -> {};
         private @Nullable Supplier<T> mixin;
         private boolean isOfNode;
@@ -288,10 +289,13 @@ enum ServeOption {
         return mixin == null ? specIn(command).getValue() : mixin.userObject();
     }
 
-    /** Returns whether the option is given. A boolean option that is false counts as absent. */
+    /**
+     * Returns whether the option is given, or on by default. A boolean option that is false counts
+     * as absent.
+     */
     boolean isGivenIn(CommandSpec command) {
         Object value = specIn(command).getValue();
-        return value != null && !value.equals(false);
+        return value == null ? rules.isOnByDefault : !value.equals(false);
     }
 
     /**
@@ -368,6 +372,12 @@ enum ServeOption {
     private static Rules<Duration> time(String label) {
         return value(label, Duration.class)
                 .with(option -> option.converters(new DurationConverter()));
+    }
+
+    private static Rules<Boolean> onByDefault() {
+        Rules<Boolean> rules = toggle().with(option -> option.negatable(true));
+        rules.isOnByDefault = true;
+        return rules;
     }
 
     private static Rules<Boolean> toggle() {

@@ -55,6 +55,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** One run of the server: opens the store, reports what is served, and stops on a signal. */
 final class ServerRun {
@@ -75,6 +76,9 @@ final class ServerRun {
     private final StopSignal stop;
     private final FirstStart firstStart;
 
+    /** Null unless the server stands in for Redis. */
+    private final @Nullable RedisSnapshots snapshots;
+
     private ServerRun(
             ServeArguments given, StoreArguments store, ServerSettings settings, StopSignal stop) {
         this.given = given;
@@ -82,6 +86,16 @@ final class ServerRun {
         this.settings = settings;
         this.stop = stop;
         this.firstStart = new FirstStart(store.directory());
+        snapshots =
+                given.redis()
+                        .map(redis -> new RedisSnapshots(redis, firstStart.receipt()))
+                        .orElse(null);
+    }
+
+    private ServerOptions standaloneOptions() {
+        return snapshots == null
+                ? settings.options()
+                : settings.options().toBuilder().afterSave(snapshots::save).build();
     }
 
     /** Checks the settings and reads the files that they name, but changes nothing. */
@@ -92,7 +106,7 @@ final class ServerRun {
         given.redis()
                 .ifPresentOrElse(
                         redis -> redis.notes().forEach(streams::say),
-                        () -> RedisFiles.warning(store.directory()).ifPresent(streams::say));
+                        () -> RedisFiles.checkNone(store.directory()));
         return ServerSettings.of(given, isMember, replicas, streams, streams::say).memory();
     }
 
@@ -143,7 +157,7 @@ final class ServerRun {
                 run.replaceRedis(new RedisImport(start, redis), context.streams());
             }
         } else {
-            RedisFiles.warning(store.directory()).ifPresent(ServerLog::warn);
+            RedisFiles.checkNone(store.directory());
             if (isNode) {
                 run.serveNode();
             } else {
@@ -180,7 +194,7 @@ final class ServerRun {
             return;
         }
         checkPortsAreFree();
-        try (LogKVServer server = LogKVServer.startLoading(settings.options());
+        try (LogKVServer server = LogKVServer.startLoading(standaloneOptions());
                 var warmUp = new WarmUp(scratchOptions())) {
             configure(server, warmUp);
             interruptAtTheEnd(server, streams);
@@ -236,7 +250,7 @@ final class ServerRun {
         }
         try (Stores.Session session = openStore();
                 var _ = firstStart.watch(session.db());
-                LogKVServer server = start(session.db(), settings.options());
+                LogKVServer server = start(session.db(), standaloneOptions());
                 var warmUp = new WarmUp(scratchOptions())) {
             configure(server, warmUp);
             serveUntilStopped(server, session.db(), warmUp);
@@ -270,6 +284,7 @@ final class ServerRun {
 
     private void serveUntilStopped(LogKVServer server, LogKV db, WarmUp warmUp) {
         firstStart.succeed();
+        Optional.ofNullable(snapshots).ifPresent(RedisSnapshots::retire);
         reportStart("", given.has(SYNC) ? "before the reply" : "within a second");
         reportBuckets(db);
         reportReady(server);

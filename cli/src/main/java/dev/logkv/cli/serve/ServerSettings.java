@@ -5,7 +5,6 @@ import static dev.logkv.cli.serve.ServeOption.ALLOW_NO_PASSWORD;
 import static dev.logkv.cli.serve.ServeOption.BIND;
 import static dev.logkv.cli.serve.ServeOption.COMPRESSION;
 import static dev.logkv.cli.serve.ServeOption.HTTP_HOST;
-import static dev.logkv.cli.serve.ServeOption.JSON_TYPE;
 import static dev.logkv.cli.serve.ServeOption.MAX_CLIENTS;
 import static dev.logkv.cli.serve.ServeOption.PASSWORD_FILE;
 import static dev.logkv.cli.serve.ServeOption.SCRIPTS;
@@ -141,8 +140,7 @@ record ServerSettings(
                                 : aclFile == null && !hasUserLines ? ", no password" : "")
                         + (aclFile != null ? ", ACL file" : "")
                         + (hasUserLines ? ", users" : "")
-                        + (given.has(SCRIPTS) ? ", scripts" : "")
-                        + (given.has(JSON_TYPE) ? ", JSON" : "");
+                        + (given.has(SCRIPTS) ? ", scripts" : "");
         MemoryPlan memory = planMemory(given, isMember, replicas);
         if (given.has(SCRIPTS)) {
             options.scriptBytesMax(memory.script());

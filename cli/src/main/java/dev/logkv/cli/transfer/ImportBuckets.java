@@ -7,6 +7,7 @@ import dev.logkv.cli.option.BucketArguments;
 import dev.logkv.cli.record.BadRecordException;
 import dev.logkv.cli.record.Excerpt;
 import dev.logkv.cli.rows.Rows;
+import dev.logkv.engine.serving.ServingBucket;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -58,6 +59,9 @@ final class ImportBuckets {
         if (db != null) {
             ReservedBuckets.checkWritable(db, name);
             current = write.isDryRun ? db.findBucket(name) : db.bucket(name);
+            if (current instanceof ServingBucket stored) {
+                stored.checkPut();
+            }
         }
     }
 

@@ -88,7 +88,8 @@ final class KeyGuard implements AutoCloseable {
         byte[] key = entry.key();
         boolean isTracked = refusesDifferent || refusesPartial || !write.loads();
         Match match = isTracked ? seen.add(entry) : Match.NEW;
-        if (match == Match.DIFFERENT && refusesPartial && text.wasPartial(key)) {
+        boolean mayDiffer = refusesDifferent ? match == Match.DIFFERENT : match != Match.NEW;
+        if (mayDiffer && refusesPartial && text.wasPartial(key)) {
             throw BadRecordException.finalAt(
                     rows.place(),
                     "this record omits components, and its key repeats an earlier one, which --bulk cannot merge; omit --bulk");

@@ -165,7 +165,6 @@ class ConfigurationTest {
             election-timeout 1ms      | between 200
             acl-file missing.acl      | there is no file
             backup-every 1h           | need --backup
-            script-time 1s            | need --scripts
             """)
     void badLine_isNamed_withoutSecrets(String line, String problem) {
         Cli.Result result =

@@ -55,11 +55,11 @@ class RedisSettingsTest {
                 "--maxmemory 0 --maxmemory-policy allkeys-lru    | # maxmemory-policy: noeviction",
                 "--maxmemory 1g --max-disk 9G                    | max-disk 9G",
                 "--protected-mode no                             | # allow-no-password: no",
-                "--cluster-enabled no --tls-port 0               | scripts yes",
-                "--loadmodule /usr/lib/redis/modules/rejson.so   | json-type yes",
-                "--loadmodule /usr/lib/valkey/libjson.so         | json-type yes",
+                "--cluster-enabled no --tls-port 0               | # scripts: yes",
+                "--loadmodule /usr/lib/redis/modules/rejson.so   | # json-type: yes",
+                "--loadmodule /usr/lib/valkey/libjson.so         | # json-type: yes",
                 "--loadmodule rejson.so --json-type no           | json-type no",
-                "--loadmodule redisbloom.so                      | # json-type: no",
+                "--loadmodule redisbloom.so                      | # json-type: yes",
                 "--scripts no                                    | scripts no"
             })
     void argument_givesItsSetting(String arguments, String line) throws IOException {

@@ -89,7 +89,9 @@ class IndexSelectionTest {
 
     @Test
     void afterACorrection_findsTheNextRecord_andWarnsUntilTheProgramHasChecked() {
-        assertThat(run("put 2 {\"age\":21}").err()).contains("unique index", "--drop-index");
+        assertThat(run("put 2 {\"age\":21}").err())
+                .contains("unique index", "--drop-index")
+                .doesNotContain("bug");
         assertThat(run("delete --drop-index name").exitCode()).isZero();
         run("put 2 {\"age\":21}");
         run("delete 3");

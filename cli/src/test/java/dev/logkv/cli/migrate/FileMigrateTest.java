@@ -40,7 +40,7 @@ class FileMigrateTest {
             String name, int problems, boolean hasFieldDeadlines) throws IOException {
         Server expected = servers.logkv();
         Files.readAllLines(GOLDEN.resolve("sample.txt")).forEach(expected::run);
-        Server target = servers.logkvWithScripts();
+        Server target = servers.logkv();
 
         Cli.Result result =
                 Cli.run(
@@ -94,7 +94,7 @@ class FileMigrateTest {
 
     @Test
     void migrate_whatTheTargetLacks_isNamed_andAReleasedEntryCanBeClaimed() {
-        Server target = servers.logkv();
+        Server target = servers.logkvWithoutScriptsOrJson();
 
         Cli.Result result = Cli.run("migrate", GOLDEN.resolve("redis-8.8.rdb"), target.url());
 
@@ -131,7 +131,7 @@ class FileMigrateTest {
     @Test
     @Needs(LUA)
     void verification_ofAChangedTarget_namesEveryKey() throws IOException {
-        Server target = servers.logkvWithScripts();
+        Server target = servers.logkv();
         Runnable change =
                 () ->
                         target.run(

@@ -25,8 +25,8 @@ class FollowTest {
 
     @BeforeEach
     void start() throws IOException {
-        data = servers.logkvWithScripts();
-        target = servers.logkv();
+        data = servers.logkv();
+        target = servers.logkvWithoutScriptsOrJson();
         master = servers.keep(new MockMaster(data));
     }
 
@@ -82,7 +82,7 @@ class FollowTest {
 
         assertThat(result.exitCode()).isOne();
         assertThat(result.err())
-                .contains("has refused 1 EVAL, 2 SET", "--accept-refused SET", "--scripts")
+                .contains("has refused 1 EVAL, 2 SET", "--accept-refused SET", "--no-scripts")
                 .doesNotContain("RPUSH", "XADD", "ready");
         assertThat(result.out())
                 .contains(
@@ -96,24 +96,23 @@ class FollowTest {
     }
 
     @Test
-    void follow_missingCommands_areNamedBeforeTheCopyAndBeforeTheSwitch() throws IOException {
+    void follow_missingCommands_preventTheCutover_unlessAccepted() throws IOException {
         master.showCalls(1, "early");
 
         Cli.Result result =
                 cutOverAtOnce(
                         servers.intercept(
-                                master.address(), "60000", () -> master.showCalls(2, "late")));
+                                master.address(), "60000", () -> master.showCalls(2, "late")),
+                        "--accept-refused=early");
 
-        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.exitCode()).as(result.err()).isOne();
         assertThat(result.err())
-                .containsOnlyOnce("call of EARLY")
                 .containsSubsequence(
-                        "1 call of EARLY",
-                        "copying a snapshot",
                         "to verify; the target lacks EARLY",
                         "cutting over",
-                        "2 calls of LATE",
-                        "point the application");
+                        "LATE (2 calls so far)")
+                .doesNotContain("point the application", "EARLY (");
+        assertThat(master.isPaused()).isFalse();
     }
 
     @Test

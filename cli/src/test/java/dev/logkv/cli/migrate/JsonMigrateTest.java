@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.cli.Cli;
-import dev.logkv.server.ServerOptions;
 import dev.logkv.server.client.Endpoint;
 import dev.logkv.server.resp.Text;
 import java.io.IOException;
@@ -23,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests {@code migrate} with JSON documents. */
 @Tag("slow")
 class JsonMigrateTest {
-    private static final String ADVICE = "start the target with --json-type";
+    private static final String ADVICE = "start the target without --no-json-type";
 
     /** The type id of a document in an RDB file, without its last byte, which is the version. */
     private static final String MODULE = "\u0081E\u00e2R8\u00df\u0091,";
@@ -35,8 +34,8 @@ class JsonMigrateTest {
 
     @BeforeEach
     void start() {
-        source = servers.logkv(ServerOptions.builder().jsonType(true));
-        target = servers.logkv(ServerOptions.builder().jsonType(true));
+        source = servers.logkv();
+        target = servers.logkv();
     }
 
     @Test
@@ -55,7 +54,7 @@ class JsonMigrateTest {
 
     @Test
     void scan_targetWithoutTheType_getsTheAdviceFirst_andTheOtherKeys() {
-        Server plain = servers.logkv();
+        Server plain = servers.logkvWithoutScriptsOrJson();
         source.run("SET plain v");
         assertThat(Servers.migrate(source, plain).err()).doesNotContain("JSON");
         source.run("SELECT 3", "JSON.SET doc $ 1");
@@ -100,14 +99,14 @@ class JsonMigrateTest {
 
         assertThat(result.exitCode()).isOne();
         assertThat(result.err()).contains("version 5 of the type ReJSON-RL", "invalid JSON");
-        assertThat(target.text("JSON.MGET a b c .")).isEqualTo("[[2], 3, [0.1]]");
+        assertThat(target.text("JSON.MGET a b c .")).isEqualTo("[[2], 3, [0.0999755859375]]");
         assertThat(target.keys()).containsExactlyInAnyOrder("a", "b", "c");
-        assertThat(Cli.run("migrate", file, servers.logkv().url()).err())
+        assertThat(Cli.run("migrate", file, servers.logkvWithoutScriptsOrJson().url()).err())
                 .containsSubsequence(ADVICE, "copying 5 keys");
     }
 
     @Test
-    void follow_commandsWithAnotherMeaningInTheSource_areRepaired() throws Exception {
+    void follow_commandsWithAnotherMeaningInTheSource_areNamed_andRepaired() throws Exception {
         MockMaster master = servers.keep(new MockMaster(source));
         master.write("JSON.MSET same $ [] cleared $ {\"a\":\"x\"} emptied $ {\"a\":1}");
         master.write("JSON.ARRAPPEND same $ 1", "JSON.SET timed $ 1", "EXPIRE timed 9000");
@@ -118,8 +117,10 @@ class JsonMigrateTest {
 
         var run = new FollowRun(temp, master.address(), target);
         run.await(() -> target.text("EXISTS same").equals("1"));
-        Cli.Result result = run.assertCutsOver();
+        Cli.Result result = run.cutOver();
 
+        assertThat(result.exitCode()).isOne();
+        assertThat(result.err()).contains("JSON.CLEAR", "JSON.DEL").doesNotContain("ARRAPPEND");
         assertThat(result.out()).contains("\"recopiedKeys\":3");
         assertSameDocuments("same", "cleared", "emptied", "timed");
     }
@@ -127,7 +128,7 @@ class JsonMigrateTest {
     @Test
     void follow_firstDocumentAfterTheSnapshot_getsTheAdvice() throws Exception {
         MockMaster master = servers.keep(new MockMaster(source));
-        Server plain = servers.logkv();
+        Server plain = servers.logkvWithoutScriptsOrJson();
         master.write("JSON.SET doc $ 1", "SET last v");
 
         var run = new FollowRun(temp, master.address(), plain);

@@ -61,8 +61,8 @@ class LiveMoveTest {
         }
         Server target =
                 nodes == 0
-                        ? servers.logkvProcess(temp, List.of("--scripts"))
-                        : servers.logkvCluster(temp, nodes, 1, "--scripts").getFirst();
+                        ? servers.logkvProcess(temp, List.of())
+                        : servers.logkvCluster(temp, nodes, 1).getFirst();
         Process application =
                 start(
                         List.of(

@@ -60,8 +60,8 @@ class MigrateTest {
     @Test
     @Needs(LUA)
     void migrate_fieldDeadlinesAndFunctions_areCopiedAndVerified() throws IOException {
-        Server source = servers.logkvWithScripts().run("KV.PUT last k v");
-        Server target = servers.logkvWithScripts();
+        Server source = servers.logkv().run("KV.PUT last k v");
+        Server target = servers.logkv();
         source.call("FUNCTION", "LOAD", Samples.library("one"));
         source.run("HSET small f1 v f2 v", "HSET big" + Samples.repeat(i -> " f" + i + " v"));
         source.run(

@@ -15,16 +15,22 @@ class MissingCommandsTest {
 
     @BeforeEach
     void start() throws IOException {
-        source = servers.keep(new MockMaster(servers.logkvWithScripts().run("SET k v")));
+        source = servers.keep(new MockMaster(servers.logkv().run("SET k v")));
     }
 
     @Test
-    void commandsAndSubcommands_areNamedOnce_andTheMigrationSucceeds() {
+    void commandsAndSubcommands_areProblems_unlessAccepted() {
         source.showCalls(3, "increx", "JSON.GET", "object|novel", "object|encoding", "hget");
 
-        Cli.Result result = migrateTo(servers.logkv());
+        Cli.Result refused = migrateTo(servers.logkv());
+        Cli.Result result =
+                migrateTo(
+                        servers.logkvWithoutScriptsOrJson(),
+                        "--accept-refused=increx,json.get,object");
 
-        assertThat(result.err()).containsOnlyOnce("3 calls of INCREX, which would fail");
+        assertThat(refused.exitCode()).isOne();
+        assertThat(refused.err()).containsOnlyOnce("INCREX (3 calls so far) would fail");
+        assertThat(result.exitCode()).isZero();
         assertThat(result.out())
                 .endsWith("; the target lacks INCREX, JSON.GET, OBJECT NOVEL; no differences\n");
     }
@@ -51,9 +57,9 @@ class MissingCommandsTest {
     void scripts_areNamedOnlyIfTheTargetHasThemDisabled() {
         source.showCalls(2, "evalsha", "script|load");
 
-        assertThat(migrateTo(servers.logkv(), "--json").out())
-                .contains("{\"command\":\"EVALSHA\",\"count\":2,", "SCRIPT LOAD", "--scripts");
-        assertThat(migrateTo(servers.logkvWithScripts()).out()).doesNotContain("lacks");
+        assertThat(migrateTo(servers.logkvWithoutScriptsOrJson(), "--json").out())
+                .contains("{\"command\":\"EVALSHA\",\"count\":2,", "SCRIPT LOAD", "--no-scripts");
+        assertThat(migrateTo(servers.logkv()).out()).doesNotContain("lacks");
     }
 
     @Test
@@ -76,14 +82,19 @@ class MissingCommandsTest {
     }
 
     @Test
-    void check_thatIsImpossible_saysSo_andTheMigrationSucceeds() throws IOException {
+    void check_thatIsImpossible_saysSo_andUnseenWritesMustBeAccepted() throws IOException {
         Server denying =
                 servers.logkv().run("ACL SETUSER mover on nopass ~* +@all -command").as("mover");
         Proxy silent = servers.keep(new Proxy(source.address().port, "", () -> {}, false));
         silent.hide("commandstats");
 
         Cli.Result denied = migrateTo(denying, "--json");
-        Cli.Result hidden = Servers.migrate(new Server(silent.port()), servers.logkv(), "--json");
+        Cli.Result unseen = Servers.migrate(new Server(silent.port()), servers.logkv());
+        Cli.Result hidden =
+                Servers.migrate(
+                        new Server(silent.port()), servers.logkv(), "--json", "--assume-idle");
+
+        assertThat(unseen.exitCode()).isOne();
 
         assertThat(denied.err()).containsOnlyOnce("lacks may go unnoticed").contains("NOPERM");
         assertThat(hidden.err()).contains("unnoticed: the source has no INFO commandstats");
@@ -92,8 +103,6 @@ class MissingCommandsTest {
     }
 
     private Cli.Result migrateTo(Server target, Object... options) {
-        Cli.Result result = Servers.migrate(source.address(), target, options);
-        assertThat(result.exitCode()).as(result.err()).isZero();
-        return result;
+        return Servers.migrate(source.address(), target, options);
     }
 }

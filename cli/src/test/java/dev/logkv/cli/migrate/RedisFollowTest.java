@@ -48,9 +48,7 @@ class RedisFollowTest {
             throws Exception {
         Server source = master("--repl-diskless-sync", diskless, "--repl-backlog-size", "64mb");
         Server target =
-                shards == 0
-                        ? servers.logkvWithScripts()
-                        : servers.logkvCluster(temp, 2, shards).getFirst();
+                shards == 0 ? servers.logkv() : servers.logkvCluster(temp, 2, shards).getFirst();
         Samples.fill(source);
         Samples.fillStreams(source);
         var writer = servers.keep(new Server(source.port));
@@ -92,7 +90,7 @@ class RedisFollowTest {
                                 "ACL SETUSER mover on nopass ~* +@read +@connection +@transaction +select +info +time +psync +replconf +client");
         boolean hasFunctions = source.text("ACL SETUSER mover +function|list").equals("OK");
         source.call("FUNCTION", "LOAD", Samples.library("old"));
-        Server target = servers.logkvWithScripts();
+        Server target = servers.logkv();
         var run = new FollowRun(temp, source.as("mover"), target);
         sync(run, source, target);
 

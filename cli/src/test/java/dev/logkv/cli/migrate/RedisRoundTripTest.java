@@ -36,23 +36,23 @@ class RedisRoundTripTest {
 
     @Test
     void migrate_throughAServerAndBack_keepsEverything() throws Exception {
-        roundTrip(List.of(servers.logkvProcess(temp, List.of("--scripts"))), 3);
+        roundTrip(List.of(servers.logkvProcess(temp, List.of())), 3);
     }
 
     @Test
     void migrate_throughAClusterAndBack_keepsEverything() throws Exception {
-        roundTrip(servers.logkvCluster(temp, 3, 4, "--scripts"), 1);
+        roundTrip(servers.logkvCluster(temp, 3, 4), 1);
     }
 
     @Test
     void match_whileAnApplicationCreatesTheSameKeys_losesNoWrite() throws Exception {
-        Server source = servers.logkvWithScripts();
+        Server source = servers.logkv();
         new RandomKeyspace(random, source).fill(200, 2000);
         Contents expected = Contents.of(List.of(source), 1);
 
         for (List<Server> target :
                 List.of(
-                        servers.logkvCluster(temp, 1, 4, "--scripts"),
+                        servers.logkvCluster(temp, 1, 4),
                         servers.redisCluster(temp),
                         List.of(servers.program(VALKEY, temp)))) {
             Server node = target.getFirst();

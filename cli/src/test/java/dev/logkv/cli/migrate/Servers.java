@@ -50,8 +50,8 @@ final class Servers implements AfterEachCallback {
         return keep(new Server(server.address().getPort()));
     }
 
-    Server logkvWithScripts() {
-        return logkv(ServerOptions.builder().scripts(true));
+    Server logkvWithoutScriptsOrJson() {
+        return logkv(ServerOptions.builder().scripts(false).jsonType(false));
     }
 
     /** Starts a LogKV server in a child JVM. */

@@ -1,7 +1,9 @@
 package dev.logkv.cli.serve;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.logkv.LogKV;
 import dev.logkv.cli.Cli;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,38 +13,33 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the warning about a Redis's files. */
+/** Tests that a server does not start empty beside the files of a Redis. */
 class RedisFilesTest {
     @TempDir Path volume;
 
     @ParameterizedTest
     @ValueSource(strings = {"dump.rdb", "6379.rdb", "appendonly.aof", "appendonlydir"})
-    void warning_inTheDirectoryOrTheImagesVolume_namesTheFile(String name) throws IOException {
-        assertThat(RedisFiles.warning(volume)).isEmpty();
+    void checkNone_inTheDirectoryOrTheImagesVolume_namesTheFile(String name) throws IOException {
+        RedisFiles.checkNone(volume);
         Path file = Files.createFile(volume.resolve(name));
 
-        assertThat(RedisFiles.warning(volume).orElseThrow()).contains(file + ".", "logkv migrate");
-        assertThat(RedisFiles.warning(volume.resolve("store")))
-                .isEqualTo(RedisFiles.warning(volume));
-        assertThat(RedisFiles.warning(volume.resolve("other"))).isEmpty();
+        for (Path directory : new Path[] {volume, volume.resolve("store")}) {
+            assertThatThrownBy(() -> RedisFiles.checkNone(directory))
+                    .hasMessageContainingAll(file + ".", "--as-redis-server --dir " + volume);
+        }
+        RedisFiles.checkNone(volume.resolve("other"));
     }
 
     @Test
-    void warning_suggestsTheSnapshot_onlyIfNothingIsNewer() throws IOException {
-        Path snapshot = Files.createFile(volume.resolve("dump.rdb"));
-        assertThat(RedisFiles.warning(volume).orElseThrow()).contains("migrate " + snapshot);
-
-        Files.createDirectory(volume.resolve("appendonlydir"));
-        assertThat(RedisFiles.warning(volume).orElseThrow()).contains("start Redis on them");
-    }
-
-    @Test
-    void check_warns_andSucceeds() throws IOException {
+    void check_failsUnlessTheStoreExists() throws IOException {
+        Path store = volume.resolve("store");
         Files.createFile(volume.resolve("dump.rdb"));
 
-        Cli.Result result = Cli.run("serve", volume, "--check");
+        Cli.Result refused = Cli.run("serve", store, "--check");
+        LogKV.open(store).close();
 
-        assertThat(result.exitCode()).isZero();
-        assertThat(result.err()).contains("found files of Redis");
+        assertThat(refused.exitCode()).isNotZero();
+        assertThat(refused.err()).contains("found files of Redis");
+        assertThat(Cli.run("serve", store, "--check").exitCode()).isZero();
     }
 }

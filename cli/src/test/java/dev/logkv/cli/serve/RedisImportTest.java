@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.LogKV;
 import dev.logkv.cli.config.Configuration;
+import dev.logkv.cli.config.RedisSettings;
 import dev.logkv.cli.console.Interruption;
 import dev.logkv.cli.console.Streams;
 import dev.logkv.server.LogKVServer;
@@ -15,6 +16,7 @@ import dev.logkv.server.ServerOptions;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -132,7 +134,7 @@ class RedisImportTest {
                 .hasMessageContainingAll("cannot load key", "not supported", "newer Redis")
                 .hasMessageNotContaining("corrupt");
         Files.copy(SNAPSHOT.resolveSibling("redis-7.0.rdb"), file, REPLACE_EXISTING);
-        assertThatThrownBy(this::start)
+        assertThatThrownBy(() -> start("--scripts", "no"))
                 .as("without scripts")
                 .hasMessageContaining("functions")
                 .hasMessageNotContaining("corrupt");
@@ -145,8 +147,7 @@ class RedisImportTest {
         String[] modules = {"--loadmodule", "rejson.so", "--loadmodule", "redisearch.so"};
         // A module's value is its type id and tagged fields. The tag 2 is a number, and 5 a string.
         writeSnapshot("\7\3doc" + moduleId("ReJSON-RL") + "\5\2{}\0");
-        assertThatThrownBy(() -> start(modules))
-                .hasMessageContainingAll("'doc'", "version 0 of the type ReJSON-RL");
+        assertThatThrownBy(() -> start(modules)).hasMessageContainingAll("'doc'", "RedisJSON 1");
         writeSnapshot("\u00f7" + moduleId("ft_index0") + "\2\2\5\3idx\0");
         assertThatThrownBy(() -> start(modules)).hasMessageContaining("the module ft_index0");
         assertThat(volume).isDirectoryNotContaining("glob:**/store*");
@@ -160,10 +161,11 @@ class RedisImportTest {
     void documents_areLoadedOnlyWithTheJsonType() throws IOException {
         String id = moduleId("ReJSON-RL").substring(0, 8);
         writeSnapshot(("\u00f7" + id + "\3\2\2\2\0\0") + ("\7\1k" + id + "\4\5\2\u0081\7\0"));
-        assertThatThrownBy(this::start).hasMessageContainingAll("'k'", "add --json-type");
+        assertThatThrownBy(() -> start("--json-type", "no"))
+                .hasMessageContainingAll("'k'", "omit --no-json-type");
         Path file = Files.writeString(volume.resolve("appendonly.aof"), log("JSON.SET k . 1"));
-        assertThatThrownBy(() -> start("--appendonly", "yes"))
-                .hasMessageContainingAll("JSON.SET k", "add --json-type");
+        assertThatThrownBy(() -> start("--appendonly", "yes", "--json-type", "no"))
+                .hasMessageContainingAll("JSON.SET k", "omit --no-json-type");
         Files.delete(file);
 
         assertThat(start("--loadmodule", "libjson.so")).isTrue();
@@ -180,6 +182,9 @@ class RedisImportTest {
                 "valkey-ver 9.1.0 | PERSIST k; JSON.SET k . \"x\"; JSON.STRAPPEND k \"y\" | \"xy\"",
                 "valkey-ver 9.1.0 | JSON.DEL k $['a'][-1]                      | {\"a\":[1]}",
                 "valkey-ver 9.1.0 | JSON.SET k $ 1                             |",
+                "valkey-ver 9.1.0 | JSON.MSET k $.n 1; JSON.NUMINCRBY k $.n 2  | {\"a\":[1,2],\"n\":3}",
+                "valkey-ver 9.1.0 | JSON.SET k $.42 true                       | {\"a\":[1,2],\"42\":true}",
+                "valkey-ver 9.1.0 | JSON.NUMINCRBY k $.a[0] 0.1                |",
                 "valkey-ver 9.1.0 | JSON.CLEAR k $.a                           |",
                 "valkey-ver 9.1.0 | JSON.DEL k $.a                             |",
                 "redis-ver 7.4.0  | JSON.ARRTRIM k $.a 1 1                     |",
@@ -187,7 +192,7 @@ class RedisImportTest {
                 "redis-ver 8.8.0  | JSON.MSET k $ {\"n\":1}; JSON.NUMINCRBY k n 2 | {\"n\":3}",
                 "redis-ver 8.8.0  | JSON.SET k $ 1                             | 1",
                 "redis-ver 8.8.0  | JSON.NUMINCRBY k $.a[0] 1                  |",
-                "redis-ver 8.8.0  | JSON.MSET k $.b.c 1                        |",
+                "redis-ver 8.8.0  | JSON.MSET k $..a 1                         |",
                 "redis-ver 8.8.0  | JSON.SET k $.b.c 1                         |",
                 "redis-ver 8.8.0  | JSON.DEL k $.a[-5]                         |",
                 "redis-ver 8.8.0  | JSON.DEL k $.a[?(@>1)]                     |"
@@ -201,7 +206,7 @@ class RedisImportTest {
                 log("JSON.SET k $ {\"a\":[1,2]}", "PEXPIREAT k 9000000000000")
                         + log(commands.split("; ", -1)),
                 APPEND);
-        String[] arguments = {"--appendonly", "yes", "--json-type", "yes"};
+        String[] arguments = {"--appendonly", "yes"};
 
         if (expected == null) {
             assertThatThrownBy(() -> start(arguments))
@@ -210,6 +215,53 @@ class RedisImportTest {
         } else {
             assertThat(start(arguments)).isTrue();
             assertThat(document()).isEqualTo(expected);
+        }
+    }
+
+    @Test
+    void filesOfRedis_becomePlaceholders_andASaveGivesTheNewData() throws IOException {
+        Path snapshot = Files.copy(SNAPSHOT, volume.resolve("dump.rdb"));
+        serving = (start, _) -> snapshots(start).retire();
+        serving = serving.andThen((start, _) -> start.succeed());
+        assertThat(start()).isTrue();
+        assertThat(volume.resolve("dump.rdb.before-logkv")).hasSameBinaryContentAs(SNAPSHOT);
+        Files.move(volume.resolve("store"), volume.resolve("away"));
+        assertThatThrownBy(this::start).hasMessageContaining("is missing");
+        Files.move(volume.resolve("away"), volume.resolve("store"));
+
+        serving =
+                (start, db) -> {
+                    start.succeed();
+                    var options = ServerOptions.builder().port(0).afterSave(snapshots(start)::save);
+                    try (var server = LogKVServer.start(db, options.build())) {
+                        server.execute("JSON.SET", "k", "$", "[7]");
+                        server.execute("DEL", "list");
+                        server.execute("SAVE");
+                    }
+                };
+        assertThat(start()).isFalse();
+        assertThat(start()).as("its own snapshot is no write by Redis").isFalse();
+
+        assertThat(RedisSnapshots.isPlaceholder(snapshot)).isFalse();
+        Files.move(volume.resolve("store"), volume.resolve("away"));
+        serving = (start, _) -> start.succeed();
+        assertThat(start()).isTrue();
+        assertThat(existing("list", "k")).containsExactly("k");
+        assertThat(document()).isEqualTo("[7]");
+    }
+
+    private RedisSnapshots snapshots(FirstStart start) {
+        return new RedisSnapshots(settings(List.of("--dir", volume.toString())), start.receipt());
+    }
+
+    private RedisSettings settings(List<String> arguments) {
+        var command = new CommandLine(ServeCommand.class);
+        command.parseArgs();
+        try {
+            return Objects.requireNonNull(
+                    Configuration.apply(command, null, arguments, Map.of(), streams).redis());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -261,14 +313,15 @@ class RedisImportTest {
     private boolean start(String... arguments) throws IOException {
         var all = new ArrayList<>(List.of("--dir", volume.toString()));
         all.addAll(List.of(arguments));
-        var command = new CommandLine(ServeCommand.class);
-        command.parseArgs();
-        Configuration configuration = Configuration.apply(command, null, all, Map.of(), streams);
         try (var start = new FirstStart(volume.resolve("store"))) {
-            var redis = new RedisImport(start, Objects.requireNonNull(configuration.redis()));
+            var redis = new RedisImport(start, settings(all));
             List<Path> files = redis.filesToLoad();
             if (!files.isEmpty()) {
-                redis.load(files, ServerOptions.builder(), configuration.has("json-type"), streams);
+                redis.load(
+                        files,
+                        ServerOptions.builder().scripts(!all.contains("--scripts")),
+                        !all.contains("--json-type"),
+                        streams);
             }
             try (LogKV db = LogKV.open(start.store());
                     var _ = start.watch(db)) {

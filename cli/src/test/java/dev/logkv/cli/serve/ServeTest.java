@@ -61,7 +61,6 @@ class ServeTest {
         Cli.run("put", store, "k", "v");
         Cli.run("put", store, "t1", "4411.99", "-b", "trades\n");
         Path password = Files.writeString(temp.resolve("password"), "secret\n");
-        Files.createFile(temp.resolve("dump.rdb"));
         start(
                 store,
                 "--port",
@@ -79,7 +78,6 @@ class ServeTest {
         List<String> lines = logUntilReady();
         assertThat(lines)
                 .allMatch(line -> line.matches("\\d{4}-\\d\\d-\\d\\dT[\\d:.]{12}Z [A-Z]+ .*"))
-                .anyMatch(line -> line.contains("found files of Redis"))
                 .anyMatch(line -> line.endsWith("mistyped does not exist yet"))
                 .anyMatch(line -> line.contains("fsynced before the reply"))
                 .anyMatch(line -> line.endsWith(": '' (the default bucket), trades\\n"))

@@ -148,7 +148,7 @@ class ServerSettingsTest {
 
         Path password = file(new byte[] {'x'});
         assertThat(settings("--bind", "0.0.0.0", "--password-file", "" + password).protection())
-                .isEqualTo("no TLS, password");
+                .startsWith("no TLS, password");
     }
 
     @Test
@@ -158,7 +158,7 @@ class ServerSettingsTest {
         fails(() -> settings("--bind=0.0.0.0"), ExitCodes.USAGE, open);
         assertThatThrownBy(() -> settings("--bind=0.0.0.0", acl)).hasMessageContaining(open);
 
-        assertThat(settings("--bind=0.0.0.0", open).protection()).isEqualTo("no TLS, no password");
+        assertThat(settings("--bind=0.0.0.0", open).protection()).startsWith("no TLS, no password");
         assertThat(settings("--bind=0.0.0.0", open, acl).protection()).contains("ACL file");
         fails(
                 () -> settings("--bind=0.0.0.0", open, "--cluster-init", "--advertise=a"),
@@ -170,7 +170,7 @@ class ServerSettingsTest {
     void aclFile_isChecked_andCountsAsAuthentication() throws IOException {
         String hashed = aclFile("user a on #" + "0".repeat(64));
         assertThat(settings("--bind", "0.0.0.0", "--acl-file", hashed).protection())
-                .isEqualTo("no TLS, ACL file");
+                .startsWith("no TLS, ACL file");
 
         String empty = aclFile("\nuser a on >");
         fails(() -> settings("--acl-file", empty), ExitCodes.BAD_INPUT, "line 2: a password");

@@ -3,6 +3,7 @@ package dev.logkv.cli.transfer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.Codec;
 import dev.logkv.Expiry;
 import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
@@ -20,6 +21,19 @@ class TypedTablesTest extends TypedBucketCommands {
     record Item(String code, BigDecimal price, long stock, @Nullable List<String> tags) {}
 
     record Visit(String user, Instant at) {}
+
+    @Test
+    void delete_withALoneBoundThatReachesOtherPrefixes_isRefused() {
+        create(KeyCodec.ofRecord(LOOKUP, Visit.class), Codec.ofLong());
+        out("put [\"a\",\"1970-01-01T00:00:00Z\"] 1");
+        out("put [\"b\",\"1970-01-01T00:00:00Z\"] 2");
+
+        assertThat(refused("delete --to [\"b\",\"2000-01-01T00:00:00Z\"]", ""))
+                .contains("add --prefix");
+        out("delete --prefix b --to [\"b\",\"2000-01-01T00:00:00Z\"]");
+
+        assertThat(out("scan --json")).contains("'a'").doesNotContain("'b'");
+    }
 
     @Test
     void export_hasAColumnForEachPartAndComponent_andTheExpiry() {

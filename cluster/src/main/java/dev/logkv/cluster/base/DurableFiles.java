@@ -12,6 +12,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -55,11 +56,33 @@ public final class DurableFiles {
         return content;
     }
 
+    /** Creates a directory for its owner alone, unless it exists, and any missing parents. */
     public static void createDirectories(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             createDirectories(parent(directory));
             Files.createDirectories(directory);
+            makePrivate(directory);
             sync(parent(directory));
+        }
+    }
+
+    /**
+     * Denies other users access to a directory and all below it, if its file system has POSIX
+     * permissions.
+     */
+    public static void makePrivate(Path directory) {
+        try {
+            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+        } catch (NoSuchFileException | UnsupportedOperationException _) {
+            // There is nothing to protect, or no way to.
+        } catch (IOException e) {
+            System.getLogger(DurableFiles.class.getName())
+                    .log(
+                            System.Logger.Level.WARNING,
+                            "cannot make "
+                                    + directory
+                                    + " private; run the node as its owner: "
+                                    + e);
         }
     }
 

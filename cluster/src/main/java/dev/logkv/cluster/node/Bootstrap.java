@@ -165,6 +165,7 @@ final class Bootstrap {
                     "--cluster-peers lists this node as %s@%s, which differs from --advertise; use the same address, or omit --advertise"
                             .formatted(own.getFirst().forClients(), own.getFirst().raftPort()));
         }
+        answers.forEach(this::checkPassword);
         var members = new LinkedHashMap<>(answers);
         members.values().removeIf(hello -> hello.state() != Hello.State.MEMBER);
         if (!members.isEmpty()) {
@@ -273,6 +274,15 @@ final class Bootstrap {
                 });
     }
 
+    /** Keeps a node that would serve anyone from getting the data of nodes that do not. */
+    private void checkPassword(NodeAddress peer, Hello hello) {
+        if (hello.authenticatesClients() && !node.authenticatesClients()) {
+            throw new RetryException(
+                    "%s asks its clients for a password or a certificate, but this node does not; restart it with the same --password-file, --acl-file or --tls-ca"
+                            .formatted(peer.forClients()));
+        }
+    }
+
     private void checkIntent(NodeAddress peer, Hello hello) {
         if (hello.state() == Hello.State.EMPTY && !hello.intent().equals(intent)) {
             throw new RetryException(
@@ -336,6 +346,7 @@ final class Bootstrap {
     }
 
     private void announce(Hello.State state) {
-        new Hello(id, state, "", node.policy().zone(), intent, null).offer(network);
+        new Hello(id, state, "", node.policy().zone(), intent, null, node.authenticatesClients())
+                .offer(network);
     }
 }

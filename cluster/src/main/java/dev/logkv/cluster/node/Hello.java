@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param cluster the id of the node's cluster; empty if it is not a member
  * @param intent the peer list and shard count with which an empty node would create a cluster
  * @param charter the cluster's initial state, if the node was one of the peers that created it
+ * @param authenticatesClients whether every client needs a password or a certificate; 0.8.0 does
+ *     not say
  */
 record Hello(
         String id,
@@ -21,7 +23,8 @@ record Hello(
         String cluster,
         String zone,
         String intent,
-        @Nullable Charter charter) {
+        @Nullable Charter charter,
+        boolean authenticatesClients) {
     /** A node's membership state. The ordinals are sent on the wire: never reorder. */
     enum State {
         EMPTY,
@@ -60,7 +63,8 @@ record Hello(
                 .putString(cluster)
                 .putString(zone)
                 .putString(intent)
-                .putArray(charter == null ? null : charter.encode());
+                .putArray(charter == null ? null : charter.encode())
+                .putBoolean(authenticatesClients);
     }
 
     @SuppressWarnings("EnumOrdinal")
@@ -71,6 +75,7 @@ record Hello(
                 in.getString(),
                 in.getString(),
                 in.getString(),
-                Charter.decodeOptional(in.getOptionalArray()));
+                Charter.decodeOptional(in.getOptionalArray()),
+                in.hasMore() && in.getBoolean());
     }
 }

@@ -25,6 +25,8 @@ final class NodeDirectory implements Closeable {
     NodeDirectory(Path root) throws IOException {
         this.root = root.toAbsolutePath();
         DurableFiles.createDirectories(node());
+        DurableFiles.makePrivate(node());
+        DurableFiles.makePrivate(this.root.resolve("shards"));
         lock =
                 FileChannel.open(
                         node().resolve("lock"),
@@ -93,6 +95,7 @@ final class NodeDirectory implements Closeable {
     void installStaged() throws IOException {
         Files.deleteIfExists(root.resolve("shards"));
         DurableFiles.move(staging().resolve("shards"), root.resolve("shards"));
+        DurableFiles.makePrivate(root.resolve("shards"));
     }
 
     ShardDirectory shard(ShardId shard) {

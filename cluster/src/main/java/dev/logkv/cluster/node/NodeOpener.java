@@ -103,7 +103,8 @@ public final class NodeOpener {
                             identity.cluster().toString(),
                             "",
                             "",
-                            directory.charter(identity))
+                            directory.charter(identity),
+                            settings.authenticatesClients())
                     .offer(network);
             var node = new ClusterNode(settings, identity, directory, network, raft, clock);
             opened.clear();
@@ -223,7 +224,8 @@ public final class NodeOpener {
             NodeClock clock)
             throws IOException {
         NodeAddress address = settings.address();
-        new Hello(id, Hello.State.JOINING, "", "", "", null).offer(network);
+        new Hello(id, Hello.State.JOINING, "", "", "", null, settings.authenticatesClients())
+                .offer(network);
         var problems = new Problems(clock);
         Placement placement =
                 RetryException.retry(

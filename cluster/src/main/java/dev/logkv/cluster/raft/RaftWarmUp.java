@@ -105,7 +105,8 @@ public final class RaftWarmUp {
                                 clock.wall(),
                                 _ -> {},
                                 new NodeAddress(host.getHostAddress(), port, port).raftPort(),
-                                NodeSettings.Policy.DEFAULT));
+                                NodeSettings.Policy.DEFAULT,
+                                false));
             }
             return nodes;
         }

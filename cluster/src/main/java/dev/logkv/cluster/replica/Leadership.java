@@ -7,6 +7,7 @@ import dev.logkv.cluster.placement.ClusterView;
 import dev.logkv.cluster.placement.Placement;
 import dev.logkv.cluster.placement.Report;
 import dev.logkv.cluster.raft.RaftGroup;
+import dev.logkv.server.spi.Replica;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,6 +31,9 @@ final class Leadership {
      * meanwhile.
      */
     private static final long HANDOVER_MILLIS_MAX = 2_000;
+
+    /** How long a leadership transfer waits for clients to confirm the jobs that they have got. */
+    private static final long DRAIN_MILLIS_MAX = 1_500;
 
     /** How long a leadership transfer waits for the commands in progress to commit. */
     private static final long ROUND_MILLIS_MAX = 500;
@@ -144,6 +148,23 @@ final class Leadership {
     }
 
     private void handOver(String successor) {
+        Replica.Drain drain = replica.drain();
+        if (drain == null) {
+            transfer(successor);
+            return;
+        }
+        try {
+            drain.begin()
+                    .thenApply(_ -> true)
+                    .completeOnTimeout(false, DRAIN_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                    .join();
+            transfer(successor);
+        } finally {
+            drain.end();
+        }
+    }
+
+    private void transfer(String successor) {
         CompletableFuture<Boolean> lastRound = replica.suspend();
         try {
             replica.group().hurry(successor, replica.group().lastIndex());

@@ -85,6 +85,8 @@ public final class ShardReplica implements Replica {
      */
     private volatile @Nullable CompletableFuture<Boolean> suspension;
 
+    private volatile @Nullable Drain drain;
+
     // The state of the current round. Only the thread that runs the round uses these fields; the
     // server may hand a round from one of its threads to another.
     private Entry.@Nullable Basis basis;
@@ -349,6 +351,15 @@ public final class ShardReplica implements Replica {
         var suspended = new CompletableFuture<Boolean>();
         suspension = suspended;
         return suspended;
+    }
+
+    @Override
+    public void beforeHandover(Drain next) {
+        drain = next;
+    }
+
+    @Nullable Drain drain() {
+        return drain;
     }
 
     void resume() {

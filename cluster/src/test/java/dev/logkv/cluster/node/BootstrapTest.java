@@ -18,6 +18,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,6 +35,8 @@ import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -159,6 +162,34 @@ class BootstrapTest {
         advertised = new NodeAddress("localhost", 1, 2);
 
         assertWaitsBecause("which differs from --advertise", () -> {});
+    }
+
+    @Test
+    void peer_withoutThePasswordOfTheOthers_foundsNothing() throws Exception {
+        nodes = List.of(new TestNode(root.resolve("a")), new TestNode(root.resolve("b")));
+        nodes.getFirst().authenticatesClients = true;
+
+        assertWaitsBecause("but this node does not", () -> {});
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void directories_ofANewOrOlderNode_arePrivate() throws Exception {
+        try (var cluster = new TestCluster(root, 1)) {
+            TestNode node = cluster.leader(0);
+            for (String name : List.of("node", "shards")) {
+                Path directory = node.directory.resolve(name);
+                var secret = PosixFilePermissions.fromString("rwx------");
+                assertThat(Files.getPosixFilePermissions(directory)).isEqualTo(secret);
+                node.close();
+                Files.setPosixFilePermissions(
+                        directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+
+                node.restart();
+
+                assertThat(Files.getPosixFilePermissions(directory)).isEqualTo(secret);
+            }
+        }
     }
 
     @Test

@@ -272,12 +272,18 @@ class FormatTest {
                         "UNKNOWN", "OFF", "UNABLE", "WAITING", "STANDBY", "BEHIND", "ACTIVE");
         assertRecord(
                 new Hello(
-                        "a", Hello.State.MEMBER, "c", "z", "i", new Charter(PLACEMENT, List.of())),
+                        "a",
+                        Hello.State.MEMBER,
+                        "c",
+                        "z",
+                        "i",
+                        new Charter(PLACEMENT, List.of()),
+                        true),
                 hello -> hello.writeTo(new Encoder()).toBytes(),
                 bytes -> Hello.readFrom(new Decoder(bytes, "a reply")),
                 "01 00000001 61 02 00000001 63 00000001 7a 00000001 69 00000076 01"
                         + NESTED_PLACEMENT_HEX
-                        + "0000001e 01 01 0000000000000000 ffffffffffffffff 0000000000000000 00000000");
+                        + "0000001e 01 01 0000000000000000 ffffffffffffffff 0000000000000000 00000000 01");
 
         var planner =
                 new Planner(

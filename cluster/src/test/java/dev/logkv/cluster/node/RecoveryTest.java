@@ -146,7 +146,8 @@ class RecoveryTest {
                         plain.clock(),
                         _ -> crashPoint.run(),
                         plain.address().raftPort(),
-                        NodeSettings.Policy.DEFAULT);
+                        NodeSettings.Policy.DEFAULT,
+                        false);
         try (var directory = new NodeDirectory(node.directory);
                 var network = new PeerNetwork(null)) {
             new Recovery(directory, settings, crashPoint)

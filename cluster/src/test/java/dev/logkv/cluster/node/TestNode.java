@@ -62,6 +62,7 @@ public final class TestNode implements Cluster.Observer, AutoCloseable {
 
     public NodeSettings.@Nullable Credentials credentials;
     private final Map<Integer, Replica> replicas = new ConcurrentHashMap<>();
+    boolean authenticatesClients;
     NodeSettings.Policy policy = NodeSettings.Policy.DEFAULT;
     Consumer<LogKV> preparer = _ -> {};
     private volatile @Nullable Cluster cluster;
@@ -121,7 +122,8 @@ public final class TestNode implements Cluster.Observer, AutoCloseable {
                 () -> Instant.ofEpochMilli(millis()),
                 preparer,
                 address.raftPort(),
-                policy);
+                policy,
+                authenticatesClients);
     }
 
     TestNode join(TestNode member) {

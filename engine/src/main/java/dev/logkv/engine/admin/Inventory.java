@@ -106,6 +106,16 @@ record Inventory(
                         "%s: its last change, at offset %s, is incomplete: %s"
                                 .formatted(manifest.name(), manifest.end(), manifest.torn()));
             }
+            if (manifest != null
+                    && manifest.lastSegment() != 0
+                    && !files.segments().contains(manifest.lastSegment())) {
+                report.lost(
+                        Loss.anywhere(
+                                SegmentFiles.name(manifest.lastSegment()),
+                                0,
+                                "the file is missing",
+                                Loss.UNKNOWN));
+            }
             return manifest;
         } catch (LogKVException.Corruption problem) {
             report.lost(Loss.anywhere(problem.file(), problem.offset(), problem.problem(), 0));

@@ -18,6 +18,7 @@ import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
 import java.io.IOException;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -94,7 +95,8 @@ final class StoreVerifier {
         findings.expect(bytes);
         StoredManifest manifest = null;
         try {
-            manifest = StoredManifest.newest(directory);
+            manifest = Objects.requireNonNull(StoredManifest.newest(directory));
+            manifest.checkLogEnd(directory);
         } catch (LogKVException.Corruption problem) {
             findings.problem(problem);
         }

@@ -143,6 +143,7 @@ final class NewStore {
         Version version = content.version().in(branch);
         try (Manifest manifest =
                 Manifest.create(target, content.storeId(), content.hashSeed(), version)) {
+            manifest.recordLogEnd();
             copies.copied(manifest.rollBytes());
         }
     }

@@ -95,9 +95,7 @@ public final class SharingViolations {
                 if (waited >= WAIT_NANOS_MAX) {
                     throw new IOException(
                             e.getMessage()
-                                    + ": another program has kept the file open for ten seconds,"
-                                    + " or permission is denied; exclude the directory from"
-                                    + " scanners and indexers",
+                                    + " (retried for ten seconds). If another program has the file open, exclude the directory from scanners and indexers",
                             e);
                 }
             }

@@ -129,6 +129,8 @@ final class BucketIndexes {
     void activate(List<IndexTrust> indexes) {
         synchronized (bucket) {
             bucket.checkExists();
+            indexes.forEach(
+                    index -> UniqueIndexes.checkKept(bucket.name(), index.declared, bucket.rows()));
             host.refuseWrites(bucket.records(), true);
             bucket.entries(); // creates the internal bucket for index entries, if it is missing
             long token = host.ensureToken();

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks a bulk load against the unique indexes before it is installed. So that the load may exceed
- * memory, the check sorts the terms in scratch entries of the store. They have unused index ids,
- * whose next owners delete whatever a crash leaves. Not thread-safe.
+ * memory, the check sorts the terms in scratch entries of the store. They have the index id 0, and
+ * {@link SystemBuckets} deletes whatever a crash leaves. Not thread-safe.
  */
 final class LoadCheck implements Load, AutoCloseable {
     private static final int BATCH_ENTRIES = 2_000;
@@ -32,10 +32,15 @@ final class LoadCheck implements Load, AutoCloseable {
     private final Load target;
     private final List<Terms> indexes;
 
-    /** The prefix of the scratch entries that map each key to its last position in the load. */
+    /**
+     * The prefix of the scratch entries that map each key that may replace another record to its
+     * last position in the load.
+     */
     private final byte[] positions;
 
     private final List<Map.Entry<byte[], byte[]>> pending = new ArrayList<>();
+    private final boolean hasStored;
+    private byte @Nullable [] greatest;
     private long position;
 
     LoadCheck(StoredBucket bucket, List<ActiveIndex> unique, Load target) {
@@ -43,11 +48,11 @@ final class LoadCheck implements Load, AutoCloseable {
         this.target = target;
         this.positions = newPrefix(bucket);
         this.indexes = unique.stream().map(active -> new Terms(active, newPrefix(bucket))).toList();
-        clear();
+        hasStored = bucket.records().first() != null;
     }
 
     private static byte[] newPrefix(StoredBucket bucket) {
-        return Rows.IndexRow.prefixOf(bucket.system.newIndexId());
+        return bucket.system.newScratchPrefix();
     }
 
     @Override
@@ -59,7 +64,11 @@ final class LoadCheck implements Load, AutoCloseable {
     public void put(byte[] key, byte[] value, @Nullable Instant expiry) {
         target.put(key, value, expiry);
         byte[] at = ByteBuffer.allocate(Long.BYTES).putLong(position++).array();
-        pending.add(Map.entry(Rows.join(positions, key), at));
+        boolean isGreatest = greatest == null || Arrays.compareUnsigned(key, greatest) > 0;
+        greatest = isGreatest ? key.clone() : greatest;
+        if (hasStored || !isGreatest) {
+            pending.add(Map.entry(Rows.join(positions, key), at));
+        }
         if (expiry == null || expiry.isAfter(bucket.host().now())) {
             var record = new RecordValue(key, value);
             for (Terms terms : indexes) {
@@ -115,8 +124,12 @@ final class LoadCheck implements Load, AutoCloseable {
                 if (!Arrays.equals(next, term)) {
                     term = next;
                     owner =
-                            bucket.entries()
-                                    .get(declared.entryKey(terms.active.prefix(), term, key));
+                            hasStored
+                                    ? bucket.entries()
+                                            .get(
+                                                    declared.entryKey(
+                                                            terms.active.prefix(), term, key))
+                                    : null;
                     ownerPosition = null;
                 }
                 if (owner == null || !isFinal(owner, ownerPosition)) {
@@ -131,7 +144,8 @@ final class LoadCheck implements Load, AutoCloseable {
 
     /** Returns whether no later entry of the load replaces a record. */
     private boolean isFinal(byte[] key, byte @Nullable [] at) {
-        return Arrays.equals(bucket.entries().get(Rows.join(positions, key)), at);
+        byte[] last = bucket.entries().get(Rows.join(positions, key));
+        return last == null || Arrays.equals(last, at);
     }
 
     private void clear() {

@@ -20,7 +20,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class SystemBuckets {
 
+    /** No index has this id. On disk: never change. */
+    private static final int SCRATCH_ID = 0;
+
     private final Host host;
+    private final AtomicInteger lastScratch = new AtomicInteger();
 
     /** The id generator of each bucket, keyed by the bucket's untyped handle. */
     private final Map<Bucket, Ids> generators = new ConcurrentHashMap<>();
@@ -154,6 +158,7 @@ final class SystemBuckets {
         Bucket known = entries;
         if (known == null) {
             known = internal(Rows.ENTRIES);
+            deleteScratch(known);
             entries = known;
         }
         return known;
@@ -161,5 +166,20 @@ final class SystemBuckets {
 
     int newIndexId() {
         return lastId.incrementAndGet();
+    }
+
+    /** Returns an unused key prefix for temporary entries among the index entries. */
+    byte[] newScratchPrefix() {
+        return Rows.join(
+                Rows.IndexRow.prefixOf(SCRATCH_ID),
+                Rows.IndexRow.prefixOf(lastScratch.incrementAndGet()));
+    }
+
+    /** Deletes the temporary entries that a crash has left. */
+    private void deleteScratch(Bucket stored) {
+        Range scratch = Range.prefix(Rows.IndexRow.prefixOf(SCRATCH_ID));
+        if (lastScratch.get() == 0 && stored.first(scratch) != null) {
+            host.write(batch -> batch.useDeletionReserve().deleteRange(stored, scratch));
+        }
     }
 }

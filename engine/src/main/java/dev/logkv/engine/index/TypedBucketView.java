@@ -478,7 +478,9 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
     @Override
     public boolean isBuilt(Index<? super V, ?> index) {
         access.checkWhole("isBuilt");
-        return find(index).ifBuilt(access::reader) != null;
+        try (Snapshot snapshot = bucket.host().db().snapshot()) {
+            return find(index).ifBuilt(access.in(snapshot)::reader) != null;
+        }
     }
 
     @Override

@@ -6,6 +6,15 @@ import java.util.Map;
 
 /** Refuses writers that cannot check a bucket's unique index. */
 public final class UniqueIndexes {
+    /** The failure of a write that cannot be checked. */
+    public static final class Refusal extends IllegalStateException {
+        private static final long serialVersionUID = 1;
+
+        Refusal(String message) {
+            super(message);
+        }
+    }
+
     private UniqueIndexes() {}
 
     /** Throws if the rows of all typed buckets have a unique index for this bucket. */
@@ -19,11 +28,21 @@ public final class UniqueIndexes {
         indexes.forEach((name, row) -> check(bucket, name, row));
     }
 
+    /** Throws if a declaration would take the uniqueness from a stored index. */
+    static void checkKept(String bucket, IndexDeclaration declared, Map<String, IndexRow> indexes) {
+        IndexRow row = indexes.get(declared.name());
+        if (row != null && row.isUnique() && row.isBuilt() && !declared.index().isUnique()) {
+            throw new IllegalStateException(
+                    "the index '%s' of bucket '%s' is unique. Declare it so, or first remove it with LogKV.dropIndex"
+                            .formatted(declared.name(), bucket));
+        }
+    }
+
     private static void check(String bucket, String index, IndexRow row) {
         // An unfinished index is ignored, because its build may have failed on duplicates that must
         // be fixed.
         if (row.isUnique() && row.isBuilt()) {
-            throw new IllegalStateException(
+            throw new Refusal(
                     "bucket '%s' has the unique index '%s', which this write cannot check. Write from a program that opens the bucket with that index, or remove the index with LogKV.dropIndex or 'logkv delete --drop-index'"
                             .formatted(bucket, index));
         }

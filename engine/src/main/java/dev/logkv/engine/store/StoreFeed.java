@@ -236,11 +236,17 @@ final class StoreFeed implements ChangeFeed {
         if (hold != null && hold.isNamed()) {
             passed.add(found.end().log());
         }
+        ChangeBatch batch = found.batch();
         if (!found.created().isEmpty()) {
             pending =
                     Stream.concat(pending.stream(), found.created().stream())
                             .filter(name -> selected == null || selected.contains(name))
                             .toList();
+        }
+        if (!pending.isEmpty()
+                && batch != null
+                && batch.changes().getFirst() instanceof Change.DropBucket drop) {
+            pending = pending.stream().filter(name -> !name.equals(drop.bucket())).toList();
         }
     }
 

@@ -86,7 +86,7 @@ final class Transactions {
     }
 
     /**
-     * * Runs {@link Bucket#compute} as a transaction on one key. The caller must not modify the key
+     * Runs {@link Bucket#compute} as a transaction on one key. The caller must not modify the key
      * array.
      */
     byte @Nullable [] compute(

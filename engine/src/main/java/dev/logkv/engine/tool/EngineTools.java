@@ -1,5 +1,6 @@
 package dev.logkv.engine.tool;
 
+import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.admin.OtherDatabase;
 import dev.logkv.engine.backup.repository.ObjectStore;
@@ -7,9 +8,11 @@ import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.fs.FileFailure;
 import dev.logkv.engine.fs.SharingViolations;
 import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.index.UniqueIndexes;
 import dev.logkv.engine.table.Compressors;
 import dev.logkv.engine.version.ManifestFiles;
 import dev.logkv.engine.version.NodeMarker;
+import dev.logkv.engine.version.StoreIds;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -88,8 +91,18 @@ public final class EngineTools {
         return failure instanceof Compressors.Missing;
     }
 
+    /** Returns whether a write has failed because it cannot check a unique index. */
+    public static boolean isUncheckedWrite(Throwable failure) {
+        return failure instanceof UniqueIndexes.Refusal;
+    }
+
     /** Returns whether a backup has failed because its repository has no room. */
     public static boolean isFullRepository(LogKVException failure) {
         return ObjectStore.isFull(failure);
+    }
+
+    /** Returns whether a repair has made a store, whose entries may then contradict each other. */
+    public static boolean isRepaired(LogKV store) {
+        return StoreIds.isRepaired(store.storeId());
     }
 }

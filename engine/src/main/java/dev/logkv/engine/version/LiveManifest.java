@@ -99,6 +99,7 @@ public final class LiveManifest {
                 if (found == null || isNew(found.version(), directory)) {
                     throw noStore(directory);
                 }
+                found.checkLogEnd(directory);
                 return found;
             } catch (IOException | LogKVException.Corruption failure) {
                 checkPassing(failure);

@@ -5,6 +5,7 @@ import dev.logkv.engine.fs.Cleanup;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FullDevice;
 import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.log.SegmentFiles;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
@@ -132,7 +133,11 @@ public final class Manifest implements AutoCloseable {
 
     static @Nullable Manifest recover(Directory directory, long roomBytes) throws IOException {
         StoredManifest stored = StoredManifest.newest(directory);
-        return stored == null ? null : new Manifest(directory, stored, roomBytes);
+        if (stored == null) {
+            return null;
+        }
+        stored.checkLogEnd(directory);
+        return new Manifest(directory, stored, roomBytes);
     }
 
     /** Returns a read-only manifest for a store that another process writes. */
@@ -260,6 +265,23 @@ public final class Manifest implements AutoCloseable {
                 roll();
             }
             install(new Edit(List.of(new VersionChange.AddSegment(segment, fileBytes))));
+        }
+    }
+
+    /**
+     * Like {@link #recordLogEnd(long, long)}, for a copy whose segments are all complete and
+     * durable.
+     */
+    public synchronized void recordLogEnd() throws IOException {
+        long last =
+                directory.list().stream()
+                        .mapToLong(name -> SegmentFiles.number(name).orElse(0))
+                        .max()
+                        .orElse(0);
+        if (last > version.log().number()) {
+            try (StoreFile segment = directory.open(SegmentFiles.name(last))) {
+                recordLogEnd(last, segment.size());
+            }
         }
     }
 

@@ -17,6 +17,9 @@ public final class StoreIds {
      */
     private static final long RESTORED = 0x52535452L;
 
+    /** The same for the id of a repaired store. On disk: never change. */
+    private static final long REPAIRED = 0x52505244L;
+
     /**
      * The number of random bits below the restore time, in the upper half of a restored store's
      * branch id. On disk: never change.
@@ -32,10 +35,17 @@ public final class StoreIds {
      * Returns an id for a repaired store, with the original's upper half and another lower half.
      */
     public static UUID repaired(UUID original, UUID random) {
-        long lower = random.getLeastSignificantBits();
+        long lower =
+                (REPAIRED << Integer.SIZE)
+                        | Integer.toUnsignedLong((int) random.getLeastSignificantBits());
         return new UUID(
                 original.getMostSignificantBits(),
-                lower == original.getLeastSignificantBits() ? ~lower : lower);
+                lower == original.getLeastSignificantBits() ? lower ^ 1 : lower);
+    }
+
+    /** Returns whether a store's id is from a repair by release 0.9.0 or later. */
+    public static boolean isRepaired(UUID store) {
+        return store.getLeastSignificantBits() >>> Integer.SIZE == REPAIRED;
     }
 
     /** Returns whether two store ids are equal, or derive from the same store through repairs. */

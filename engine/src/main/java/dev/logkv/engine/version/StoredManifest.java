@@ -44,25 +44,28 @@ public record StoredManifest(
     /**
      * Reads the newest manifest of a directory, or returns null if it has none. Modifies no files.
      *
-     * @throws LogKVException.Corruption if it is corrupt, or the last segment that it records is
-     *     missing. An older manifest is no fallback, because it may list deleted tables
+     * @throws LogKVException.Corruption if it is corrupt. An older manifest is no fallback, because
+     *     it may list deleted tables
      * @throws LogKVException.UnsupportedFormat if a newer release wrote it
      */
     public static @Nullable StoredManifest newest(Directory directory) throws IOException {
         long number = newestNumber(directory);
         NodeMarker.checkIsNot(number, directory);
-        if (number == 0) {
-            return null;
-        }
-        StoredManifest manifest = read(directory, ManifestFiles.name(number), number);
-        if (manifest.lastSegment != 0
-                && !directory.list().contains(SegmentFiles.name(manifest.lastSegment))) {
+        return number == 0 ? null : read(directory, ManifestFiles.name(number), number);
+    }
+
+    /**
+     * Checks that the log still has the last segment that this manifest records.
+     *
+     * @throws LogKVException.Corruption if it does not
+     */
+    public void checkLogEnd(Directory directory) throws IOException {
+        if (lastSegment != 0 && !directory.list().contains(SegmentFiles.name(lastSegment))) {
             throw new LogKVException.Corruption(
-                    SegmentFiles.name(manifest.lastSegment),
+                    SegmentFiles.name(lastSegment),
                     0,
                     "the file is missing; it is the last segment of the log");
         }
-        return manifest;
     }
 
     /** Returns the highest manifest number in a directory, or 0 if there is no manifest. */

@@ -85,19 +85,55 @@ final class CanonicalForm {
                 }
             };
 
+    /**
+     * Whether a class compares by value, and serializes everything that its {@code equals} can see.
+     */
+    private static final ClassValue<Boolean> COMPLETE =
+            new ClassValue<>() {
+                @Override
+                protected Boolean computeValue(Class<?> type) {
+                    if (FIELDS.get(type).isEmpty()) {
+                        return type.isArray() || type.getPackageName().equals("java.time");
+                    }
+                    boolean hasEquals = false;
+                    for (Class<?> level = type;
+                            level != null && level != Object.class;
+                            level = level.getSuperclass()) {
+                        boolean isSerializable = Serializable.class.isAssignableFrom(level);
+                        if (Arrays.stream(level.getDeclaredFields())
+                                .anyMatch(field -> isHiddenState(field, isSerializable))) {
+                            return false;
+                        }
+                        hasEquals |=
+                                Arrays.stream(level.getDeclaredMethods())
+                                        .anyMatch(method -> method.getName().equals("equals"));
+                    }
+                    return hasEquals;
+                }
+            };
+
     private final Codec<Object> serialization;
 
     private int nodes;
+
+    /** Whether all parts so far are {@link #COMPLETE}. */
+    private boolean isComplete = true;
 
     private CanonicalForm(Codec<Object> serialization) {
         this.serialization = serialization;
     }
 
-    static byte[] of(Object key, Codec<Object> serialization) {
+    /** Returns the stored form of a key, whose id is the digest of its canonical form. */
+    static StoredKey of(Object key, byte[] bytes, Codec<Object> serialization) {
+        var form = new CanonicalForm(serialization);
         try {
-            return new CanonicalForm(serialization).encode(key, 0);
+            byte[] identity = form.encode(key, 0);
+            return new StoredKey(StoredKey.hashed(identity, bytes).id(), bytes, form.isComplete);
         } catch (TooLarge ignored) {
-            return node('X', List.of(serialization.encode(key)));
+            return new StoredKey(
+                    StoredKey.hashed(node('X', List.of(serialization.encode(key))), bytes).id(),
+                    bytes,
+                    false);
         }
     }
 
@@ -117,10 +153,12 @@ final class CanonicalForm {
                     node('S', sorted(encodeAll(set, depth)));
             case Map<?, ?> map when HAS_STANDARD_EQUALS.get(map.getClass()) ->
                     node('M', sorted(encodeAll(pairs(map), depth)));
-            default ->
-                    FIELDS.get(part.getClass())
-                            .map(fields -> object(part, fields, depth))
-                            .orElseGet(() -> node('X', List.of(serialization.encode(part))));
+            default -> {
+                isComplete &= COMPLETE.get(part.getClass());
+                yield FIELDS.get(part.getClass())
+                        .map(fields -> object(part, fields, depth))
+                        .orElseGet(() -> node('X', List.of(serialization.encode(part))));
+            }
         };
     }
 
@@ -207,6 +245,13 @@ final class CanonicalForm {
                         .anyMatch(method -> CUSTOM_FORMS.contains(method.getName()))
                 || Arrays.stream(type.getDeclaredFields())
                         .anyMatch(field -> CUSTOM_FORMS.contains(field.getName()));
+    }
+
+    private static boolean isHiddenState(Field field, boolean isInSerializable) {
+        boolean isCachedHash = field.getType() == int.class && field.getName().equals("hashCode");
+        return !Modifier.isStatic(field.getModifiers())
+                && !isCachedHash
+                && (!isInSerializable || Modifier.isTransient(field.getModifiers()));
     }
 
     private static boolean isPartOfKey(Field field) {

@@ -46,7 +46,7 @@ final class KeyEquality {
         }
         remember(hash, other);
         warn(key, "ignores a serialized field, so equal keys can be two entries");
-        return new StoredKey(other, encoded.bytes());
+        return new StoredKey(other, encoded.bytes(), encoded.isComplete());
     }
 
     /**

@@ -70,8 +70,7 @@ final class Keys<K> {
         // Call hashCode before serializing, because it may set a field that caches the hash.
         int hash = key.hashCode();
         byte[] bytes = bytes(key);
-        return equality.unify(
-                key, hash, StoredKey.hashed(CanonicalForm.of(key, serialization), bytes));
+        return equality.unify(key, hash, CanonicalForm.of(key, bytes, serialization));
     }
 
     /**
@@ -104,9 +103,17 @@ final class Keys<K> {
         if (!Arrays.equals(owner.bytes(), encoded.bytes())) {
             return equality.matches(key, () -> decode(owner));
         }
+        return survivesStoring(key, encoded);
+    }
+
+    /**
+     * Whether a key equals its stored copy. Otherwise that copy could equal another key, which
+     * would get its value.
+     */
+    boolean survivesStoring(K key, StoredKey encoded) {
         return serialization == null
-                || isDirect(key)
-                || equality.matches(key, () -> serialization.copy(owner.bytes()));
+                || encoded.isComplete()
+                || equality.matches(key, () -> serialization.copy(encoded.bytes()));
     }
 
     private static boolean isDirect(Object key) {

@@ -111,6 +111,9 @@ final class LogKVCache<K, V> implements Cache<K, V> {
         shared.enter(settings, new KeyMigration<>(content, entries.keys())::run);
         hasEntered = true;
         entries.keys().warnOfForeignKeys();
+        if (content.bucket().first() == null) {
+            entries.values().startEmpty();
+        }
         CompleteConfiguration<K, V> initial = configuration();
         initial.getCacheEntryListenerConfigurations().forEach(listeners::register);
         expirer.begin(listeners, worker);

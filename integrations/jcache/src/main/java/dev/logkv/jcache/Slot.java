@@ -82,7 +82,7 @@ final class Slot<K, V> implements AutoCloseable {
     }
 
     boolean isPresent() {
-        return stored() != null;
+        return stored(entries.values().mayBeOfAnotherRelease()) != null;
     }
 
     /** Returns a copy of the value, or null if the key is absent. */
@@ -108,9 +108,13 @@ final class Slot<K, V> implements AutoCloseable {
     /**
      * Stores an {@linkplain #encode encoded} value.
      *
-     * @return false if the value expired immediately, so that the key is absent
+     * @return false if the value expired immediately or its key cannot be stored, so that the key
+     *     is absent
      */
     boolean put(byte[] value) {
+        if (!entries.keys().survivesStoring(key, encoded)) {
+            return false;
+        }
         Expiry expiry = entries.expiry();
         if (expiry.isEternal() && entries.listeners().isEmpty()) {
             write(value, Content.NEVER);
@@ -162,7 +166,7 @@ final class Slot<K, V> implements AutoCloseable {
     }
 
     private boolean remove(EventType reason) {
-        Stored old = stored();
+        Stored old = stored(entries.values().mayBeOfAnotherRelease());
         if (old != null) {
             delete(reason, old);
         } else if (isOccupied) {

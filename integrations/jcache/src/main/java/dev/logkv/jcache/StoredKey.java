@@ -13,9 +13,14 @@ import javax.cache.CacheException;
  *
  * @param id the key in the bucket
  * @param bytes the output of the key codec
+ * @param isComplete false if the key's {@code equals} may depend on more than these bytes
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record StoredKey(byte[] id, byte[] bytes) {
+record StoredKey(byte[] id, byte[] bytes, boolean isComplete) {
+
+    StoredKey(byte[] id, byte[] bytes) {
+        this(id, bytes, true);
+    }
 
     /**
      * The maximum length of a direct key. It leaves room for the expiry time that the expiry index

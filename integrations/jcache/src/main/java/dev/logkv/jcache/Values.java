@@ -12,6 +12,7 @@ final class Values<V> {
     private final CheckedCodec<V> codec;
     private final boolean isUnreadableMiss;
     private final OneWarning missed = new OneWarning();
+    private volatile boolean hasStartedEmpty;
 
     Values(String cache, Class<V> type, Codec<V> codec, boolean isUnreadableMiss) {
         this.codec = new CheckedCodec<>(cache, "value", type, codec);
@@ -21,6 +22,16 @@ final class Values<V> {
     /** Whether an entry counts as present only if its value can be decoded. */
     boolean isUnreadableMiss() {
         return isUnreadableMiss;
+    }
+
+    /** Notes that the cache has no entries of an earlier run. */
+    void startEmpty() {
+        hasStartedEmpty = true;
+    }
+
+    /** Whether only decoding shows that an entry is present. */
+    boolean mayBeOfAnotherRelease() {
+        return !hasStartedEmpty || hasMissed();
     }
 
     /** Whether an unreadable entry has been found. */

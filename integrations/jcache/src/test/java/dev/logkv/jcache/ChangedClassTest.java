@@ -41,7 +41,11 @@ class ChangedClassTest {
                 """
                 import java.io.Serializable;
                 public class Shop {
-                    public static class Plain implements Serializable { int %1$s; }
+                    public static class Key implements Serializable {
+                        public boolean equals(Object other) { return getClass().isInstance(other); }
+                        public int hashCode() { return 0; }
+                    }
+                    public static class Plain extends Key { int %1$s; }
                     public static class Pinned implements Serializable {
                         static final long serialVersionUID = 1;
                         int %1$s;
@@ -51,7 +55,7 @@ class ChangedClassTest {
                     public static class Child extends %2$s implements Serializable {
                         static final long serialVersionUID = 1;
                     }
-                    public static class %3$s implements Serializable {}
+                    public static class %3$s extends Key {}
                     public static class Same extends Base { enum Kind { A {} } Kind[] kinds = {Kind.A}; }
                 }
                 """;

@@ -270,6 +270,36 @@ class KeysTest {
         }
     }
 
+    private static final class OfTenant implements Serializable {
+        private static final long serialVersionUID = 1L;
+        private final transient int tenant;
+
+        OfTenant(int tenant) {
+            this.tenant = tenant;
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof OfTenant that && tenant == that.tenant;
+        }
+
+        @Override
+        public int hashCode() {
+            return tenant;
+        }
+    }
+
+    @Test
+    void keyWhoseCopyEqualsAnotherKey_neitherReplacesNorGetsItsValue() {
+        try (Warnings ignored = new Warnings()) {
+            cache.put(new OfTenant(0), "of 0");
+            cache.put(new OfTenant(7), "of 7");
+
+            assertThat(cache.get(new OfTenant(0))).isEqualTo("of 0");
+            assertThat(cache.get(new OfTenant(7))).isNull();
+        }
+    }
+
     @Test
     void collectionsWithAnEqualsOfTheirOwn_areDifferentKeys() {
         cache.put(new Scoped("acme"), 1);

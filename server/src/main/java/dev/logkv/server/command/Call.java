@@ -228,10 +228,15 @@ public final class Call {
     public @Nullable Item awaitFirst(List<byte[]> names, Type type, long timeoutMillis) {
         Item item = firstExisting(readyKey == null ? names : List.of(readyKey.name()), type);
         if (item == null) {
-            Wait.Condition condition = new Wait.OfType(type);
-            await(names, _ -> condition, arguments, timeoutMillis);
+            awaitAny(names, type, timeoutMillis);
         }
         return item;
+    }
+
+    /** Asks to block the client like {@link #awaitFirst}, even if a key exists. */
+    public void awaitAny(List<byte[]> names, Type type, long timeoutMillis) {
+        Wait.Condition condition = new Wait.OfType(type);
+        await(names, _ -> condition, arguments, timeoutMillis);
     }
 
     /**

@@ -35,6 +35,11 @@ public interface Caller {
         return false;
     }
 
+    /** Returns whether such a pop must block for now, because the leader is about to change. */
+    default boolean mustAwaitReceipt() {
+        return false;
+    }
+
     /** Receives the record needed to undo a blocking pop; see {@link #wantsReceipt}. */
     default void keepReceipt(byte[] receipt) {}
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class CommandTable {
     /** The end of an error that the JSON commands would have prevented. */
     public static final String JSON_ADVICE =
-            "start the server with --json-type to store JSON documents, or embed it with ServerOptions.Builder.jsonType(true)";
+            "the server was started with --no-json-type, or with jsonType(false)";
 
     private static final int ECHOED_ARGUMENT_CHARS_MAX = 128;
 

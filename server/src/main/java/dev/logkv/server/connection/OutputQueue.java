@@ -199,6 +199,7 @@ public final class OutputQueue {
                 client.equals(woken),
                 output.isPrompt(),
                 isMidTurn,
+                isMidTurn && client.input().turn().isExtended(),
                 client.input().turn().bytesLeft(),
                 isMidTurn ? output.turnBytes() : 0,
                 isMidTurn ? output.lateBytes() : 0);

@@ -45,6 +45,8 @@ record OutputRule(Limits limits) {
      *
      * @param isWoken whether the room that is set aside is for this client
      * @param isPrompt see {@link ClientOutput#isPrompt}
+     * @param isExtended whether the turn should finish, because its writes would be refused after
+     *     an interruption
      * @param requestBytesLeft the size of the turn's requests after the next one
      * @param replyBytes the size of the turn's replies so far; 0 unless the turn has begun
      * @param lateBytes the size of the late replies among them
@@ -53,6 +55,7 @@ record OutputRule(Limits limits) {
             boolean isWoken,
             boolean isPrompt,
             boolean isMidTurn,
+            boolean isExtended,
             long requestBytesLeft,
             long replyBytes,
             long lateBytes) {
@@ -84,7 +87,17 @@ record OutputRule(Limits limits) {
      */
     ReplyLimit decide(Memory memory, Reader reader, Kind kind, boolean beginsTurn) {
         long room = roomFor(memory, reader);
-        if (reader.replyBytes() > boundOf(memory, room)) {
+        long bound = boundOf(memory, room);
+        if (reader.isExtended()) {
+            // The largest reply after this bound still leaves the client within its limit.
+            bound = Math.max(bound, limits.commandBytesMax() - limits.contiguousBytes());
+            room =
+                    Math.max(
+                            room,
+                            freeBytes(memory)
+                                    - (memory.isSetAside() ? limits.commandBytesMax() : 0));
+        }
+        if (reader.replyBytes() > bound) {
             boolean hasAllowance = reader.lateBytes() < LATE_BYTES_MAX;
             return ReplyLimit.ofLateReply(
                     switch (kind) {

@@ -32,6 +32,15 @@ public final class TurnBounds {
     /** The end of the last turn that was interrupted because of its replies. */
     private long interruptedEnd;
 
+    /** The end of the last turn whose remaining writes are refused. */
+    private long refusedEnd;
+
+    /** The end of the last input that was too long for one turn. */
+    private long longEnd;
+
+    private boolean hasRead;
+    private boolean isExtended;
+
     /** Returns the size of the turn's requests that have not been taken yet; 0 or less if none. */
     public long bytesLeft() {
         return end - takenTo;
@@ -50,6 +59,40 @@ public final class TurnBounds {
     /** Notes that the current turn has begun, and that its rest runs later. */
     public void interrupt() {
         interruptedEnd = end;
+    }
+
+    /** Notes that a request of the current turn has not written. */
+    public void noteRead() {
+        hasRead = true;
+    }
+
+    /**
+     * Returns whether the turn may be a whole pipeline, whose writes rely on what it has read so
+     * far.
+     */
+    public boolean hasReliedOnReads() {
+        return hasRead && end > longEnd;
+    }
+
+    /** Lets the turn's replies take more memory. Returns false if they already may. */
+    public boolean extend() {
+        boolean wasExtended = isExtended;
+        isExtended = true;
+        return !wasExtended;
+    }
+
+    boolean isExtended() {
+        return isExtended;
+    }
+
+    /** Makes the turn's remaining writes fail. */
+    public void refuseWrites() {
+        refusedEnd = end;
+    }
+
+    /** Returns whether the most recently taken request must not write. */
+    public boolean refusesWrites() {
+        return takenFrom < refusedEnd;
     }
 
     /** Returns whether the most recently taken request belongs to an interrupted turn. */
@@ -83,7 +126,11 @@ public final class TurnBounds {
         long start = isHeld ? takenFrom : takenTo;
         if (start >= end) {
             dropCutsUpTo(start);
-            end = Math.min(start + BYTES_MAX, cuts.isEmpty() ? received : cuts.element());
+            long available = cuts.isEmpty() ? received : cuts.element();
+            end = Math.min(start + BYTES_MAX, available);
+            longEnd = available - start >= BYTES_MAX ? available : longEnd;
+            hasRead = false;
+            isExtended = false;
         }
     }
 

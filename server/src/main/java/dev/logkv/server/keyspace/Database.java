@@ -453,6 +453,11 @@ public final class Database {
         return marked;
     }
 
+    /** Returns a handle that treats a key as absent, without a lookup. */
+    Item absent(byte[] name) {
+        return new Item(this, name, cellOf(name));
+    }
+
     private Item read(byte[] name) {
         Cell entry = cellOf(name);
         return new Item(this, name, entry)

@@ -5,6 +5,7 @@ import dev.logkv.server.storage.Bytes;
 import dev.logkv.server.storage.Scan;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -175,5 +176,24 @@ public final class FieldDeadlines {
 
     private static long deadlineOf(byte[] deadlineKey) {
         return ByteBuffer.wrap(deadlineKey).getLong(1);
+    }
+
+    /**
+     * Visits the deadlines that a repair has left, by stored name. Each is stored twice, and the
+     * one that a lookup uses comes last.
+     */
+    public static void salvage(Remains remains, ObjLongConsumer<byte[]> visitor) {
+        remains.forEach(
+                new byte[] {BY_DEADLINE},
+                (key, _) ->
+                        visitor.accept(
+                                Arrays.copyOfRange(key, 1 + Long.BYTES, key.length),
+                                deadlineOf(key)));
+        remains.forEach(
+                new byte[] {BY_NAME},
+                (key, value) ->
+                        visitor.accept(
+                                Arrays.copyOfRange(key, 1, key.length),
+                                ByteBuffer.wrap(value).getLong()));
     }
 }

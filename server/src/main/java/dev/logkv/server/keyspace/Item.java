@@ -328,6 +328,11 @@ public final class Item {
         return new Item(database, name, cell);
     }
 
+    /** Returns the serial number in the id of a large value, or 0 for an inline one. */
+    public long serial() {
+        return id << Byte.SIZE >>> Byte.SIZE;
+    }
+
     /** Replaces any value with a {@link #draft}, and removes the deadline. The caller saves. */
     public void install(Item draft) {
         reset(draft.type);
@@ -530,5 +535,9 @@ public final class Item {
         storedDeadline = deadline;
         storedFieldDeadline = earliestFieldDeadline();
         return entry.position();
+    }
+
+    byte[] entryKey() {
+        return cell.key();
     }
 }

@@ -371,6 +371,10 @@ public final class Keyspace {
         return (long) partition(database) << 56 | next;
     }
 
+    void setLastId(long serial) {
+        overlay.bucket(Layout.STATE).put(LAST_ID_KEY, Bytes.ofLong(serial));
+    }
+
     private byte[] readPartitions() {
         byte[] stored = overlay.bucket(Layout.STATE).get(PARTITIONS_KEY);
         if (stored == null) {

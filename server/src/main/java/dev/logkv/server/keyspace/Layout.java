@@ -43,6 +43,11 @@ public final class Layout {
 
     private Layout() {}
 
+    /** Returns the start of the keys in {@link #STATE} that have a function library's code. */
+    public static byte[] libraryCodePrefix() {
+        return Text.bytes("library\1");
+    }
+
     public static boolean isReserved(String bucket) {
         return RESERVED.contains(bucket);
     }
@@ -57,6 +62,17 @@ public final class Layout {
     public static void initialize(Overlay overlay) {
         if (!isMarker(overlay.bucket(STATE).get(MARKER_KEY))) {
             RESERVED.forEach(bucket -> checkEmpty(overlay, bucket));
+            markIfUnmarked(overlay);
+        }
+        hash(overlay);
+    }
+
+    /**
+     * Adds a marker with a new seed if there is none. Keys that another seed has placed must then
+     * be saved again.
+     */
+    public static void markIfUnmarked(Overlay overlay) {
+        if (!isMarker(overlay.bucket(STATE).get(MARKER_KEY))) {
             byte[] seed = new byte[SEED_BYTES];
             new SecureRandom().nextBytes(seed);
             byte[] marker =
@@ -69,7 +85,6 @@ public final class Layout {
             overlay.bucket(STATE).put(MARKER_KEY, marker);
             overlay.release();
         }
-        hash(overlay);
     }
 
     /** Returns the store's keyed hash, whose seed is in the marker. */

@@ -64,6 +64,7 @@ final class BlockedClients {
     private final Scheduler lane;
     private final Keyspace keyspace;
     private final Pause pause;
+    private boolean isHeld;
     private final Parking parking;
     private final ScheduledExecutorService loop;
 
@@ -160,6 +161,12 @@ final class BlockedClients {
         byKey.keySet().stream().filter(key -> key.database() == database).forEach(this::modified);
     }
 
+    /** Sets whether clients stay blocked although their keys are ready. */
+    void setHeld(boolean held) {
+        isHeld = held;
+        recheckAll();
+    }
+
     void recheckAll() {
         byKey.keySet().forEach(this::modified);
     }
@@ -192,10 +199,11 @@ final class BlockedClients {
     }
 
     /**
-     * Returns whether to call {@link #next}: an awaited key has changed, and no pause is active.
+     * Returns whether to call {@link #next}: an awaited key has changed, and nothing holds the
+     * clients back.
      */
     boolean mayResume() {
-        return !changed.isEmpty() && !pause.isActive();
+        return !changed.isEmpty() && !pause.isActive() && !isHeld;
     }
 
     /** Ends the wait of the next client that can be served and returns it, or returns null. */

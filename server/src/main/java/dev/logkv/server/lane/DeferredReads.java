@@ -3,6 +3,7 @@ package dev.logkv.server.lane;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;
+import dev.logkv.server.command.Scope;
 import dev.logkv.server.connection.DeferredRead;
 import dev.logkv.server.connection.Gather;
 import dev.logkv.server.connection.LargeReply;
@@ -75,7 +76,7 @@ final class DeferredReads {
                 || execution.isInScript()
                 || (gather != null && !command.has(Flag.JOINS_REPLIES))
                 || execution.client().transport().isInProcess()) {
-            command.run(call);
+            runChecked(call, gather == null && command.scope() == Scope.KEY);
             return;
         }
         ReplyBuffer reply = call.reply();
@@ -89,13 +90,21 @@ final class DeferredReads {
         int shards = gather == null ? 1 : gather.clusterShards();
         reply.deferAbove(isCrowded ? SMALL_BYTES_MAX : bufferedBytesMax / shards);
         try {
-            command.run(call);
+            runChecked(call, gather == null);
         } catch (ReplyBuffer.Deferral _) {
             reply.checkMayStream(LargeReply.BUFFER_BYTES);
             reply.truncate(from);
             defer(execution, call, seed);
         } finally {
             reply.stopDeferring();
+        }
+    }
+
+    private static void runChecked(Call call, boolean hasOneReply) {
+        long before = call.reply().balance();
+        call.command().run(call);
+        if (hasOneReply && !call.command().has(Flag.RUNS_TRANSACTION)) {
+            call.reply().checkComplete(before);
         }
     }
 

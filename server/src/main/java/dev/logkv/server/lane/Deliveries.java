@@ -15,8 +15,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers the elements of blocking pops at least once. A leader replies only after the commit, so
@@ -71,6 +74,9 @@ final class Deliveries implements Chore {
 
     private boolean needsScan = true;
 
+    /** Before a planned handover, completes once no receipt awaits confirmation; otherwise null. */
+    private volatile @Nullable CompletableFuture<Boolean> drained;
+
     Deliveries(
             Keyspace keyspace,
             Outbox outbox,
@@ -82,6 +88,15 @@ final class Deliveries implements Chore {
         this.parking = parking;
         this.clock = clock;
         this.roundBytesMax = roundBytesMax;
+    }
+
+    /** Begins a drain, during which no pop with a receipt may run, or ends it with null. */
+    void setDrain(@Nullable CompletableFuture<Boolean> next) {
+        drained = next;
+    }
+
+    boolean isDraining() {
+        return drained != null;
     }
 
     /** Stores a receipt as part of the running command, and returns its key. */
@@ -133,6 +148,8 @@ final class Deliveries implements Chore {
         }
         if (!sent.isEmpty()) {
             deleteDelivered(dispatcher);
+        } else {
+            Optional.ofNullable(drained).ifPresent(drain -> drain.complete(true));
         }
         // The last pop is undone first, which restores the order of a list.
         while (!undelivered.isEmpty() && keyspace.overlay().bytes() < roundBytesMax) {

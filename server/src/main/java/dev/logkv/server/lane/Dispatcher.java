@@ -274,6 +274,9 @@ final class Dispatcher {
         }
         boolean wrote = attempt.wrote();
         roundHasWrites |= wrote;
+        if (!wrote && execution.request().command().has(Flag.READONLY)) {
+            execution.client().input().turn().noteRead();
+        }
         statistics.add(Counter.KEYSPACE_HITS, execution.trace().hits());
         statistics.add(Counter.KEYSPACE_MISSES, execution.trace().misses());
         Dependence onLeader = dependenceOnLeader(execution.request(), wrote);

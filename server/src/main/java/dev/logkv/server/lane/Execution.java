@@ -174,6 +174,11 @@ public final class Execution implements ClientCaller {
     }
 
     @Override
+    public boolean mustAwaitReceipt() {
+        return wantsReceipt() && Objects.requireNonNull(work.deliveries()).isDraining();
+    }
+
+    @Override
     public void keepReceipt(byte[] receipt) {
         receiptKey = Objects.requireNonNull(work.deliveries()).store(receipt);
     }

@@ -10,6 +10,7 @@ import dev.logkv.server.keyspace.Layout;
 import dev.logkv.server.measure.Delay;
 import dev.logkv.server.measure.Latencies;
 import dev.logkv.server.spi.Cluster;
+import dev.logkv.server.spi.Replica;
 import dev.logkv.server.spi.Shortage;
 import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.storage.Overlay;
@@ -246,6 +247,14 @@ public final class Lane implements Scheduler {
         } finally {
             enter(State.RUNNING);
         }
+    }
+
+    /**
+     * Returns what a planned handover waits for, or null if the lane keeps no {@link Deliveries}.
+     */
+    public Replica.@Nullable Drain drain() {
+        Deliveries deliveries = work.deliveries();
+        return deliveries == null ? null : new DeliveryDrain(this, deliveries);
     }
 
     /** Stops reading the store. The backend must be a follower from now on. */

@@ -129,10 +129,6 @@ final class Turns {
             client.input().turn().interrupt();
             hadLongTurn = true;
             work.statistics().add(Counter.TOTAL_INTERRUPTED_PIPELINES, 1);
-            // A pipeline over several shards is never contiguous, and MULTI cannot replace it.
-            if (client.branch() == null && work.lookups().turnMayWrite(client)) {
-                work.failures().logInterruptedWrite(client);
-            }
         }
     }
 

@@ -6,9 +6,9 @@ import dev.logkv.Range;
 import dev.logkv.engine.serving.CacheOnly;
 import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.keyspace.Layout;
+import dev.logkv.server.keyspace.UndoRecord;
 import dev.logkv.server.node.Failures;
 import dev.logkv.server.resp.CommandException;
-import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.NotCommittedException;
 import dev.logkv.server.spi.Postponed;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class UndoLog implements Spill {
     /** The key prefix of undo records. Part of the disk format: never change. */
-    private static final byte[] PREFIX = Text.bytes("undo");
+    private static final byte[] PREFIX = Objects.requireNonNull(UndoRecord.KEYS.from());
 
     /** An undo record is complete once its old values reach this size. */
     private static final int RECORD_BYTES = 256 << 10;

@@ -11,6 +11,7 @@ import dev.logkv.server.connection.Pending;
 import dev.logkv.server.connection.Request.Run;
 import dev.logkv.server.connection.Retry;
 import dev.logkv.server.connection.Retry.Place;
+import dev.logkv.server.connection.TurnBounds;
 import dev.logkv.server.node.Failures;
 import dev.logkv.server.rank.Division;
 import dev.logkv.server.resp.ReplyBuffer;
@@ -49,11 +50,7 @@ record Waits(Workspace work) {
                             (Division.Pending) Objects.requireNonNull(why.getCause()));
             case LARGE_COMMAND -> parking.awaitWriter((EarlierState) work.backend(), client);
             case FORMAT -> awaitFormat(client, retry);
-            case LATE_REPLY -> work.lane().interruptTurn(client);
-            case REPLY_MEMORY -> {
-                work.lane().interruptTurn(client);
-                work.clients().outputQueue().await(client);
-            }
+            case LATE_REPLY, REPLY_MEMORY -> limitReplies(client, next, why.reason());
             case FANOUT -> {
                 work.lane().interruptTurn(client);
                 Objects.requireNonNull(client.branch()).awaitRoom();
@@ -61,6 +58,30 @@ record Waits(Workspace work) {
             case SPILL -> move(client, next, Place.LOOP_IF_SMALL);
             case THREAD -> move(client, next, Place.THREAD);
             case LOOP -> move(client, next, Place.LOOP);
+        }
+    }
+
+    /**
+     * Handles a reply that is too large for now. Other clients must not run between a short
+     * pipeline's reads and its writes, which could then delete what it has not read. Such a turn
+     * first gets more memory, and then loses its writes.
+     */
+    private void limitReplies(Client client, Run request, Postponed.Reason reason) {
+        TurnBounds turn = client.input().turn();
+        // A pipeline over several shards is never contiguous, and MULTI cannot replace it.
+        if (client.isMidTurn()
+                && client.branch() == null
+                && turn.hasReliedOnReads()
+                && work.lookups().turnMayWrite(client)) {
+            if (turn.extend()) {
+                client.input().hold(new Pending(request, work.lane()));
+                return;
+            }
+            turn.refuseWrites();
+        }
+        work.lane().interruptTurn(client);
+        if (reason == Postponed.Reason.REPLY_MEMORY) {
+            work.clients().outputQueue().await(client);
         }
     }
 

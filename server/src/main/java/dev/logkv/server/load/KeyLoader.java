@@ -78,13 +78,13 @@ public final class KeyLoader {
         }
         overlay.release();
         if (overlay.bytes() >= BATCH_BYTES) {
-            write(overlay.drain().buckets());
+            KeyLoader.write(store, overlay.drain().buckets());
         }
     }
 
     /** Writes the last batch, and returns the number of keys, after checking the store's count. */
     public long finish() {
-        write(overlay.drain().buckets());
+        KeyLoader.write(store, overlay.drain().buckets());
         long storedCount = keyspace.countKeys(false);
         overlay.discardViews();
         if (storedCount != keyCount) {
@@ -108,7 +108,7 @@ public final class KeyLoader {
         }
     }
 
-    private void write(List<Changes> changes) {
+    static void write(LogKV store, List<Changes> changes) {
         List<Bucket> buckets = changes.stream().map(each -> store.bucket(each.bucket())).toList();
         store.write(
                 batch -> {
@@ -127,7 +127,7 @@ public final class KeyLoader {
 
         @Override
         public void write(String bucket, List<Write> writes, long firstNewId) {
-            KeyLoader.this.write(List.of(new Changes(bucket, List.of(), writes)));
+            KeyLoader.write(store, List.of(new Changes(bucket, List.of(), writes)));
         }
 
         @Override

@@ -64,7 +64,7 @@ public final class UnsupportedCommands {
                             + address
                             + ") sent '"
                             + name
-                            + "', but scripts are disabled; start the server with --scripts to enable them");
+                            + "', but scripts are disabled by --no-scripts");
         }
     }
 

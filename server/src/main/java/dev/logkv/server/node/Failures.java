@@ -4,7 +4,6 @@ import dev.logkv.LogKVException;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Text;
-import dev.logkv.server.spi.Postponed;
 import dev.logkv.server.spi.ScriptException;
 import dev.logkv.server.spi.Shortage;
 import java.util.HashMap;
@@ -73,17 +72,6 @@ public final class Failures {
                             + client.transport().remoteAddress()
                             + ": "
                             + cause.getMessage());
-        }
-    }
-
-    /** Logs a pipeline that was interrupted before a write, which its program may not expect. */
-    public void logInterruptedWrite(Client client) {
-        if (isDue(Postponed.class)) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "a pipeline of client "
-                            + client.transport().remoteAddress()
-                            + " was interrupted because its replies take too much memory, so other clients can run before its remaining writes. If its commands must run together, put them between MULTI and EXEC");
         }
     }
 

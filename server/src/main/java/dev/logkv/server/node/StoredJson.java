@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Enables the JSON commands on a server whose data may include documents, so that documents stay
- * readable without {@code --json-type}. Thread-safe.
+ * readable with {@code --no-json-type}. Thread-safe.
  */
 public final class StoredJson {
     private final CommandTable commands;

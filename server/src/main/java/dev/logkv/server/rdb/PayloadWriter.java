@@ -1,6 +1,7 @@
 package dev.logkv.server.rdb;
 
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the payload of {@code DUMP}, without compression. It declares the oldest version that has
@@ -10,6 +11,10 @@ public final class PayloadWriter {
     private final Consumer<byte[]> out;
     private int version = Codes.REDIS_7_0;
     private long checksum;
+
+    /** In a file, the key's name, which follows the type of the next value. */
+    private byte @Nullable [] keyName;
+
     private long earliestDeadline = RdbValue.NO_DEADLINE;
 
     /** Creates a writer that passes the payload on in pieces. */
@@ -39,6 +44,12 @@ public final class PayloadWriter {
     void begin(int code, int sinceVersion) {
         version = sinceVersion;
         fixed(code, 1);
+        earliestDeadline = code == Codes.HASH_DEADLINES ? earliestDeadline : RdbValue.NO_DEADLINE;
+        byte[] name = keyName;
+        if (name != null) {
+            keyName = null;
+            string(name);
+        }
     }
 
     /**
@@ -97,7 +108,7 @@ public final class PayloadWriter {
     /** Writes the version and the checksum. */
     public void finish() {
         fixed(version, Short.BYTES);
-        fixed(checksum, Long.BYTES);
+        checksum();
     }
 
     void length(long value) {
@@ -124,5 +135,13 @@ public final class PayloadWriter {
             bytes[i] = (byte) (value >>> (8 * i));
         }
         return bytes;
+    }
+
+    void nameNextValue(byte[] name) {
+        keyName = name;
+    }
+
+    void checksum() {
+        fixed(checksum, Long.BYTES);
     }
 }

@@ -33,7 +33,10 @@ public final class RdbDocument implements RdbValue {
      * @throws RdbException if the encoding is malformed, or its version is unsupported
      */
     public byte[] text() {
-        if (version < TEXT_WITH_INDEX || version > CBOR) {
+        require(
+                version >= TEXT_WITH_INDEX,
+                "a document is in the format of RedisJSON 1; load and save it with RedisJSON 2 first");
+        if (version > CBOR) {
             throw RdbException.unsupported(
                     "version " + version + " of the type " + TYPE + " is not supported");
         }

@@ -67,6 +67,9 @@ public final class ReplyBuffer {
     private long passedBytes;
     private int openMarks;
 
+    /** The values written so far, minus those that the headers of aggregates have announced. */
+    private long balance;
+
     /**
      * During {@link #joinArrays}, the value of {@link #openMarks} at which array headers are
      * counted instead of written; otherwise -1.
@@ -251,7 +254,7 @@ public final class ReplyBuffer {
     /** Writes a bulk string of unknown length, whose parts the source passes to its argument. */
     public void bulkInParts(Consumer<Consumer<byte[]>> source) {
         long start = mark();
-        source.accept(this::encoded);
+        source.accept(this::append);
         long count = passedBytes + length - start;
         insert(start, () -> header('$', count));
         reserve(2);
@@ -311,6 +314,11 @@ public final class ReplyBuffer {
 
     /** Writes a complete reply that is encoded already. */
     public void encoded(byte[] reply) {
+        append(reply);
+        balance++;
+    }
+
+    private void append(byte[] reply) {
         reserve(reply.length);
         System.arraycopy(reply, 0, bytes, length, reply.length);
         length += reply.length;
@@ -389,6 +397,26 @@ public final class ReplyBuffer {
                 });
     }
 
+    /** Returns a number that grows by one with each complete reply. */
+    public long balance() {
+        return balance;
+    }
+
+    /**
+     * Fails unless exactly one complete reply has followed a {@link #balance}. A client would
+     * otherwise take a part of it for the next reply, or the reverse.
+     */
+    public void checkComplete(long before) {
+        if (balance != before + 1) {
+            throw miscounted();
+        }
+    }
+
+    private static CommandException miscounted() {
+        return new CommandException(
+                "ERR the key is corrupt: its elements differ from its size. Delete it, or run 'logkv repair'");
+    }
+
     public int position() {
         return length;
     }
@@ -417,6 +445,9 @@ public final class ReplyBuffer {
 
     /** Flushes the buffered bytes of a streamed reply to {@link #pieces}. */
     void passOn() {
+        if (balance > 1 && openMarks == 0) {
+            throw miscounted();
+        }
         Objects.requireNonNull(pieces).take(passedBytes, bytes, length, openMarks > 0);
         passedBytes += length;
         length = 0;
@@ -446,6 +477,7 @@ public final class ReplyBuffer {
 
     private void line(char type, String text) {
         reserve(text.length() + 3L);
+        balance++;
         bytes[length++] = (byte) type;
         for (int i = 0; i < text.length(); i++) {
             bytes[length++] = (byte) text.charAt(i);
@@ -459,6 +491,7 @@ public final class ReplyBuffer {
             return;
         }
         reserve(HEADER_BYTES_MAX);
+        balance += 1 - (type == ':' || type == '$' ? 0 : type == '%' ? 2 * value : value);
         bytes[length++] = (byte) type;
         int digits = 1;
         for (long rest = value; rest >= 10; rest /= 10) {

@@ -109,6 +109,7 @@ public final class ReplyPieces {
     private void run(Consumer<ReplyBuffer> handler, boolean resp3) {
         ReplyBuffer reply = ReplyBuffer.inPieces(this, resp3);
         handler.accept(reply);
+        reply.checkComplete(0);
         reply.passOn();
     }
 

@@ -159,7 +159,8 @@ public final class Admission implements Intake {
         // Repeat the permission check when the client's user has changed. A multi-shard request is
         // checked only once, so that it is not refused halfway.
         boolean isChecked = run.user() != null && run.user() == client.session().user();
-        if ((!isChecked && gather == null) || busy != null) {
+        if (((!isChecked || client.input().turn().refusesWrites()) && gather == null)
+                || busy != null) {
             return checkAndRoute(client, run.command(), run.parsed(), current);
         }
         // Route again if the client is in no lane: the request has then waited for a commit, during
@@ -201,6 +202,10 @@ public final class Admission implements Intake {
 
     private void checkAvailable(Client client, Command command) {
         checkBusy(client, command);
+        if (client.input().turn().refusesWrites() && command.mayWrite()) {
+            throw new CommandException(
+                    "OOM the replies of this pipeline took too much memory, so other clients have run since its reads, and its writes are refused. Read less at once, or use MULTI");
+        }
         if (command.has(Flag.NETWORK_ONLY) && client.transport().isInProcess()) {
             throw new CommandException("ERR '" + command.name() + "' needs a network connection");
         }
@@ -209,7 +214,7 @@ public final class Admission implements Intake {
                     .unsupported()
                     .logDisabledScript(command.name(), client.transport().remoteAddress());
             throw new CommandException(
-                    "ERR scripts are disabled; start the server with --scripts to enable them, or embed it with ServerOptions.Builder.scripts(true)");
+                    "ERR scripts are disabled; the server was started with --no-scripts, or with scripts(false)");
         }
         ClientSession session = client.session();
         if (session.isSubscribed() && !session.isResp3() && !command.has(Flag.WHILE_SUBSCRIBED)) {

@@ -27,6 +27,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -346,6 +347,7 @@ public final class Lanes {
         if (stopping) {
             lane.stop();
         }
+        Optional.ofNullable(lane.drain()).ifPresent(replica::beforeHandover);
         shards.put(replica.shard(), new Shard(lane, backend, reads));
         all.add(lane);
         topologyChanged();

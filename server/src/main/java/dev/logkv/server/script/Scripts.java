@@ -88,7 +88,7 @@ public final class Scripts {
                 rules.isClustered() && limits.shardThreads() > 0 ? limits.shareBytes() : 0;
         replies = new ReplyBuffer(limits.commandBytesMax(), 64 << 10);
         pool = new InterpreterPool(() -> factory.apply(limits.shardThreads()), limits);
-        interpreter = factory.apply(1);
+        interpreter = new LazyInterpreter(() -> factory.apply(1));
     }
 
     /** Closes the interpreters, after the server's threads have ended. */

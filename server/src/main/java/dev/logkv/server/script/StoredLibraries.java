@@ -35,7 +35,7 @@ public final class StoredLibraries {
     // On disk: never change.
     private static final String PREFIX = "library";
     private static final byte[] DECLARATIONS = Text.bytes(PREFIX + "\0");
-    private static final byte[] CODE = Text.bytes(PREFIX + "\1");
+    private static final byte[] CODE = Layout.libraryCodePrefix();
     private static final byte[] FUNCTIONS = Text.bytes(PREFIX + "\2");
     private static final int DIGEST_BYTES = 32;
 

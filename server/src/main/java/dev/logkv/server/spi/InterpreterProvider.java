@@ -1,6 +1,6 @@
 package dev.logkv.server.spi;
 
-/** The service that the module {@code logkv-lua} provides. It is loaded only to enable scripts. */
+/** The service that the module {@code logkv-lua} provides. It is loaded for the first script. */
 public interface InterpreterProvider {
     /**
      * Loads the native library, and creates an interpreter.

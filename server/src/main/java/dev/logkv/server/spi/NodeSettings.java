@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param preparer makes a store ready to be served as a shard, before a cluster is founded with it;
  *     throws {@link IllegalStateException} if it cannot be
  * @param raftPort the local Raft port, which may differ from the advertised port
+ * @param authenticatesClients whether every client needs a password or a certificate
  */
 public record NodeSettings(
         Path directory,
@@ -38,7 +39,8 @@ public record NodeSettings(
         InstantSource clock,
         Consumer<LogKV> preparer,
         int raftPort,
-        Policy policy) {
+        Policy policy,
+        boolean authenticatesClients) {
 
     /**
      * How the node guards against failures.

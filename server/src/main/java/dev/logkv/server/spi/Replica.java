@@ -75,6 +75,18 @@ public interface Replica extends Committer {
      */
     void observe(Observer observer);
 
+    /** Sets what this replica waits for before it transfers its leadership on purpose. */
+    void beforeHandover(Drain drain);
+
+    /** Finishes the work that a change of the leader would repeat. Any thread may call it. */
+    interface Drain {
+        /** Begins no further such work. The result completes when all of it is finished. */
+        CompletableFuture<?> begin();
+
+        /** Ends the drain, whether or not the leader has changed. */
+        void end();
+    }
+
     /** Returns the interface for splitting this shard, or null if the shard never splits. */
     @Nullable Splitting splitting();
 

@@ -59,7 +59,13 @@ class OutputRuleTest {
 
         Reader reader(long replyBytes, long lateBytes) {
             return new Reader(
-                    this == WOKEN, isPrompt, replyBytes > 0, bytesLeft, replyBytes, lateBytes);
+                    this == WOKEN,
+                    isPrompt,
+                    replyBytes > 0,
+                    false,
+                    bytesLeft,
+                    replyBytes,
+                    lateBytes);
         }
     }
 

@@ -33,13 +33,13 @@ class StatusPageTest {
         for (int i = 0; i < 100; i++) {
             server.run(i + "x".repeat(1000));
         }
-        List.of("JSON.GET secret", "json.get secret", "CLIENT Nosuch secret", "<b>\u0001")
+        List.of("BF.ADD secret", "bf.add secret", "CLIENT Nosuch secret", "<b>\u0001")
                 .forEach(server::run);
 
         var listed = status(server.server()).getAsJsonArray("unsupported_commands");
         assertThat(listed).hasSize(64);
         assertThat(listed.toString())
-                .containsSubsequence("<b>\\\\x01", "client|nosuch", "\"json.get\",\"calls\":2")
+                .containsSubsequence("<b>\\\\x01", "client|nosuch", "\"bf.add\",\"calls\":2")
                 .doesNotContain("secret", "x".repeat(49));
 
         server.run("CONFIG RESETSTAT");

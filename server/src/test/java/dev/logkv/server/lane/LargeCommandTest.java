@@ -9,6 +9,7 @@ import dev.logkv.build.ColdStore;
 import dev.logkv.server.DecoratedServer;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
+import dev.logkv.server.keyspace.UndoRecord;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.Effects;

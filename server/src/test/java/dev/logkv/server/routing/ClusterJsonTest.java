@@ -62,7 +62,7 @@ class ClusterJsonTest {
 
     @Test
     void commands_onANodeWithoutTheOption_existOnceTheFormatIsRaised() {
-        node.restart(3, _ -> {});
+        node.restart(3, options -> options.jsonType(false));
         assertThat(node.run("JSON.GET a")).startsWith("-ERR unknown command");
         node.cluster().allowJson().join();
         node.expect("JSON.SET a $ 1", "+OK");

@@ -25,7 +25,7 @@ class ClusterPubSubTest {
 
     @Test
     void localKeyspaceEvents_reachOnlyThisNodesSubscribers() {
-        node.restart(3, options -> options.localKeyspaceEvents(true).notifyKeyspaceEvents("E$"));
+        node.restart(3, options -> options.notifyKeyspaceEvents("E$"));
         RespClient subscriber = node.send("SUBSCRIBE __keyevent@0__:set");
         subscriber.read();
 
@@ -96,6 +96,7 @@ class ClusterPubSubTest {
 
     @Test
     void notification_withoutALocalSubscriber_isSentAfterItsCommit() throws Exception {
+        node.restart(3, options -> options.localKeyspaceEvents(false));
         node.cluster().configure("notify-keyspace-events", "KEA").join();
         node.replica(0).holdNextCommit();
         RespClient writer = node.send("SET b 1");

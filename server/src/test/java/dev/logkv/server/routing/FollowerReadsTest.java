@@ -43,6 +43,8 @@ class FollowerReadsTest {
     @CsvSource({"BEHIND, -MOVED 3300 127.0.0.1:7001", "CUT_OFF, nil"})
     void read_withoutACatchUp_isRedirectedUnlessNoLeaderAnswers(Freshness result, String reply)
             throws Exception {
+        assertThat(node.run("CONFIG GET replica-serve-stale-data")).endsWith("no]");
+        node.run("CONFIG SET replica-serve-stale-data yes");
         unapplied("SET b new");
         RespClient client = readOnlyClient().sendRaw("GET b\r\n".repeat(3));
         client.flush();

@@ -208,6 +208,25 @@ class SentinelTest {
     }
 
     @Test
+    void handover_waitsForEarlierPops_andHoldsLaterOnes() throws Exception {
+        node.run("RPUSH queue a b");
+        node.connect().run("BRPOP queue 0");
+
+        var drained = node.replica(0).drain().begin();
+        node.expect("LLEN queue", ":1");
+        RespClient late = node.send("BRPOP queue 0");
+        node.client().runUntil("INFO clients", info -> info.contains("blocked_clients:1"));
+        assertThat(drained).isNotDone();
+        node.advance(500);
+        node.client().runUntil("LLEN queue", _ -> drained.isDone());
+
+        assertThat(hasReceipt()).isFalse();
+        node.expect("LRANGE queue 0 -1", "[a]");
+        node.replica(0).drain().end();
+        assertThat(late.read()).isEqualTo("[queue, a]");
+    }
+
+    @Test
     void blockingPop_withASlowCommit_leavesItsClientTheFullTime() throws Exception {
         node.run("RPUSH queue a");
         node.replica(0).holdNextCommit();

@@ -38,6 +38,7 @@ final class Peer implements Transport {
                 throw new AssertionError("the server has closed a client that reads");
             };
     private long bytesPerSecond;
+    private boolean mayLoseWrites;
     private boolean isServerReading = true;
     private boolean isReadDue;
     private boolean isClosing;
@@ -217,9 +218,14 @@ final class Peer implements Transport {
         }
     }
 
+    void allowRefusedWrites() {
+        mayLoseWrites = true;
+    }
+
     /** Adds a reply to its pipeline. A message to a subscriber has none, and is dropped. */
     private void receive(String reply) {
-        if (!reply.startsWith("-ERR the client closed")) {
+        if (!reply.startsWith("-ERR the client closed")
+                && !(mayLoseWrites && reply.startsWith("-OOM"))) {
             assertThat(reply).doesNotStartWith("-");
         }
         Pipeline first = pipelines.peek();

@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.measure.Statistics.Counter;
 import dev.logkv.server.measure.Statistics.Gauge;
-import dev.logkv.server.node.Failures;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -178,22 +176,20 @@ class ScarceOutputTest {
     }
 
     @Test
-    void interruption_isLogged_onlyBeforeAWrite_andOnlyOnce() {
-        var lines = new ArrayList<String>();
-        Logger logger = Logger.getLogger(Failures.class.getName());
-        logger.setFilter(line -> !lines.add(line.getMessage()));
-        try {
-            server.call("SET k v", "GETEX 2MB", "GET 1MB", "GET k");
-            assertThat(lines).isEmpty();
+    void pipeline_thatHasRead_finishesWithinTheLimit_andLosesItsWritesBeyondIt() {
+        var pipeline = new ArrayList<>(Collections.nCopies(4, "GET 1MB"));
+        pipeline.add("INCR n");
+        assertThat(server.call(pipeline)).endsWith(":1");
+        assertThat(server.statistics().get(Counter.TOTAL_INTERRUPTED_PIPELINES)).isZero();
 
-            server.call("GETEX 2MB", "GET 1MB", "DEL k");
-            server.call("GETEX 2MB", "GET 1MB", "DEL k");
+        pipeline.addAll(0, Collections.nCopies(4, "GET 1MB"));
 
-            assertThat(server.statistics().get(Counter.TOTAL_INTERRUPTED_PIPELINES)).isEqualTo(3);
-            assertThat(lines).singleElement().asString().contains("peer:0", "MULTI");
-        } finally {
-            logger.setFilter(null);
-        }
+        Peer peer = server.connect(Peer.PROMPT);
+        peer.allowRefusedWrites();
+        peer.send(pipeline, replies -> assertThat(replies.getLast()).startsWith("-OOM"));
+        server.runWhile(peer::awaitsReplies, 200);
+
+        assertThat(server.call("INCR n")).containsExactly(":2");
     }
 
     @Test

@@ -13,15 +13,19 @@ import dev.logkv.server.spi.Replica;
 import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.spi.Splitting;
 import dev.logkv.server.storage.StoreCommitter;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** A replica in memory, whose leadership and commits a test controls. */
 public final class FakeReplica implements Replica {
+
+    private volatile @Nullable Drain drain;
     private final int shard;
     private volatile CompletableFuture<Boolean> reads = CompletableFuture.completedFuture(true);
     private final LogKV store =
@@ -251,5 +255,15 @@ public final class FakeReplica implements Replica {
     @Override
     public Splitting splitting() {
         return null;
+    }
+
+    @Override
+    public void beforeHandover(Drain next) {
+        drain = next;
+    }
+
+    /** Returns what a planned handover would wait for. */
+    public Drain drain() {
+        return Objects.requireNonNull(drain);
     }
 }

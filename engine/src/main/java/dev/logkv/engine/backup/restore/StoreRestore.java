@@ -243,12 +243,14 @@ final class StoreRestore {
         }
         LostFeeds.mark(directory, plan.backup().storeId(), feeds, nowMillis);
         directory.sync();
-        Manifest.create(
+        try (Manifest manifest =
+                Manifest.create(
                         directory,
                         plan.backup().storeId(),
                         plan.backup().hashSeed(),
-                        plan.version().in(branch))
-                .close();
+                        plan.version().in(branch))) {
+            manifest.recordLogEnd();
+        }
         return end;
     }
 

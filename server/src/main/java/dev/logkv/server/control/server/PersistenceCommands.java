@@ -21,6 +21,7 @@ import dev.logkv.server.resp.ReplyBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Implements Redis's commands for RDB snapshots and the append-only file (AOF). The store replaces
@@ -33,6 +34,7 @@ public final class PersistenceCommands {
     private final Statistics statistics;
     private final ReplicaWaits waits;
     private final StoreTask sync;
+    private final StoreTask save;
     private final StoreTask flush;
     private CompletableFuture<?> saving = CompletableFuture.completedFuture(true);
     private CompletableFuture<?> rewriting = saving;
@@ -51,6 +53,10 @@ public final class PersistenceCommands {
         this.clock = clock;
         this.statistics = statistics;
         sync = new StoreTask(deployment.stores(), loop, failures, LogKV::sync);
+        Consumer<LogKV> fsync = LogKV::sync;
+        save =
+                new StoreTask(
+                        deployment.stores(), loop, failures, fsync.andThen(deployment.afterSave()));
         flush = new StoreTask(deployment.stores(), loop, failures, LogKV::flush);
         savedSeconds = clock.lastMillis() / 1000;
     }
@@ -80,7 +86,7 @@ public final class PersistenceCommands {
         report.add("rdb_changes_since_last_save", Math.max(0, statistics.writes() - savedWrites));
         report.add("rdb_bgsave_in_progress", saving.isDone() ? 0 : 1);
         report.add("rdb_last_save_time", savedSeconds);
-        report.add("rdb_last_bgsave_status", sync.status());
+        report.add("rdb_last_bgsave_status", save.status());
         report.add("rdb_saves", saves);
         report.add("aof_rewrite_in_progress", rewriting.isDone() ? 0 : 1);
         report.add("aof_last_bgrewrite_status", flush.status());
@@ -105,7 +111,7 @@ public final class PersistenceCommands {
     private void startSave(Call call) {
         long writes = statistics.writes();
         saving =
-                sync.request(call)
+                save.request(call)
                         .thenRun(
                                 () -> {
                                     savedSeconds = clock.lastMillis() / 1000;

@@ -218,7 +218,10 @@ public final class Settings {
                         deployment.cluster() != null
                                 ? "a cluster fsyncs every write"
                                 : "it is chosen at startup, with --sync"),
-                Setting.fixed("save", () -> "", "there are no RDB snapshots; use logkv backup"),
+                Setting.fixed(
+                        "save",
+                        () -> "",
+                        "the store is always on disk; use logkv backup, or schedule BGSAVE"),
                 Setting.memory(
                         "maxmemory", 0, Long.MAX_VALUE, () -> 0, Settings::requireNoMemoryLimit),
                 Setting.fixed(

@@ -26,7 +26,7 @@ public final class ValuePayloads {
     private ValuePayloads() {}
 
     /** Writes the value of an existing key. */
-    static void dump(Item item, PayloadWriter out) {
+    public static void dump(Item item, PayloadWriter out) {
         switch (item.type()) {
             case NONE -> throw new IllegalArgumentException("the key is absent");
             case STRING -> {

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * Parses a {@link Path} by recursive descent. Spaces are allowed inside brackets.
@@ -22,6 +23,10 @@ import java.util.function.Supplier;
  * </pre>
  */
 final class PathParser {
+
+    /** The operators of other servers. */
+    private static final Pattern UNSUPPORTED = Pattern.compile("=~|![^=]| n?in\\b");
+
     private static final int BYTES_MAX = 64 << 10;
 
     /** The most filters and parentheses that may be nested. */
@@ -284,6 +289,8 @@ final class PathParser {
                         + Math.min(position, source.length)
                         + " of '"
                         + Text.excerpt(source)
-                        + "'");
+                        + (UNSUPPORTED.matcher(Text.of(source)).find()
+                                ? "'; filters do not support =~, ! and in"
+                                : "'"));
     }
 }

@@ -280,7 +280,15 @@ final class ChunkTree {
         }
     }
 
-    private static byte[] key(long number) {
+    static byte[] key(long number) {
         return Bytes.ofLong(number ^ Long.MIN_VALUE);
+    }
+
+    Link root() {
+        return root;
+    }
+
+    int height() {
+        return height;
     }
 }

@@ -120,7 +120,13 @@ final class QueueCommands {
 
     private static void blockingPop(Call call, ListEnd end) {
         int last = call.count() - 1;
-        Item item = call.awaitFirst(call.arguments(1, last), Type.LIST, call.timeoutMillis(last));
+        List<byte[]> names = call.arguments(1, last);
+        if (call.caller().mustAwaitReceipt()) {
+            call.awaitAny(names, Type.LIST, call.timeoutMillis(last));
+            call.reply().nilArray();
+            return;
+        }
+        Item item = call.awaitFirst(names, Type.LIST, call.timeoutMillis(last));
         replyWithKey(call, item);
         if (item == null) {
             return;

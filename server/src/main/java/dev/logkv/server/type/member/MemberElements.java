@@ -7,11 +7,13 @@ import dev.logkv.server.keyspace.Elements;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.keyspace.Names;
+import dev.logkv.server.keyspace.Remains;
 import dev.logkv.server.storage.Bytes;
 import dev.logkv.server.storage.Scan;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -228,5 +230,22 @@ public final class MemberElements {
 
     private static byte[] fullNameKey(byte[] name) {
         return Bytes.concat(new byte[] {FULL_NAME}, name);
+    }
+
+    /** Visits the members that a repair has left, with their values. */
+    public static void salvage(Remains remains, BiConsumer<byte[], byte[]> visitor) {
+        remains.forEach(
+                new byte[] {MEMBER},
+                (key, value) -> {
+                    byte[] member = memberIn(remains, nameOf(key));
+                    if (member != null) {
+                        visitor.accept(member, value);
+                    }
+                });
+    }
+
+    /** Returns the member with a stored name, or null if its full name is lost. */
+    public static byte @Nullable [] memberIn(Remains remains, byte[] name) {
+        return Names.isLong(name.length) ? remains.get(fullNameKey(name)) : name;
     }
 }

@@ -253,7 +253,7 @@ final class PendingEntries {
         return StreamKeys.in(group, StreamKeys.OWNED, consumer);
     }
 
-    private static Pending decode(StreamId id, byte[] encoded) {
+    static Pending decode(StreamId id, byte[] encoded) {
         ByteBuffer fields = ByteBuffer.wrap(encoded);
         return new Pending(id, Varints.get(fields), Varints.get(fields), Varints.get(fields));
     }

@@ -3,6 +3,7 @@ package dev.logkv.server.type.stream;
 import dev.logkv.server.keyspace.Varints;
 import dev.logkv.server.resp.ReplyBuffer;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -35,5 +36,15 @@ record StreamEntry(StreamId id, byte[] encoded) {
             reply.bulk(encoded, source.position(), length);
             source.position(source.position() + length);
         }
+    }
+
+    /** Returns the fields and values in turn. */
+    List<byte[]> strings() {
+        ByteBuffer source = ByteBuffer.wrap(encoded);
+        var strings = new ArrayList<byte[]>();
+        for (long left = Varints.get(source); left > 0; left--) {
+            strings.add(Varints.getPrefixed(source));
+        }
+        return strings;
     }
 }

@@ -41,7 +41,7 @@ final class StreamGroup {
     private StreamId lastId;
     private long entriesRead;
 
-    private StreamGroup(StreamValue stream, byte[] key, byte[] encoded) {
+    StreamGroup(StreamValue stream, byte[] key, byte[] encoded) {
         ByteBuffer fields = ByteBuffer.wrap(encoded);
         this.stream = stream;
         this.key = key;
@@ -85,6 +85,10 @@ final class StreamGroup {
             }
         }
         return count;
+    }
+
+    long number() {
+        return number;
     }
 
     StreamValue stream() {

@@ -4,16 +4,12 @@ import static dev.logkv.server.rdb.RdbException.require;
 
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Type;
-import dev.logkv.server.keyspace.Varints;
 import dev.logkv.server.rdb.EntryId;
 import dev.logkv.server.rdb.PayloadWriter;
 import dev.logkv.server.rdb.RdbGroup;
 import dev.logkv.server.rdb.RdbStream;
 import dev.logkv.server.rdb.StreamWriter;
 import dev.logkv.server.type.stream.PendingEntries.Pending;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -33,7 +29,12 @@ public final class StreamPayloads {
                                 StreamId.MIN,
                                 StreamId.MAX,
                                 false,
-                                all(entry -> visitor.accept(decode(entry)))));
+                                all(
+                                        entry ->
+                                                visitor.accept(
+                                                        new RdbStream.Entry(
+                                                                id(entry.id()),
+                                                                entry.strings())))));
         out.counters(
                 new RdbStream.Counters(
                         stream.length(),
@@ -115,15 +116,6 @@ public final class StreamPayloads {
             group.pending()
                     .put(null, new Pending(id(entry.id()), owner, entry.millis(), entry.count()));
         }
-    }
-
-    private static RdbStream.Entry decode(StreamEntry entry) {
-        ByteBuffer encoded = ByteBuffer.wrap(entry.encoded());
-        List<byte[]> strings = new ArrayList<>();
-        for (long left = Varints.get(encoded); left > 0; left--) {
-            strings.add(Varints.getPrefixed(encoded));
-        }
-        return new RdbStream.Entry(id(entry.id()), strings);
     }
 
     private static <T> Predicate<T> all(Consumer<T> visitor) {

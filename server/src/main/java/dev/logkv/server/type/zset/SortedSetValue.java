@@ -366,7 +366,7 @@ public final class SortedSetValue extends MemberTable {
         return Bytes.ofLong(Double.doubleToLongBits(score + 0.0));
     }
 
-    private static double decode(byte[] value) {
+    public static double decode(byte[] value) {
         return ByteBuffer.wrap(value).getDouble();
     }
 }

@@ -74,7 +74,7 @@ class ConfigCommandsTest {
             maxmemory-policy allkeys-lru | keys are never evicted
             appendonly no | cannot be turned off
             appendfsync always | --sync
-            save 60 | no RDB snapshots
+            save 60 | always on disk
             databases 1 | can't set immutable config
             notify-keyspace-events Q | Invalid event class character
             maxclients | syntax error

@@ -48,12 +48,13 @@ class InfoCommandTest {
                         "Stats",
                         "Replication",
                         "CPU",
+                        "Modules",
                         "Errorstats",
                         "Cluster",
                         "Store",
                         "Keyspace");
         assertThat(titles("INFO all"))
-                .hasSize(13)
+                .hasSize(14)
                 .contains("Commandstats")
                 .isEqualTo(titles("INFO default commandstats latencystats"));
         assertThat(titles("INFO cpu SERVER cpu nosuch")).containsExactly("Server", "CPU");

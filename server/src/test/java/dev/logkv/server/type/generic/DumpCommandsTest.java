@@ -137,9 +137,10 @@ class DumpCommandsTest {
         String cbor =
                 Text.of(DocumentPayloads.of(4, DocumentPayloads.hex("a1 6161 d840 4107"), ""));
 
+        server.restart(options -> options.jsonType(false));
         assertThat(restore(0, cbor))
                 .startsWith("-ERR Bad data format: the type ReJSON-RL is not supported")
-                .contains("--json-type");
+                .contains("--no-json-type");
         server.restart(options -> options.jsonType(true));
         assertThat(restore(70, cbor)).isEqualTo("+OK");
 

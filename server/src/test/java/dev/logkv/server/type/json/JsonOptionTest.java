@@ -13,13 +13,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests for whom the JSON commands exist. */
 class JsonOptionTest {
-    @RegisterExtension final TestServer server = new TestServer();
+    @RegisterExtension final TestServer server = new TestServer(options -> options.jsonType(false));
 
     @Test
     void commands_withoutTheOption_areUnknownAndUnlisted() {
         assertThat(server.run("JSON.GET k"))
                 .startsWith("-ERR unknown command 'JSON.GET'")
-                .contains("--json-type");
+                .contains("--no-json-type");
         assertThat(server.run("JSON.DEBUG MEMORY k")).startsWith("-ERR unknown command");
         server.expect("COMMAND INFO json.get", "[nil]");
         server.expect("ACL CAT json", "-ERR Unknown category 'json'");
@@ -40,12 +40,12 @@ class JsonOptionTest {
     void commands_afterTheFirstDocument_stayWithoutTheOption() {
         server.restart(options -> options.jsonType(true));
         assertThat(server.run("JSON.SET k $ {")).startsWith("-ERR invalid JSON");
-        server.restart(_ -> {});
+        server.restart(options -> options.jsonType(false));
         assertThat(server.run("JSON.GET k")).startsWith("-ERR unknown command");
 
         server.restart(options -> options.jsonType(true));
         server.expect("JSON.SET k $ [1]", "+OK");
-        server.restart(_ -> {});
+        server.restart(options -> options.jsonType(false));
         server.expect("JSON.GET k", "[1]");
     }
 

@@ -52,7 +52,7 @@ class FailoverTest {
     @BeforeEach
     void start() {
         addresses =
-                cluster.start(3, SHARDS, node -> node.set("scripts", true)).stream()
+                cluster.start(3, SHARDS, _ -> {}).stream()
                         .map(node -> "127.0.0.1:" + node.host().port())
                         .toList();
     }

@@ -31,7 +31,7 @@ class JedisJsonTest {
     private static final Path2 ITEMS = Path2.of("$.items");
     private static final Path2 OWNER = Path2.of("$.owner");
 
-    @RegisterExtension final TestServer server = TestServer.withJson();
+    @RegisterExtension final TestServer server = new TestServer();
 
     @Parameter private RedisProtocol protocol;
 

@@ -23,7 +23,7 @@ import redis.clients.jedis.Jedis;
 class LangChain4jTest {
     private static final long TTL_SECONDS = 86_400;
 
-    @RegisterExtension final TestServer server = TestServer.withJson();
+    @RegisterExtension final TestServer server = new TestServer();
 
     @Test
     void conversation_serverKilled_survivesWithItsExpiryTime() {

@@ -26,7 +26,7 @@ class LettuceJsonTest {
     private static final JsonPath TAGS = JsonPath.of("$.tags");
     private static final JsonPath TITLE = JsonPath.of("$.title");
 
-    @RegisterExtension final TestServer server = TestServer.withJson();
+    @RegisterExtension final TestServer server = new TestServer();
 
     @ParameterizedTest
     @EnumSource

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The JSON commands of node-redis. The assertions are in {@code node-redis/json.js}. */
 @InSuite("json-clients")
 class NodeRedisJsonTest {
-    @RegisterExtension final TestServer server = TestServer.withJson();
+    @RegisterExtension final TestServer server = new TestServer();
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})

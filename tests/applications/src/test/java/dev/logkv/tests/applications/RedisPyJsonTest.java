@@ -15,7 +15,7 @@ class RedisPyJsonTest {
      */
     private static final String OUTDATED = "test_objlen_dollar or test_arrindex_dollar";
 
-    @RegisterExtension final TestServer server = TestServer.withJson();
+    @RegisterExtension final TestServer server = new TestServer();
 
     @Test
     void jsonTests_exceptTheOutdatedOnes_pass() {

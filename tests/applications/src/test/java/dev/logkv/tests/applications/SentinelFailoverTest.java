@@ -46,7 +46,7 @@ class SentinelFailoverTest {
 
     @BeforeEach
     void start() {
-        cluster.start(3, 1, node -> node.set("scripts", true).set("sentinelName", "jobs"));
+        cluster.start(3, 1, node -> node.set("sentinelName", "jobs"));
     }
 
     @AfterEach

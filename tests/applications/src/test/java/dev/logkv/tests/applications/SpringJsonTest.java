@@ -32,7 +32,7 @@ import redis.clients.jedis.RedisProtocol;
 class SpringJsonTest {
     private static final Order ORDER = new Order("Zo\u00eb", false, 9.5, List.of("tea", "milk"));
 
-    @RegisterExtension final TestServer server = TestServer.withJson();
+    @RegisterExtension final TestServer server = new TestServer();
 
     @Parameter(0)
     private String driver;

@@ -26,7 +26,6 @@ final class TestServer implements BeforeEachCallback, AfterEachCallback {
     private static final String EVENTS = "Egx";
 
     private final List<Program> programs = new ArrayList<>();
-    private final boolean hasJson;
     private TestCluster cluster;
     private TestNode node;
     private Program redis;
@@ -40,23 +39,10 @@ final class TestServer implements BeforeEachCallback, AfterEachCallback {
         REDIS
     }
 
-    TestServer() {
-        this(false);
-    }
-
-    private TestServer(boolean hasJson) {
-        this.hasJson = hasJson;
-    }
-
-    /** Returns a server with the JSON type. */
-    static TestServer withJson() {
-        return new TestServer(true);
-    }
-
     @Override
     public void beforeEach(ExtensionContext context) {
         cluster = new TestCluster();
-        node = cluster.newNode().set("scripts", true).set("jsonType", hasJson);
+        node = cluster.newNode();
         if (KIND == Kind.CLUSTER) {
             node.found(1);
             cluster.awaitSettled();

@@ -177,11 +177,21 @@ class SafeDefaultsTest {
                 db.put(INTS.encode(i), new byte[100]);
             }
         }
+        try (LogKV db = LogKV.openReadOnly(store)) {
+            db.checkpoint(temp.resolve("checkpoint"));
+        }
         List<Path> log =
                 files(store).stream().filter(file -> file.toString().endsWith(".log")).toList();
         assertThat(log).hasSizeGreaterThan(1);
         Files.delete(log.getLast());
+        Files.delete(
+                files(temp.resolve("checkpoint")).stream()
+                        .filter(file -> file.toString().endsWith(".log"))
+                        .toList()
+                        .getLast());
 
+        assertThatThrownBy(() -> LogKV.open(temp.resolve("checkpoint")))
+                .isInstanceOf(LogKVException.Corruption.class);
         assertThatThrownBy(() -> LogKV.open(store))
                 .isInstanceOf(LogKVException.Corruption.class)
                 .hasMessageContaining(log.getLast().getFileName().toString());
@@ -189,7 +199,9 @@ class SafeDefaultsTest {
                 .isInstanceOf(LogKVException.Corruption.class);
         assertThat(LogKV.verify(store).problems()).hasSize(1);
 
-        assertThat(LogKV.repair(store, temp.resolve("repaired")).losses()).isNotEmpty();
+        assertThat(LogKV.repair(store, temp.resolve("repaired")).losses())
+                .singleElement()
+                .matches(loss -> loss.operations().isEmpty());
         try (LogKV db = LogKV.open(temp.resolve("repaired"))) {
             assertThat(db.get(INTS.encode(0))).hasSize(100);
         }

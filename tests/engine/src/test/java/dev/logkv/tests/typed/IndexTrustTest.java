@@ -444,6 +444,23 @@ class IndexTrustTest {
     }
 
     @Test
+    void uniqueIndex_declaredWithoutUniqueness_isRefused() {
+        reopen();
+
+        assertThatIllegalStateException()
+                .isThrownBy(
+                        () ->
+                                Users.open(
+                                        db,
+                                        List.of(
+                                                Index.of(
+                                                        "email",
+                                                        KeyCodec.ofString(),
+                                                        User::email))))
+                .withMessageContaining("dropIndex");
+    }
+
+    @Test
     void changedFunction_isRebuiltByTheOpen() {
         List<Function<User, String>> functions =
                 List.of(user -> "x" + user.email(), user -> null, User::email);

@@ -34,7 +34,7 @@ final class LogKVServers {
 
     /** Starts four nodes: one holds all three shards, and each other lacks a different one. */
     void startCluster() {
-        startPeers(4, SHARDS, "localKeyspaceEvents=true");
+        startPeers(4, SHARDS);
     }
 
     /**
@@ -56,15 +56,19 @@ final class LogKVServers {
         return new Deployment(Topology.CLUSTER, cluster.nodes(), masters, null);
     }
 
-    private void startPeers(int count, int shards, String setting) {
+    private void startPeers(int count, int shards, String... settings) {
         List<TestNode> nodes = Stream.generate(this::newNode).limit(count).toList();
-        nodes.forEach(node -> node.launch(cluster.peers(shards), setting));
+        nodes.forEach(
+                node ->
+                        node.launch(
+                                Stream.concat(Stream.of(cluster.peers(shards)), Stream.of(settings))
+                                        .toArray(String[]::new)));
         nodes.forEach(TestNode::awaitServing);
         cluster.awaitSettled();
     }
 
     private TestNode newNode() {
-        return cluster.newNode().set("scripts", true).set("notify", Deployment.EVENTS);
+        return cluster.newNode().set("notify", Deployment.EVENTS);
     }
 
     /** Returns the node that holds exactly these shards. */

@@ -189,7 +189,8 @@ class JavaClientsTest extends SharedCluster {
                         received.add(message + " " + channel);
                     }
                 });
-        connection.sync().psubscribe("__keyspace@0__:events*");
+        connection.setNodeMessagePropagation(true);
+        connection.sync().upstream().commands().psubscribe("__keyspace@0__:events*");
         var expected = new ArrayList<String>();
         for (String key : keys("events")) {
             connection.sync().ssubscribe(key);

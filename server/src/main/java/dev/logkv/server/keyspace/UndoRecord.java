@@ -1,6 +1,6 @@
-package dev.logkv.server.lane;
+package dev.logkv.server.keyspace;
 
-import dev.logkv.server.keyspace.Varints;
+import dev.logkv.Range;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Write;
 import java.nio.ByteBuffer;
@@ -8,9 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The writes that reverse one commit of an {@link UndoLog}. Expiry times are not encoded. */
-record UndoRecord(String bucket, List<Write> writes) {
+public record UndoRecord(String bucket, List<Write> writes) {
 
-    static UndoRecord decode(byte[] bytes) {
+    /** The start of their keys in {@link Layout#STATE}. On disk: never change. */
+    public static final Range KEYS = Range.prefix(Text.bytes("undo"));
+
+    public static UndoRecord decode(byte[] bytes) {
         ByteBuffer source = ByteBuffer.wrap(bytes);
         String bucket = Text.of(Varints.getPrefixed(source));
         var writes = new ArrayList<Write>();
@@ -23,11 +26,11 @@ record UndoRecord(String bucket, List<Write> writes) {
     }
 
     /** Decodes only the bucket, from the start of a record. */
-    static String bucketOf(byte[] start) {
+    public static String bucketOf(byte[] start) {
         return Text.of(Varints.getPrefixed(ByteBuffer.wrap(start)));
     }
 
-    byte[] encode() {
+    public byte[] encode() {
         byte[] name = Text.bytes(bucket);
         int length = Varints.prefixedLength(name);
         for (Write write : writes) {
