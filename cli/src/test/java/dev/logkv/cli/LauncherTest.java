@@ -186,7 +186,8 @@ class LauncherTest {
     }
 
     @Test
-    void migrate_getsTheServersJars() throws Exception {
+    void migrateAndRepair_getTheServersJars() throws Exception {
+        assertThat(modulePath(run(Map.of(), "repair"))).containsAll(JARS);
         assertThat(modulePath(run(Map.of(), "--debug", "migrate"))).containsAll(JARS);
     }
 

@@ -37,7 +37,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -76,6 +78,7 @@ public final class LogKVServer implements AutoCloseable {
     private final SocketThreads sockets;
     private final @Nullable Cluster cluster;
     private final Core core;
+    private final Consumer<LogKV> afterSave;
     private final Listener listener;
     private final CertificateWatch certificates;
     private final Compactions compactions;
@@ -145,6 +148,7 @@ public final class LogKVServer implements AutoCloseable {
             // registered before the listener's, which closes the sockets.
             loop.onShortage(_ -> sockets.passOutput());
             sockets.start();
+            afterSave = options.get(Option.AFTER_SAVE);
             compactions = new Compactions(core.stores(), cluster);
             backups = new Backups(options.find(Option.BACKUP), core.stores(), cluster);
             listener =
@@ -161,10 +165,19 @@ public final class LogKVServer implements AutoCloseable {
         }
     }
 
+    private static Map<String, String> fixedSettings(ServerOptions options) {
+        var settings = new LinkedHashMap<>(options.ports().settings());
+        settings.putAll(options.get(Option.SNAPSHOT_SETTINGS));
+        return settings;
+    }
+
     static void finishRepair(LogKV store) {
         RepairPass.runIfDue(
                 store,
-                damage -> LOG.log(System.Logger.Level.WARNING, "after the repair, " + damage));
+                damage ->
+                        LOG.log(
+                                System.Logger.Level.WARNING,
+                                "after the repair, " + damage.message()));
     }
 
     private Committer committer(LogKV served) {
@@ -215,7 +228,7 @@ public final class LogKVServer implements AutoCloseable {
                         options.get(Option.DURABILITY),
                         listener::address,
                         options.get(Option.IO_THREADS),
-                        options.ports().settings(),
+                        fixedSettings(options),
                         compactions,
                         backups,
                         options.get(Option.AFTER_SAVE));
@@ -557,6 +570,9 @@ public final class LogKVServer implements AutoCloseable {
                     && !store.isOpenedReadOnly()
                     && store.stats().readOnlyReason().isEmpty()) {
                 store.sync();
+            }
+            if (store != null && core.shutdown().wantsSave()) {
+                afterSave.accept(store);
             }
         } catch (RuntimeException | Error e) {
             ended.completeExceptionally(e);

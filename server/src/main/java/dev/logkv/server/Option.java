@@ -101,6 +101,7 @@ final class Option<T> {
     static final Option<Consumer<Path>> RESTORE = new Option<>();
 
     static final Option<Consumer<LogKV>> AFTER_SAVE = of(_ -> {});
+    static final Option<Map<String, String>> SNAPSHOT_SETTINGS = of(Map.of());
     static final Option<Boolean> JSON_TYPE = of(true);
 
     // Scripts.

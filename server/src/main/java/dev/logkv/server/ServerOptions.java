@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -501,12 +502,23 @@ public final class ServerOptions {
         }
 
         /**
-         * Sets an action that {@code SAVE} and {@code BGSAVE} run after their fsync, such as
-         * writing a copy of the store. It runs on a thread of its own, and its exception fails the
-         * save.
+         * Makes {@code SAVE}, {@code BGSAVE} and {@code SHUTDOWN SAVE} write a copy of a standalone
+         * server's store after their fsync.
+         *
+         * @param file what {@code CONFIG GET} reports as {@code dir} and {@code dbfilename}
+         * @param writer writes that file. It runs beside the commands, and its exception fails the
+         *     save
          */
-        public Builder afterSave(Consumer<LogKV> action) {
-            return set(Option.AFTER_SAVE, Objects.requireNonNull(action));
+        public Builder snapshotFile(Path file, Consumer<LogKV> writer) {
+            Path absolute = file.toAbsolutePath().normalize();
+            return set(Option.AFTER_SAVE, Objects.requireNonNull(writer))
+                    .set(
+                            Option.SNAPSHOT_SETTINGS,
+                            Map.of(
+                                    "dir",
+                                    String.valueOf(absolute.getParent()),
+                                    "dbfilename",
+                                    String.valueOf(absolute.getFileName())));
         }
 
         /**

@@ -80,42 +80,46 @@ public final class RepairCommand implements Callable<Integer> {
                                 made == null
                                         ? LogKV.repairInPlace(damaged, progress)
                                         : LogKV.repair(damaged, made, progress));
-        print(repair, context.streams().out());
-        return repair.isComplete() ? ExitCodes.OK : ExitCodes.DAMAGE;
+        return finish(repair, context.streams().out()) ? ExitCodes.OK : ExitCodes.DAMAGE;
     }
 
-    private static void print(Repair repair, Output out) {
+    /** Prints the losses, and returns whether there are none. */
+    private static boolean finish(Repair repair, Output out) {
         repair.notes().forEach(note -> out.line("note: " + note));
         repair.losses().forEach(loss -> out.line(loss.message()));
         repair.doubts().forEach(doubt -> out.line("in doubt: " + doubt));
         out.flush();
-        rebuildRedisKeys(repair, out);
+        boolean isComplete = rebuildRedisKeys(repair, out);
         out.line(
                 "%s: %s operations in %s; the original files are in %s"
                         .formatted(
-                                repair.isComplete() ? "repaired, nothing is lost" : "repaired",
+                                isComplete ? "repaired, nothing is lost" : "repaired",
                                 Humanize.count(repair.operations()),
                                 repair.store(),
                                 repair.original()));
         out.flush();
+        return isComplete;
     }
 
     /**
      * Does now what a server would do at its start, so that the damaged keys are listed with the
-     * other losses.
+     * other losses. Returns whether nothing at all is lost.
      */
-    private static void rebuildRedisKeys(Repair repair, Output out) {
+    private static boolean rebuildRedisKeys(Repair repair, Output out) {
         Options options =
                 Options.builder().compression(LogKV.compressionOf(repair.store())).build();
+        boolean[] isComplete = {repair.isComplete()};
         try (LogKV db = LogKV.open(repair.store(), options)) {
             RepairPass.runIfDue(
                     db,
                     damage -> {
-                        if (!repair.isComplete()) {
-                            out.line(KeyText.onOneLine(damage));
+                        if (damage.isCertain() || !repair.isComplete()) {
+                            isComplete[0] = false;
+                            out.line(KeyText.onOneLine(damage.message()));
                             out.flush();
                         }
                     });
         }
+        return isComplete[0];
     }
 }

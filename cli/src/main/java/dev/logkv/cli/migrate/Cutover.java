@@ -157,6 +157,9 @@ final class Cutover {
     private boolean verifyUnpaused(Reconciler reconciler, Replayer replayer) {
         SourceWrites writes =
                 target.progress.retry(() -> new SourceWrites(source, target.deployment, null));
+        if (!writes.areVisible()) {
+            target.report.addUnseenWrites();
+        }
         long before = replayer.changeCount(true);
         boolean wasIdle = verify(reconciler, replayer, false);
         Map<String, Long> calls = target.progress.retry(writes::since);

@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  * the names that clients and scripts sent, including reads, while {@link RefusedCommands} sees only
  * the replicated forms of writes.
  *
- * <p>A missing command is a warning and not a problem, because the statistics cover all clients and
- * databases since the source started. For the same reason, a failed check never ends a migration.
+ * <p>A missing command is a problem unless the user accepts it. A failed check is only a warning.
  */
 final class MissingCommands {
 
@@ -32,13 +31,14 @@ final class MissingCommands {
                             // the nodes of a cluster and their modules
                             + "|restore-asking|trimslots|(_ft|search|timeseries)\\..*"
                             // monitoring and administration
-                            + "|(backup|cluster|commandlog|hotkeys|kv\\.compact|latency|module|slowlog)(\\|.*)?|.*\\|help"
+                            + "|(backup|cluster|commandlog|debug|hotkeys|kv\\.compact|latency|module|slowlog)(\\|.*)?|.*\\|help"
+                            + "|object\\|(freq|idletime)|pfdebug|pfselftest"
                             // client libraries, which ignore a refusal
                             + "|client\\|setinfo"
                             // this command, also in earlier runs
                             + "|dump|h?pexpiretime|function\\|list|ft\\._list|kv\\.(buckets|get|scan)");
 
-    /** Matches the commands that LogKV lists, but refuses without {@code --scripts}. */
+    /** Matches the commands that LogKV lists, but refuses with {@code --no-scripts}. */
     private static final Pattern NEEDS_SCRIPTS =
             Pattern.compile(
                     "(eval|evalsha|fcall)(_ro)?|script\\|(exists|load)|function\\|(load|restore)");
@@ -66,7 +66,7 @@ final class MissingCommands {
         report = migration.report;
     }
 
-    /** Warns of each missing command that is new since the last call, and updates the report. */
+    /** Reports the missing commands, with their current counts. */
     void check() {
         try {
             Map<String, Long> calls = progress.retry(this::countCalls);

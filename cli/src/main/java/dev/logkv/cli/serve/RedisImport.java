@@ -42,9 +42,7 @@ final class RedisImport {
      */
     List<Path> filesToLoad() throws IOException {
         if (DiskStores.holdsStore(store)) {
-            if (Files.exists(receipt)) {
-                checkUnchanged(RedisFiles.all(redis));
-            }
+            checkUnchanged(RedisFiles.all(redis));
             if (Files.exists(receipt) && Files.size(receipt) == 0) {
                 RedisFiles.warnOfOtherVolumes(); // the store began empty
             }
@@ -104,14 +102,18 @@ final class RedisImport {
 
     /** Throws if a file is neither as it was loaded, nor from LogKV. */
     private void checkUnchanged(List<Path> files) throws IOException {
-        List<String> known = Files.readAllLines(receipt);
+        boolean hasReceipt = Files.exists(receipt);
+        List<String> known = hasReceipt ? Files.readAllLines(receipt) : List.of();
         for (Path file : files) {
             String identity = RedisFiles.identity(file, file);
             if (!known.contains(identity)
                     && !known.contains(RedisSnapshots.OWN + identity)
                     && !RedisSnapshots.isPlaceholder(file)) {
                 throw CommandFailure.unusable(
-                        "Redis has written %s since the store %s was created. To keep LogKV's data, move Redis's files away. To load them instead, and lose all writes to LogKV, move the store away"
+                        ((hasReceipt
+                                                ? "Redis has written %s since the store %s was created"
+                                                : "Redis has written %s, which the store %s was not loaded from")
+                                        + ". To keep LogKV's data, move Redis's files away. To load them instead, and lose all writes to LogKV, move the store away")
                                 .formatted(files, store));
             }
         }

@@ -2,6 +2,7 @@ package dev.logkv.cli.serve;
 
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
+import dev.logkv.Snapshot;
 import dev.logkv.cli.command.Directories;
 import dev.logkv.cli.command.PrivateFiles;
 import dev.logkv.cli.config.RedisSettings;
@@ -41,9 +42,33 @@ final class RedisSnapshots {
     private final RedisSettings redis;
     private final Path receipt;
 
+    /** The store's sequence number before this run's last save, or -1. */
+    private long savedSequence = -1;
+
     RedisSnapshots(RedisSettings redis, Path receipt) {
         this.redis = redis;
         this.receipt = receipt;
+    }
+
+    Path file() {
+        return RedisFiles.snapshotPath(redis);
+    }
+
+    /** Warns if a Redis could load a snapshot that may lack the store's latest writes. */
+    synchronized void warnIfOutdated(LogKV store) {
+        if (savedSequence != sequenceOf(store)
+                && file().toFile().isFile()
+                && file().toFile().length() != PLACEHOLDER.length()) {
+            ServerLog.warn(
+                    "%s has only the data of the last save. Before you move back to Redis, run SHUTDOWN SAVE"
+                            .formatted(file()));
+        }
+    }
+
+    private static long sequenceOf(LogKV store) {
+        try (Snapshot snapshot = store.snapshot()) {
+            return snapshot.sequence();
+        }
     }
 
     static boolean isPlaceholder(Path file) throws IOException {
@@ -66,6 +91,7 @@ final class RedisSnapshots {
     }
 
     private synchronized void retireOrFail() throws IOException {
+        Files.deleteIfExists(unfinishedFile());
         List<Path> log = RedisFiles.appendOnly(redis);
         if (!areOwn(log)) {
             Path manifest = RedisFiles.manifest(redis);
@@ -80,11 +106,15 @@ final class RedisSnapshots {
                 place(log.getFirst());
             }
         }
-        Path snapshot = RedisFiles.snapshotPath(redis);
+        Path snapshot = file();
         if (!areOwn(RedisFiles.snapshot(redis))) {
             setAside(snapshot);
             place(snapshot);
         }
+    }
+
+    private Path unfinishedFile() {
+        return Path.of(file() + ".saving");
     }
 
     private boolean areOwn(List<Path> files) throws IOException {
@@ -114,18 +144,20 @@ final class RedisSnapshots {
         Directories.sync(file.toAbsolutePath().resolveSibling(""));
     }
 
-    /** Replaces the snapshot file atomically with one of the store. Calls must not overlap. */
-    void save(LogKV store) {
-        Path snapshot = RedisFiles.snapshotPath(redis);
-        Path unfinished = Path.of(snapshot + ".saving");
+    /** Replaces the snapshot file atomically with one of the store. */
+    synchronized void save(LogKV store) {
+        Path snapshot = file();
+        Path unfinished = unfinishedFile();
+        long sequence = sequenceOf(store);
         try {
             retireOrFail();
-            Files.deleteIfExists(unfinished);
             try {
                 write(store, unfinished);
                 record(unfinished, snapshot);
                 EngineTools.move(unfinished, snapshot);
                 Directories.sync(snapshot.toAbsolutePath().resolveSibling(""));
+                savedSequence = sequence;
+                ServerLog.info("saved " + snapshot);
             } finally {
                 Files.deleteIfExists(unfinished);
             }

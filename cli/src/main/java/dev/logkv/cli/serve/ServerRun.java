@@ -95,7 +95,9 @@ final class ServerRun {
     private ServerOptions standaloneOptions() {
         return snapshots == null
                 ? settings.options()
-                : settings.options().toBuilder().afterSave(snapshots::save).build();
+                : settings.options().toBuilder()
+                        .snapshotFile(snapshots.file(), snapshots::save)
+                        .build();
     }
 
     /** Checks the settings and reads the files that they name, but changes nothing. */
@@ -292,6 +294,10 @@ final class ServerRun {
             var _ = warmUp.startBeside(server::receivedBytes);
         }
         server.awaitClose();
+        if (snapshots != null) {
+            server.close();
+            snapshots.warnIfOutdated(db);
+        }
     }
 
     private void serveNode() {

@@ -46,7 +46,14 @@ class MissingCommandsTest {
     @Test
     void commands_ofReplicasAndMonitoring_orOnlyRejected_areNotNamed() {
         source.showCalls(5, "psync", "replconf", "slaveof", "script|kill", "cluster|setslot");
-        source.showCalls(5, "commandlog|get", "hotkeys|get", "FT._LIST", "_FT.SEARCH");
+        source.showCalls(
+                5,
+                "debug",
+                "object|freq",
+                "commandlog|get",
+                "hotkeys|get",
+                "FT._LIST",
+                "_FT.SEARCH");
         source.showCalls(0, "increx");
 
         assertThat(migrateTo(servers.logkv(), "--json").out())

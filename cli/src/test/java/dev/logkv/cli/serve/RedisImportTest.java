@@ -108,6 +108,14 @@ class RedisImportTest {
     }
 
     @Test
+    void snapshot_besideAStoreFromElsewhere_isRefused() throws IOException {
+        LogKV.open(volume.resolve("store")).close();
+        Files.copy(SNAPSHOT, volume.resolve("dump.rdb"));
+
+        assertThatThrownBy(this::start).hasMessageContaining("was not loaded from");
+    }
+
+    @Test
     void filesThatCannotBeLoaded_leaveNoStore() throws IOException {
         Path snapshot = Files.write(volume.resolve("6379.rdb"), new byte[] {'R', 'E', 'D'});
         assertThatThrownBy(this::start).hasMessageContaining("--dbfilename");
@@ -232,11 +240,16 @@ class RedisImportTest {
         serving =
                 (start, db) -> {
                     start.succeed();
-                    var options = ServerOptions.builder().port(0).afterSave(snapshots(start)::save);
+                    var options =
+                            ServerOptions.builder()
+                                    .port(0)
+                                    .snapshotFile(snapshot, snapshots(start)::save);
                     try (var server = LogKVServer.start(db, options.build())) {
                         server.execute("JSON.SET", "k", "$", "[7]");
                         server.execute("DEL", "list");
                         server.execute("SAVE");
+                        assertThat(server.execute("CONFIG", "GET", "dbfilename"))
+                                .isNotEqualTo(server.execute("CONFIG", "GET", "absent"));
                     }
                 };
         assertThat(start()).isFalse();

@@ -61,7 +61,7 @@ public final class TurnBounds {
         interruptedEnd = end;
     }
 
-    /** Notes that a request of the current turn has not written. */
+    /** Notes that a request of the current turn has read keys. */
     public void noteRead() {
         hasRead = true;
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param sentinelName null unless the node serves Sentinel clients
  * @param address returns the address on which the server listens
  * @param ioThreads the number of socket I/O threads, including the event loop
- * @param portSettings the fixed parameters of {@code CONFIG} about sockets and TLS
+ * @param portSettings the fixed parameters of {@code CONFIG} about sockets, TLS and files
  */
 public record Deployment(
         Stores stores,

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Implements {@code SHUTDOWN} by asking the host program to close the server. The stop is always
- * orderly: options such as {@code NOSAVE} are accepted but have no effect.
+ * orderly, and only the option {@code SAVE} has an effect.
  */
 public final class ShutdownCommand {
     private static final System.Logger LOG = System.getLogger(ShutdownCommand.class.getName());
@@ -24,6 +24,7 @@ public final class ShutdownCommand {
 
     private @Nullable Runnable stop;
     private boolean isRequested;
+    private volatile boolean wantsSave;
 
     public static void declare(CommandTable table, Receiver<ShutdownCommand> self) {
         table.group(Group.SERVER)
@@ -36,6 +37,11 @@ public final class ShutdownCommand {
     /** Enables the command, before the server starts. The action must not block. */
     public void enable(Runnable action) {
         stop = action;
+    }
+
+    /** Returns whether the server should save once it has stopped. */
+    public boolean wantsSave() {
+        return wantsSave;
     }
 
     private void run(Call call) {
@@ -59,6 +65,7 @@ public final class ShutdownCommand {
         Execution execution = Execution.of(call);
         execution.afterCommit(stop);
         isRequested = true;
+        wantsSave = options.contains("SAVE");
         Client client = execution.client();
         LOG.log(
                 System.Logger.Level.INFO,

@@ -2,6 +2,7 @@ package dev.logkv.server.lane;
 
 import dev.logkv.engine.serving.CacheMiss;
 import dev.logkv.server.command.Call;
+import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Wait;
 import dev.logkv.server.connection.AwaitedData;
@@ -274,7 +275,10 @@ final class Dispatcher {
         }
         boolean wrote = attempt.wrote();
         roundHasWrites |= wrote;
-        if (!wrote && execution.request().command().has(Flag.READONLY)) {
+        Command command = execution.request().command();
+        if (command.has(Flag.READONLY)
+                || (command.mayWrite() && !command.has(Flag.FAST) && !wrote) // such as SORT
+                || execution.trace().hits() + execution.trace().misses() > 0) {
             execution.client().input().turn().noteRead();
         }
         statistics.add(Counter.KEYSPACE_HITS, execution.trace().hits());

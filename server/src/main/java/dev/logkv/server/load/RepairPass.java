@@ -10,6 +10,7 @@ import dev.logkv.server.keyspace.KeyRebuild;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.keyspace.Layout;
 import dev.logkv.server.keyspace.Remains;
+import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.keyspace.UndoRecord;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Effects;
@@ -37,6 +38,13 @@ public final class RepairPass {
     private final Overlay overlay;
     private final Overlay repaired;
 
+    /**
+     * What a key has lost.
+     *
+     * @param isCertain false if an intact key can look the same, as a sparse bitmap does
+     */
+    public record Damage(String message, boolean isCertain) {}
+
     private RepairPass(LogKV store) {
         this.store = store;
         overlay = new Overlay(store, Long.MAX_VALUE);
@@ -46,9 +54,9 @@ public final class RepairPass {
     /**
      * Runs the pass, unless the store was not repaired, has no Redis keys, or has had it.
      *
-     * @param damage receives a sentence for each key that has lost something
+     * @param damage is told of each key that has lost something
      */
-    public static void runIfDue(LogKV store, Consumer<String> damage) {
+    public static void runIfDue(LogKV store, Consumer<Damage> damage) {
         if (!EngineTools.isRepaired(store) || store.findBucket(Layout.STATE) == null) {
             return;
         }
@@ -65,7 +73,7 @@ public final class RepairPass {
         state.put(DONE_KEY, id, Durability.SYNC);
     }
 
-    private void run(Consumer<String> damage) {
+    private void run(Consumer<Damage> damage) {
         undoUnfinishedCommand();
         overlay.begin();
         Layout.markIfUnmarked(overlay);
@@ -106,18 +114,20 @@ public final class RepairPass {
         }
     }
 
-    private void rebuild(KeyRebuild keys, Item stored, Consumer<String> damage) {
+    private void rebuild(KeyRebuild keys, Item stored, Consumer<Damage> damage) {
         Item draft = keys.draft(stored);
         String problem = new ValueSalvage(new Remains(stored, this::pause), draft).run();
         keys.replace(stored, draft);
         if (problem != null) {
             damage.accept(
-                    "the %s '%s' in database %s %s"
-                            .formatted(
-                                    stored.type().label(),
-                                    Text.excerpt(stored.name()),
-                                    stored.key().database(),
-                                    problem));
+                    new Damage(
+                            "the %s '%s' in database %s %s"
+                                    .formatted(
+                                            stored.type().label(),
+                                            Text.excerpt(stored.name()),
+                                            stored.key().database(),
+                                            problem),
+                            stored.type() != Type.STRING));
         }
         pause();
     }

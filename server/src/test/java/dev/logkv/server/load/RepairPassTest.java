@@ -79,7 +79,7 @@ class RepairPassTest {
         }
         try (LogKV db = repair()) {
             var damage = new ArrayList<String>();
-            RepairPass.runIfDue(db, damage::add);
+            RepairPass.runIfDue(db, lost -> damage.add(lost.message()));
             assertThat(damage).isEmpty();
             serve(db, client -> assertThat(contents(client)).isEqualTo(dumps.getFirst()));
         }
@@ -97,9 +97,9 @@ class RepairPassTest {
         }
         try (LogKV db = repair()) {
             var damage = new ArrayList<String>();
-            Consumer<String> failing =
+            Consumer<RepairPass.Damage> failing =
                     line -> {
-                        damage.add(line);
+                        damage.add(line.message());
                         if (damage.size() == 6) {
                             throw new IllegalStateException("killed");
                         }

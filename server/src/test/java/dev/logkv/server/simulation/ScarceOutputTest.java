@@ -175,14 +175,16 @@ class ScarceOutputTest {
         assertThat(paused.unsentBytes()).isBetween(900_000L, 1_800_000L);
     }
 
-    @Test
-    void pipeline_thatHasRead_finishesWithinTheLimit_andLosesItsWritesBeyondIt() {
-        var pipeline = new ArrayList<>(Collections.nCopies(4, "GET 1MB"));
+    @ParameterizedTest
+    @ValueSource(strings = {"GET 1MB", "MULTI; GET 1MB; EXEC"})
+    void pipeline_thatHasRead_finishesWithinTheLimit_andLosesItsWritesBeyondIt(String read) {
+        List<String> reads = List.of((read + "; ").repeat(4).split("; "));
+        var pipeline = new ArrayList<>(reads);
         pipeline.add("INCR n");
         assertThat(server.call(pipeline)).endsWith(":1");
         assertThat(server.statistics().get(Counter.TOTAL_INTERRUPTED_PIPELINES)).isZero();
 
-        pipeline.addAll(0, Collections.nCopies(4, "GET 1MB"));
+        pipeline.addAll(0, reads);
 
         Peer peer = server.connect(Peer.PROMPT);
         peer.allowRefusedWrites();
