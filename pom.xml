@@ -39,7 +39,6 @@
         <module>bom</module>
         <module>engine</module>
         <module>tests/testkit</module>
-        <module>lz4</module>
         <module>zstd</module>
         <module>s3</module>
         <module>encryption</module>
@@ -159,11 +158,6 @@
             <dependency>
                 <groupId>dev.logkv</groupId>
                 <artifactId>logkv-testkit</artifactId>
-                <version>${project.version}</version>
-            </dependency>
-            <dependency>
-                <groupId>dev.logkv</groupId>
-                <artifactId>logkv-lz4</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

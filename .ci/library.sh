@@ -37,7 +37,7 @@ expect() {
 
 git clone --quiet --depth 1 "file://$root" "$work/clone"
 cd "$work/clone"
-maven -DskipTests -pl bom,lz4,zstd,s3,encryption,integrations/jcache,integrations/kafka-streams,integrations/micrometer -am install
+maven -DskipTests -pl bom,zstd,s3,encryption,integrations/jcache,integrations/kafka-streams,integrations/micrometer -am install
 version=$(.ci/version.sh)
 cd "$work"
 rm -rf clone
@@ -61,7 +61,7 @@ expect "Zstandard in a nested jar" "10000 entries, ZSTD, class path" \
     "$java" $native=ALL-UNNAMED -jar target/consumer-boot.jar "$work/f" ZSTD
 
 "$JAVA_HOME/bin/jlink" --module-path target/consumer.jar:target/lib \
-    --add-modules example,dev.logkv.lz4,dev.logkv.zstd --output "$work/image"
+    --add-modules example,dev.logkv.zstd --output "$work/image"
 expect "jlink image" "10000 entries, ZSTD, module path" \
     "$work/image/bin/java" $native=com.github.luben.zstd_jni -m example/example.Consumer "$work/d" ZSTD
 expect "LZ4 in the jlink image" "10000 entries, LZ4, module path" \

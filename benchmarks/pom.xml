@@ -30,11 +30,6 @@
         </dependency>
         <dependency>
             <groupId>dev.logkv</groupId>
-            <artifactId>logkv-lz4</artifactId>
-            <scope>runtime</scope>
-        </dependency>
-        <dependency>
-            <groupId>dev.logkv</groupId>
             <artifactId>logkv-zstd</artifactId>
             <scope>runtime</scope>
         </dependency>

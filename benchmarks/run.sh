@@ -95,5 +95,5 @@ else
 fi
 # The engine's jar is used because the report gives its size. This JVM only waits, hence the serial collector.
 exec "$JAVA_HOME/bin/java" -XX:+UseSerialGC \
-    -cp "engine/target/logkv.jar:lz4/target/classes:zstd/target/classes:tests/testkit/target/classes:benchmarks/target/classes:benchmarks/peers/target/classes:benchmarks/target/lib/*:benchmarks/peers/target/lib/*" \
+    -cp "engine/target/logkv.jar:zstd/target/classes:tests/testkit/target/classes:benchmarks/target/classes:benchmarks/peers/target/classes:benchmarks/target/lib/*:benchmarks/peers/target/lib/*" \
     dev.logkv.benchmarks.Benchmarks "$@"

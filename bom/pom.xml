@@ -25,11 +25,6 @@
             </dependency>
             <dependency>
                 <groupId>dev.logkv</groupId>
-                <artifactId>logkv-lz4</artifactId>
-                <version>${project.version}</version>
-            </dependency>
-            <dependency>
-                <groupId>dev.logkv</groupId>
                 <artifactId>logkv-zstd</artifactId>
                 <version>${project.version}</version>
             </dependency>

@@ -37,12 +37,6 @@
             <groupId>dev.logkv</groupId>
             <artifactId>logkv</artifactId>
         </dependency>
-        <!-- The engine finds these where a table needs them, so every command reads compressed stores. -->
-        <dependency>
-            <groupId>dev.logkv</groupId>
-            <artifactId>logkv-lz4</artifactId>
-            <scope>runtime</scope>
-        </dependency>
         <dependency>
             <groupId>dev.logkv</groupId>
             <artifactId>logkv-zstd</artifactId>

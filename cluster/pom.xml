@@ -26,12 +26,6 @@
             <groupId>dev.logkv</groupId>
             <artifactId>logkv-server</artifactId>
         </dependency>
-        <!-- Any node must be able to read the snapshot of a node that compresses its tables. -->
-        <dependency>
-            <groupId>dev.logkv</groupId>
-            <artifactId>logkv-lz4</artifactId>
-            <scope>runtime</scope>
-        </dependency>
         <dependency>
             <groupId>dev.logkv</groupId>
             <artifactId>logkv-zstd</artifactId>

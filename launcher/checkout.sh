@@ -10,9 +10,9 @@ server_cache=$state/launcher-serve.aot
 node_cache=$state/launcher-serve-node.aot
 
 # The modules that the command needs, each named by its jar relative to the root (no spaces or wildcards).
-# The module path and the sources to watch are derived from these lists. lz4 and zstd are for compressed
+# The module path and the sources to watch are derived from these lists. zstd is for compressed
 # tables, and the command line compiles against the server. Only servers, S3 and encryption need the extensions.
-core_jars="engine/$output/logkv.jar lz4/$output/logkv-lz4.jar zstd/$output/logkv-zstd.jar
+core_jars="engine/$output/logkv.jar zstd/$output/logkv-zstd.jar
     integrations/micrometer/$output/logkv-micrometer.jar server/$output/logkv-server.jar cli/$output/logkv-cli.jar"
 extension_jars="cluster/$output/logkv-cluster.jar lua/$output/logkv-lua.jar
     s3/$output/logkv-s3.jar encryption/$output/logkv-encryption.jar"

@@ -35,10 +35,6 @@
         </dependency>
         <dependency>
             <groupId>dev.logkv</groupId>
-            <artifactId>logkv-lz4</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>dev.logkv</groupId>
             <artifactId>logkv-zstd</artifactId>
         </dependency>
         <dependency>

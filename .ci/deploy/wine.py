@@ -11,7 +11,7 @@ from suite import CHECKOUT, attempt, expect, log, main, run, start, wait_for
 
 TESTS = "target/wine-21"
 COMMAND = "target/wine-24"
-MODULES = "engine lz4 zstd s3 encryption integrations/micrometer server cluster lua cli".split()
+MODULES = "engine zstd s3 encryption integrations/micrometer server cluster lua cli".split()
 DRIVE = Path("prefix/drive_c")
 EXCLUSIONS = CHECKOUT / ".ci/wine-exclusions.txt"
 RUNNER = "dev.logkv.tests.platform.OtherSystemsTest$Runner"

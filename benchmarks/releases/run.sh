@@ -44,7 +44,8 @@ refuse() {
 
 # Prints the class path of the engine and its compressors in checkout $1.
 class_path() {
-    local jars=("$1"/{engine,lz4,zstd}/target/launcher/logkv*.jar "$1"/cli/target/launcher/lib/zstd-jni-*.jar)
+    local jars=("$1"/{engine,zstd}/target/launcher/logkv*.jar "$1"/cli/target/launcher/lib/zstd-jni-*.jar)
+    [ ! -d "$1/lz4" ] || jars+=("$1/lz4/target/launcher/logkv-lz4.jar") # a module of its own until 0.8.0
     (IFS=: && echo "${jars[*]}")
 }
 

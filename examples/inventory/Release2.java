@@ -24,6 +24,10 @@ public final class Release2 {
             var items =
                     db.bucket(
                             "items", KeyCodec.ofString(), ITEMS, List.of(BY_BARCODE, BY_SUPPLIER));
+            if (args.length == 2) {
+                Item old = items.get(args[1]);
+                items.put(args[1], new Item(old.barcode, old.price, old.tags, old.stock, args[0]));
+            }
             System.out.println(items.query(BY_SUPPLIER).startsWith(args[0]).values().toList());
         }
     }

@@ -49,8 +49,8 @@
             <scope>test</scope>
         </dependency>
         <dependency>
-            <groupId>dev.logkv</groupId>
-            <artifactId>logkv-lz4</artifactId>
+            <groupId>at.yawk.lz4</groupId>
+            <artifactId>lz4-java</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>

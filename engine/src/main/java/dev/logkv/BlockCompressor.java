@@ -4,9 +4,9 @@ import java.util.Arrays;
 import java.util.function.IntUnaryOperator;
 
 /**
- * The service provider interface for compressing table blocks. The engine has no built-in
- * compressor. It finds implementations with {@link java.util.ServiceLoader}, in modules such as
- * {@code logkv-lz4}. One that can use dictionaries implements {@link DictionaryCompressor}.
+ * The service provider interface for compressing table blocks. {@link Compression#LZ4} is built in.
+ * The engine finds the other implementations with {@link java.util.ServiceLoader}, in modules such
+ * as {@code logkv-zstd}. One that can use dictionaries implements {@link DictionaryCompressor}.
  *
  * <p>Implementations must be thread-safe. The engine creates and calls them on its own threads,
  * possibly while a caller is blocked in {@link LogKV#open}, so their static initializers must not

@@ -62,8 +62,9 @@ public interface BucketReader {
 
     /**
      * Applies a function to a value without copying it (a zero-copy read). The call allocates only
-     * the 40-byte {@link MemorySegment} object, which the JIT compiler often eliminates. A value in
-     * a compressed block is decompressed to the heap first.
+     * the 40-byte {@link MemorySegment} object, which the JIT compiler often eliminates. That holds
+     * for recent writes and for large uncompressed values; any other is copied to the heap to be
+     * verified.
      *
      * @param reader receives the value as a read-only memory segment, which is valid only until the
      *     function returns. Concurrent calls of this method run the function concurrently. It

@@ -7,15 +7,13 @@ package dev.logkv;
  */
 public enum Compression {
 
-    /** No compression. Blocks are read without copying. */
+    /** No compression. */
     NONE(0),
 
     /**
-     * LZ4 compression. JSON and similar records take about a quarter of the space, and a get takes
-     * a few microseconds, because it decompresses a small block.
-     *
-     * <p>Writing or reading such tables needs {@code dev.logkv:logkv-lz4} on the class path or
-     * module path.
+     * The built-in LZ4 compression, with dictionaries that each table samples from its own entries.
+     * JSON and similar records take a quarter to a half of the space. A get decompresses only a few
+     * entries, and data that does not shrink is stored as it is.
      */
     LZ4(1),
 
@@ -27,7 +25,13 @@ public enum Compression {
      * <p>Writing or reading such tables needs {@code dev.logkv:logkv-zstd}, which uses a native
      * library. Releases before 0.7.0 cannot read them.
      */
-    ZSTD(2);
+    ZSTD(2),
+
+    /**
+     * The default: {@link #LZ4}, unless the store's newest table was written with another choice.
+     * It is no algorithm, so its {@link #id} is negative.
+     */
+    AUTO(-1);
 
     private final byte id;
 

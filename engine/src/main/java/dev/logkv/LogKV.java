@@ -135,10 +135,8 @@ public interface LogKV extends Bucket, AutoCloseable {
     }
 
     /**
-     * Returns the compression with which the store in a directory wrote its newest table, or {@link
-     * Compression#NONE} if there is no table or no store. Options are not persisted, so a program
-     * that opens another application's store can pass the result to {@link
-     * Options.Builder#compression} to keep that store's compression. The store may be open.
+     * Returns what {@link Compression#AUTO} means for the store in a directory, or {@link
+     * Compression#LZ4} if there is none. The store may be open.
      *
      * @throws LogKVException.Io if the directory or a table cannot be read
      */

@@ -174,7 +174,7 @@ public record Options(
         private long memoryBudget = 256 << 20;
         private long tableBytes = 64 << 20;
         private int valueSeparationBytes = 1 << 10;
-        private Compression compression = Compression.NONE;
+        private Compression compression = Compression.AUTO;
         private long freeSpaceFloor = FLOOR_UNSET;
         private Duration stallTimeout = Duration.ofMinutes(1);
         private Consumer<? super Event> eventListener = event -> {};
@@ -275,7 +275,7 @@ public record Options(
         }
 
         /**
-         * Sets the block compression for new tables. The default is {@link Compression#NONE}.
+         * Sets the block compression for new tables. The default is {@link Compression#AUTO}.
          * Existing tables can be read under any setting, and {@link LogKV#compact} converts them to
          * this one.
          *
@@ -369,8 +369,9 @@ public record Options(
         /**
          * Sets whether every read verifies the checksums of the stored bytes that it uses. A read
          * then returns the right result or throws {@link LogKVException.Corruption}, no matter when
-         * the bytes were corrupted. The default is true. With false, reads are faster: they verify
-         * each part of a file once per open, and trust what this process has written.
+         * the bytes were corrupted. The default is true. With false, reads of recent writes are
+         * faster, because they trust what this process has written to the log. Tables are always
+         * verified.
          *
          * <p>Read-modify-write operations and transactions verify under either setting.
          */

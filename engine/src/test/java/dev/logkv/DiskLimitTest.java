@@ -33,7 +33,8 @@ class DiskLimitTest {
 
     @Test
     void open_storeAboveTheLimit_shrinksAfterDeletions() {
-        try (LogKV store = LogKV.open(directory)) {
+        try (LogKV store =
+                LogKV.open(directory, Options.builder().compression(Compression.NONE).build())) {
             fill(store, 2 * LIMIT);
         }
         try (LogKV store = LogKV.open(directory, LIMITED)) {

@@ -26,7 +26,6 @@ class LauncherTest {
     private static final List<String> JARS =
             List.of(
                     "engine/target/launcher/logkv.jar",
-                    "lz4/target/launcher/logkv-lz4.jar",
                     "zstd/target/launcher/logkv-zstd.jar",
                     "integrations/micrometer/target/launcher/logkv-micrometer.jar",
                     "server/target/launcher/logkv-server.jar",
@@ -103,7 +102,6 @@ class LauncherTest {
         assertThat(modulePath(arguments))
                 .containsExactlyInAnyOrder(
                         "engine/target/launcher/logkv.jar",
-                        "lz4/target/launcher/logkv-lz4.jar",
                         "zstd/target/launcher/logkv-zstd.jar",
                         "cli/target/launcher/logkv-cli.jar",
                         "cli/target/launcher/lib/picocli-4.jar");

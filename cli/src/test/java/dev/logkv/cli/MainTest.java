@@ -378,4 +378,15 @@ class MainTest {
                     .doesNotContain("Exception");
         }
     }
+
+    /** The launcher runs {@code --help} and {@code --version} without the server's jar. */
+    @Test
+    void commandClasses_haveNoMethodThatNamesATypeOfTheServer() {
+        assertThat(commandLine().getSubcommands().values())
+                .map(command -> command.getCommandSpec().userObject().getClass())
+                .flatMap(type -> List.of(type.getDeclaredMethods()))
+                .map(Object::toString)
+                .isNotEmpty()
+                .noneMatch(method -> method.contains("dev.logkv.server."));
+    }
 }

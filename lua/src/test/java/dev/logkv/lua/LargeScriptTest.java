@@ -3,6 +3,7 @@ package dev.logkv.lua;
 import static dev.logkv.build.Needs.Capability.LUA;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.Compression;
 import dev.logkv.LogKV;
 import dev.logkv.build.Needs;
 import dev.logkv.server.DecoratedServer;
@@ -60,7 +61,11 @@ class LargeScriptTest {
     @Test
     void script_atTheDiskBound_runsIfItDeletesFirstOrAllowsThat(@TempDir Path directory) {
         ServerOptions options =
-                ServerOptions.builder().port(0).scripts(true).diskBytesMax(32 << 20).build();
+                ServerOptions.builder()
+                        .port(0)
+                        .compression(Compression.NONE)
+                        .diskBytesMax(32 << 20)
+                        .build();
         try (LogKVServer bounded = LogKVServer.start(directory, options);
                 var client = new RespClient(bounded.address())) {
             String value = "v".repeat(64 << 10);

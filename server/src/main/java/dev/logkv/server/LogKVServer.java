@@ -333,7 +333,7 @@ public final class LogKVServer implements AutoCloseable {
             return start(node.open(shardPreparer()), node.options());
         }
         var _ = options.fill(directory, "");
-        LogKV store = LogKV.open(directory, options.storeOptions(directory).build());
+        LogKV store = LogKV.open(directory, options.storeOptions().build());
         try {
             return new LogKVServer(store, true, null, options, UnaryOperator.identity());
         } catch (RuntimeException | Error e) {

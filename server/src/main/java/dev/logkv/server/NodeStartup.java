@@ -135,7 +135,7 @@ final class NodeStartup {
                         options.address().getAddress(),
                         address,
                         given.credentials(),
-                        options::storeOptions,
+                        _ -> options.storeOptions(),
                         options.storeOptions().build().memoryBudget(),
                         options.get(Option.CLOCK),
                         preparer,

@@ -99,20 +99,11 @@ public final class ServerOptions {
         return Options.builder()
                 .segmentBytes(Math.min(segmentBytes, Options.defaults().segmentBytes()))
                 .memoryBudget(Math.min(memoryBytes / 2, Options.defaults().memoryBudget()))
-                .compression(Objects.requireNonNullElse(find(Option.COMPRESSION), Compression.NONE))
+                .compression(Objects.requireNonNullElse(find(Option.COMPRESSION), Compression.AUTO))
                 .verifyReads(get(Option.VERIFY_READS))
                 .diskBytesMax(get(Option.DISK_BYTES_MAX))
                 .scrubBytesPerSecond(get(Option.SCRUB_BYTES_PER_SECOND))
                 .stallTimeout(STALL_TIMEOUT);
-    }
-
-    /**
-     * Returns {@link #storeOptions()} for a directory. The store keeps its existing compression,
-     * unless these options set a compression.
-     */
-    Options.Builder storeOptions(Path store) {
-        Compression given = find(Option.COMPRESSION);
-        return storeOptions().compression(given != null ? given : LogKV.compressionOf(store));
     }
 
     <T> T get(Option<T> option) {
@@ -420,10 +411,9 @@ public final class ServerOptions {
         }
 
         /**
-         * Sets the compression of new tables in the stores that the server opens. By default, each
-         * store keeps {@linkplain LogKV#compressionOf its own}. {@link Compression#LZ4} needs
-         * {@code logkv-lz4} on the class path, and {@link Compression#ZSTD} needs {@code
-         * logkv-zstd}. The nodes of a cluster may use different compressions.
+         * Sets the compression of new tables in the stores that the server opens. The default is
+         * {@link Compression#AUTO}. {@link Compression#ZSTD} needs {@code logkv-zstd}. The nodes of
+         * a cluster may use different compressions.
          */
         public Builder compression(Compression compression) {
             return set(Option.COMPRESSION, compression);

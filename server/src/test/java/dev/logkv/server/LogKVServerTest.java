@@ -48,13 +48,13 @@ class LogKVServerTest {
     }
 
     @Test
-    void start_withLz4ButWithoutItsArtifact_namesIt(@TempDir Path temp) {
+    void start_withZstdButWithoutItsArtifact_namesIt(@TempDir Path temp) {
         ServerOptions options =
-                ServerOptions.builder().port(0).compression(Compression.LZ4).build();
+                ServerOptions.builder().port(0).compression(Compression.ZSTD).build();
 
         assertThatThrownBy(() -> LogKVServer.start(temp, options))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("add dev.logkv:logkv-lz4");
+                .hasMessageContaining("add dev.logkv:logkv-zstd");
         LogKVServer.start(temp, ANY_PORT).close();
     }
 

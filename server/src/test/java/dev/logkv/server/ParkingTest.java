@@ -3,7 +3,7 @@ package dev.logkv.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKV;
-import dev.logkv.Options;
+import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.RespClient;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SlowDisk;
@@ -45,7 +45,7 @@ class ParkingTest {
     void start(@TempDir Path directory) throws IOException {
         String users =
                 "user default on nopass ~* bucket~* &* +@all\nuser app on nopass ~k* +@all\n";
-        store = disk.open(Path.of("/store"), Options.defaults());
+        store = disk.open(Path.of("/store"), Compressed.never().build());
         server =
                 LogKVServer.start(
                         store,

@@ -1,6 +1,5 @@
 package dev.logkv.benchmarks.engine;
 
-import dev.logkv.Compression;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +16,7 @@ final class LogKVBuild extends LogKVKind {
     private final Path classes;
 
     private LogKVBuild(String name, Path classes) {
-        super(name, String.valueOf(classes.getFileName()), LogKVEngine.WATCH, Compression.NONE);
+        super(name, String.valueOf(classes.getFileName()), LogKVEngine.WATCH, null);
         this.classes = classes;
     }
 

@@ -9,18 +9,21 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The benchmark engine for LogKV, with default options except for its {@link #settings}. */
 sealed class LogKVKind extends EngineKind permits LogKVBuild {
 
     private final Duration watch;
-    private final Compression compression;
+
+    /** Null for the default of the build that runs. */
+    private final @Nullable Compression compression;
 
     LogKVKind(Duration watch) {
-        this("logkv", "LogKV", watch, Compression.NONE);
+        this("logkv", "LogKV", watch, null);
     }
 
-    LogKVKind(String name, String title, Duration watch, Compression compression) {
+    LogKVKind(String name, String title, Duration watch, @Nullable Compression compression) {
         super(name, title, EnumSet.allOf(Capability.class));
         this.watch = watch;
         this.compression = compression;
@@ -28,7 +31,7 @@ sealed class LogKVKind extends EngineKind permits LogKVBuild {
 
     @Override
     public Set<Capability> variantFor() {
-        return compression == Compression.NONE ? Set.of() : Set.of(Capability.COMPACT);
+        return compression == null ? Set.of() : Set.of(Capability.COMPACT);
     }
 
     @Override
@@ -69,14 +72,15 @@ sealed class LogKVKind extends EngineKind permits LogKVBuild {
 
     @Override
     public Engine open(Path directory, Scale scale) {
-        Options options =
+        Options.Builder options =
                 Options.builder()
                         .syncInterval(Duration.ZERO)
-                        .compression(compression)
                         .memoryBudget(
                                 Math.min(Options.defaults().memoryBudget(), scale.memoryBytes()))
-                        .durability(scale.synced() ? Durability.SYNC : Durability.BUFFERED)
-                        .build();
-        return new LogKVEngine(LogKV.open(directory, options), watch);
+                        .durability(scale.synced() ? Durability.SYNC : Durability.BUFFERED);
+        if (compression != null) {
+            options.compression(compression);
+        }
+        return new LogKVEngine(LogKV.open(directory, options.build()), watch);
     }
 }

@@ -1,7 +1,6 @@
 package dev.logkv.cli.admin;
 
 import dev.logkv.LogKV;
-import dev.logkv.Options;
 import dev.logkv.Repair;
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.CommandFailure;
@@ -9,10 +8,8 @@ import dev.logkv.cli.command.ExitCodes;
 import dev.logkv.cli.command.NodeLayout;
 import dev.logkv.cli.command.ProgressTask;
 import dev.logkv.cli.console.Humanize;
-import dev.logkv.cli.console.KeyText;
 import dev.logkv.cli.console.Output;
 import dev.logkv.cli.option.StoreDirectory;
-import dev.logkv.server.load.RepairPass;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -89,7 +86,7 @@ public final class RepairCommand implements Callable<Integer> {
         repair.losses().forEach(loss -> out.line(loss.message()));
         repair.doubts().forEach(doubt -> out.line("in doubt: " + doubt));
         out.flush();
-        boolean isComplete = rebuildRedisKeys(repair, out);
+        boolean isComplete = RedisKeyRepair.run(repair, out);
         out.line(
                 "%s: %s operations in %s; the original files are in %s"
                         .formatted(
@@ -99,27 +96,5 @@ public final class RepairCommand implements Callable<Integer> {
                                 repair.original()));
         out.flush();
         return isComplete;
-    }
-
-    /**
-     * Does now what a server would do at its start, so that the damaged keys are listed with the
-     * other losses. Returns whether nothing at all is lost.
-     */
-    private static boolean rebuildRedisKeys(Repair repair, Output out) {
-        Options options =
-                Options.builder().compression(LogKV.compressionOf(repair.store())).build();
-        boolean[] isComplete = {repair.isComplete()};
-        try (LogKV db = LogKV.open(repair.store(), options)) {
-            RepairPass.runIfDue(
-                    db,
-                    damage -> {
-                        if (damage.isCertain() || !repair.isComplete()) {
-                            isComplete[0] = false;
-                            out.line(KeyText.onOneLine(damage.message()));
-                            out.flush();
-                        }
-                    });
-        }
-        return isComplete[0];
     }
 }

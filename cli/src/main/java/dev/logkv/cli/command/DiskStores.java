@@ -60,7 +60,7 @@ public final class DiskStores implements Stores {
     public Session open(Path directory) {
         checkIsNoFile(directory);
         NodeLayout.checkWritable(directory);
-        Compression compression = chosen != null ? chosen : LogKV.compressionOf(directory);
+        Compression compression = chosen != null ? chosen : Compression.AUTO;
         LogKV db = LogKV.open(directory, options.compression(compression).build());
         return chosen != null ? new FlushedOnClose(db) : new Opened(db);
     }

@@ -24,7 +24,7 @@ public final class CompressionArgument {
             completionCandidates = Names.class,
             description =
                     "Compression of the tables written from now on, also by later commands: none,"
-                            + " lz4 or zstd. Default: that of the store's newest table, or none.")
+                            + " lz4 or zstd. Default: auto, which is lz4 unless the store's newest table had another choice.")
     private @Nullable Compression compression;
 
     /** Returns the name that the option takes for a compression. */

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Creates a server's store from the files of the Redis that it replaces. The store is built under
@@ -110,11 +111,14 @@ final class RedisImport {
                     && !known.contains(RedisSnapshots.OWN + identity)
                     && !RedisSnapshots.isPlaceholder(file)) {
                 throw CommandFailure.unusable(
-                        ((hasReceipt
+                        String.format(
+                                Locale.ROOT,
+                                (hasReceipt
                                                 ? "Redis has written %s since the store %s was created"
                                                 : "Redis has written %s, which the store %s was not loaded from")
-                                        + ". To keep LogKV's data, move Redis's files away. To load them instead, and lose all writes to LogKV, move the store away")
-                                .formatted(files, store));
+                                        + ". To keep LogKV's data, move Redis's files away. To load them instead, and lose all writes to LogKV, move the store away",
+                                files,
+                                store));
             }
         }
     }

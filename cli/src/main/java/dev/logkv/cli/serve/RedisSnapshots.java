@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Keeps the files in Redis's directory truthful while LogKV serves in its place. It writes the
@@ -164,7 +165,7 @@ final class RedisSnapshots {
         } catch (IOException e) {
             throw failure(snapshot, e);
         } catch (UncheckedIOException e) {
-            throw failure(snapshot, e.getCause());
+            throw failure(snapshot, Objects.requireNonNull(e.getCause()));
         }
     }
 

@@ -1,14 +1,18 @@
 package dev.logkv.cli.admin;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.Compression;
 import dev.logkv.LogKV;
+import dev.logkv.Options;
 import dev.logkv.cli.Cli;
 import dev.logkv.cli.command.ExitCodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,13 +62,14 @@ class CorruptTableTest {
 
     @Test
     void corruptBlock_stopsNeitherBucketsNorAnOverwrite() throws IOException {
-        try (LogKV db = LogKV.open(store)) {
+        try (LogKV db =
+                LogKV.open(store, Options.builder().compression(Compression.NONE).build())) {
             for (int i = 1_000; i < 2_000; i++) {
                 db.put(("k" + i).getBytes(UTF_8), new byte[100]);
             }
             db.compact();
         }
-        corruptTable();
+        corruptTable(bytes -> new String(bytes, ISO_8859_1).indexOf("k1520"));
 
         assertThat(Cli.run("buckets", store).out()).contains("about");
         assertThat(Cli.run("buckets", store, "--exact").exitCode()).isEqualTo(ExitCodes.DAMAGE);
@@ -73,10 +78,14 @@ class CorruptTableTest {
     }
 
     private String corruptTable() throws IOException {
+        return corruptTable(bytes -> bytes.length / 2);
+    }
+
+    private String corruptTable(ToIntFunction<byte[]> offset) throws IOException {
         try (var tables = Files.newDirectoryStream(store, "*.table")) {
             Path table = tables.iterator().next();
             byte[] bytes = Files.readAllBytes(table);
-            bytes[bytes.length / 2] ^= 1;
+            bytes[offset.applyAsInt(bytes)] ^= 1;
             Files.write(table, bytes);
             return table.getFileName().toString();
         }

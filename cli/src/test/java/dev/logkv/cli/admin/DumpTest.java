@@ -76,7 +76,7 @@ class DumpTest {
         Path store = temp.resolve("store");
         String large = "x".repeat(5_000);
         Cli.run("put", store, "btc", large);
-        Cli.run("compact", store);
+        Cli.run("compact", store, "--compression=none");
 
         Cli.Result values = Cli.run("dump", newest(store, "*.values"));
         Cli.Result table = Cli.run("dump", newest(store, "*.table"));

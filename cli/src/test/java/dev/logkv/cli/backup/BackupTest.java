@@ -73,7 +73,7 @@ class BackupTest {
     private static String replaceTables(Path store, int digit) {
         String value = Integer.toString(digit).repeat(40_000);
         ok("put", store, "a", value);
-        ok("compact", store);
+        ok("compact", store, "--compression=none");
         return value;
     }
 

@@ -80,7 +80,7 @@ class CompressionArgumentTest {
             throws IOException {
         importRows(500);
         run("put", store, "large", TEXT.repeat(100));
-        run("compact", store);
+        run("compact", store, "--compression=none");
         String content = run("export", store);
         long plainBytes = tree().bytes();
 
@@ -111,13 +111,13 @@ class CompressionArgumentTest {
     }
 
     @Test
-    void compressionOf_withoutAnIntactTable_isNone_andCreatesNothing() throws IOException {
-        assertThat(LogKV.compressionOf(store)).isEqualTo(Compression.NONE);
+    void compressionOf_withoutAnIntactTable_isLz4_andCreatesNothing() throws IOException {
+        assertThat(LogKV.compressionOf(store)).isEqualTo(Compression.LZ4);
         assertThat(store).doesNotExist();
 
         run("put", store, "k", "v");
         Files.write(store.resolve("000000000099.table"), new byte[10]);
-        assertThat(LogKV.compressionOf(store)).isEqualTo(Compression.NONE);
+        assertThat(LogKV.compressionOf(store)).isEqualTo(Compression.LZ4);
     }
 
     @Test

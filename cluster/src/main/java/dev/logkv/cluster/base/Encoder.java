@@ -15,12 +15,12 @@ public final class Encoder {
     public static final int VERSION = 1;
 
     /** The newest format of a cluster that this release supports. */
-    public static final int FORMAT = 3;
+    public static final int FORMAT = 4;
 
-    /**
-     * The format of a new or upgraded cluster. Only a JSON document raises it further, so that
-     * other clusters can return to the previous release.
-     */
+    /** The format that a node reports if it reads tables of version 4. */
+    public static final int TABLES_FORMAT = 4;
+
+    /** The format of a new or upgraded cluster. Only a JSON document raises it further. */
     public static final int DEFAULT_FORMAT = 2;
 
     private ByteBuffer buffer = ByteBuffer.allocate(256);

@@ -221,12 +221,12 @@ final class Administration {
     }
 
     /**
-     * Records each member's zone, raises the cluster to the default format once all members support
-     * it, and drops the leaving members that no longer vote in any shard.
+     * Records each member's zone, allows the default format and the new tables once all members
+     * support them, and drops the leaving members that no longer vote in any shard.
      */
     private void tidy(Planner planner) {
         Placement placement = view.placement();
-        int format = Encoder.DEFAULT_FORMAT;
+        int format = Encoder.FORMAT;
         for (Placement.Member member : placement.members()) {
             Report report = view.reports().recent(member.id());
             format = Math.min(format, report == null ? 1 : report.formatMax());
@@ -237,8 +237,13 @@ final class Administration {
                 planner.forget(member.id());
             }
         }
-        if (format > placement.format()) {
-            planner.configure(Topology.FORMAT, Integer.toString(format));
+        if (Math.min(format, Encoder.DEFAULT_FORMAT) > placement.format()) {
+            planner.configure(Topology.FORMAT, Integer.toString(Encoder.DEFAULT_FORMAT));
+        }
+        if (format >= Encoder.TABLES_FORMAT
+                && !placement.allowsNewTables()
+                && planner.current().members().equals(placement.members())) {
+            planner.configure(Placement.TABLES, Integer.toString(Encoder.TABLES_FORMAT));
         }
     }
 
@@ -309,7 +314,8 @@ final class Administration {
     }
 
     private static void checkMayJoin(int formatMax, Placement placement) {
-        if (formatMax < placement.format()) {
+        if (formatMax < placement.format()
+                || (placement.allowsNewTables() && formatMax < Encoder.TABLES_FORMAT)) {
             throw new IllegalStateException(
                     "the cluster has been upgraded, and admits no node of an earlier release; upgrade the joining node");
         }

@@ -2,7 +2,6 @@ package dev.logkv.cluster.node;
 
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
-import dev.logkv.Options;
 import dev.logkv.cluster.base.DurableFiles;
 import dev.logkv.cluster.base.Problems;
 import java.io.IOException;
@@ -170,8 +169,7 @@ final class DirectoryConversion {
                             .formatted(directory, SHARDS));
         }
         if (!isMarked()) {
-            Options options = Options.builder().compression(LogKV.compressionOf(directory)).build();
-            try (LogKV store = LogKV.open(directory, options)) {
+            try (LogKV store = LogKV.open(directory)) {
                 FoundingStores.checkPosition(store, directory, 0, 1);
                 preparer.accept(store);
             }

@@ -13,6 +13,7 @@ import dev.logkv.cluster.replica.ReplicaListener;
 import dev.logkv.cluster.replica.ShardReplica;
 import dev.logkv.cluster.replica.ShardResources;
 import dev.logkv.cluster.replica.TermCheck;
+import dev.logkv.engine.tool.EngineTools;
 import dev.logkv.server.spi.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,6 +54,7 @@ final class LocalShards {
         this.clock = clock;
         this.listener = listener;
         Resources stores = Resources.own(settings.memoryBytes());
+        EngineTools.keepOldTables(stores, () -> !view.placement().allowsNewTables());
         resources =
                 new ShardResources(
                         raft,

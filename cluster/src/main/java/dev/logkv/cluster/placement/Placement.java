@@ -33,6 +33,10 @@ public record Placement(
         Map<String, String> settings) {
     // Names of settings. On disk: never change.
     static final String ZONE_PREFIX = "zone of ";
+
+    /** The setting for {@link #allowsNewTables}. On disk: never change. */
+    public static final String TABLES = "tables";
+
     static final String PREFERS_LEADER = "prefers leader";
     static final String SLOTS_PREFIX = "slots of ";
     static final String GENERATION_PREFIX = "generation of ";
@@ -77,12 +81,21 @@ public record Placement(
                                         || name.startsWith(PARENT_PREFIX)
                                         || name.startsWith(SURVIVOR_PREFIX));
         kept.put(Topology.FORMAT, Integer.toString(Math.max(format(), Encoder.DEFAULT_FORMAT)));
+        kept.put(TABLES, Integer.toString(Encoder.TABLES_FORMAT));
         return new Placement(cluster, 1, members, replicas, kept);
     }
 
     /** Returns the newest format that may be written. All members support it. */
     public int format() {
         return Integer.parseInt(settings.getOrDefault(Topology.FORMAT, "1"));
+    }
+
+    /**
+     * Returns whether all members read tables of version 4. That does not raise the {@link
+     * #format}.
+     */
+    public boolean allowsNewTables() {
+        return settings.containsKey(TABLES);
     }
 
     /** Returns a member's zone, which is empty if it has none. */

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotFetch {
     /** The newest table format that this release reads. A source of 0.8.0 asks for it. */
-    private static final int TABLE_FORMAT_MAX = 3;
+    private static final int TABLE_FORMAT_MAX = 4;
 
     private record RemoteFile(String name, long bytes) {}
 

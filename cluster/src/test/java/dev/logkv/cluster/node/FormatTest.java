@@ -127,9 +127,10 @@ class FormatTest {
                                         .expiry())
                         .isEqualTo(DEADLINE);
             }
-            TestNode.await(() -> node.view().placement().format() == 2);
+            TestNode.await(() -> node.view().placement().allowsNewTables());
             assertThat(ReplicaStore.placement(node.replica(0).store()).settings())
-                    .isEqualTo(Map.of("notify-keyspace-events", "KEA", "format", "2"));
+                    .isEqualTo(
+                            Map.of("notify-keyspace-events", "KEA", "format", "2", "tables", "4"));
         }
     }
 
@@ -292,7 +293,16 @@ class FormatTest {
         planner.setZone("a", "z");
         planner.preferLeader(0, "a");
         assertThat(planner.result().settings())
-                .isEqualTo(Map.of("format", "2", "zone of a", "z", "prefers leader", "yes"));
+                .isEqualTo(
+                        Map.of(
+                                "format",
+                                "2",
+                                "tables",
+                                "4",
+                                "zone of a",
+                                "z",
+                                "prefers leader",
+                                "yes"));
     }
 
     @Test

@@ -61,8 +61,10 @@ final class BlockCache {
 
     private static final int BYTES_PER_SLOT = 1024;
 
-    /** There is one {@linkplain #nominees nominee} for this many chunks. */
-    private static final int NOMINEE_CHUNKS = 16;
+    /** The {@link MissHistory} has a slot for each 8 KiB of the cache, up to this many. */
+    private static final int HISTORY_SLOTS_MAX = 1 << 16;
+
+    private static final int HISTORY_SLOTS_PER_CHUNK = 16;
 
     private static final VarHandle I64 =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
@@ -92,8 +94,8 @@ final class BlockCache {
     private final AtomicReferenceArray<@Nullable Lane> lanes =
             new AtomicReferenceArray<>(LANES_MAX);
 
-    /** The hashes of some recently nominated keys. Each key has one slot. */
-    private final AtomicLongArray nominees;
+    /** Created when a large value first finds no free room. */
+    private volatile @Nullable MissHistory history;
 
     /** The hash table; null until the first entry is stored. */
     private volatile @Nullable AtomicLongArray slots;
@@ -115,7 +117,6 @@ final class BlockCache {
     BlockCache(long bytesMax, LongAdder hits) {
         this.hits = hits;
         chunks = new byte[Math.clamp(bytesMax >> CHUNK_BITS, 1, 1 << 19)][];
-        nominees = new AtomicLongArray(chunks.length / NOMINEE_CHUNKS + 1);
     }
 
     /** Sets the capacity, and frees the oldest entries above it. */
@@ -144,11 +145,18 @@ final class BlockCache {
         return chunkCount() >= chunksMax;
     }
 
-    /** Nominates a key for admission, and returns whether it is among the recent nominees. */
-    boolean isNominatedAgain(long file, long offset) {
-        long hash = hash(file, offset);
-        int index = (int) Math.unsignedMultiplyHigh(hash, nominees.length());
-        return nominees.getAndSet(index, hash) == hash;
+    /**
+     * Counts a miss of a large value, and returns whether it is read often enough to be admitted.
+     */
+    boolean isHot(long file, long offset, int bytes) {
+        MissHistory known = history;
+        if (known == null) {
+            known =
+                    new MissHistory(
+                            Math.min(chunks.length * HISTORY_SLOTS_PER_CHUNK, HISTORY_SLOTS_MAX));
+            history = known;
+        }
+        return known.isHot(hash(file, offset), bytes, capacityBytes());
     }
 
     /**

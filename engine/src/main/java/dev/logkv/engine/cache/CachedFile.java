@@ -1,5 +1,6 @@
 package dev.logkv.engine.cache;
 
+import dev.logkv.BlockCompressor;
 import dev.logkv.DictionaryCompressor.Dictionary;
 import dev.logkv.engine.codec.StoredChecksum;
 import dev.logkv.engine.fs.PageSize;
@@ -30,13 +31,6 @@ public final class CachedFile {
      * block.
      */
     private static final int ADMITTED_PART = 16;
-
-    /**
-     * A cache that is more than half full samples one missed {@linkplain #admitsLarge large value}
-     * in this many, and admits it if it was sampled recently too. An admission can start a chain of
-     * evictions around the whole ring, in which each hot block misses {@link #ADMITTED_PART} times.
-     */
-    private static final int LARGE_SAMPLED_PART = 32 * ADMITTED_PART;
 
     private static final int PIECE_BYTES = 64 << 10;
     private static final byte[] NO_SCRATCH = new byte[0];
@@ -172,7 +166,8 @@ public final class CachedFile {
 
     /**
      * Like {@link #admits}, for a large value. Values that are seldom read must not displace the
-     * hot small blocks.
+     * hot small blocks: an admission can start a chain of evictions around the whole ring, in which
+     * each hot block misses {@link #ADMITTED_PART} times.
      */
     public boolean admitsLarge(long offset, int bytes) {
         if (residency == null) {
@@ -181,7 +176,7 @@ public final class CachedFile {
         BlockCache cache = residency.shared().blocks();
         return bytes <= cache.entryBytesMax()
                 && (cache.bytes() + bytes <= cache.capacityBytes() / 2
-                        || (isOneIn(LARGE_SAMPLED_PART) && cache.isNominatedAgain(id, offset)));
+                        || cache.isHot(id, offset, bytes));
     }
 
     private static boolean isOneIn(int count) {
@@ -197,13 +192,19 @@ public final class CachedFile {
 
     /** Returns a new reference to the dictionary at an offset, or null if it is not loaded. */
     public @Nullable SharedDictionary dictionary(long offset) {
-        return dictionaries().find(id, offset);
+        return dictionaries(false).find(id, offset);
+    }
+
+    /** Like {@link #dictionary}, for one that has no native memory and so needs no release. */
+    public @Nullable BlockCompressor heapDictionary(long offset) {
+        return dictionaries(true).peek(id, offset);
     }
 
     /** Like {@link #dictionary}, but loads it if necessary. The loader should not block. */
-    public SharedDictionary loadDictionary(long offset, Supplier<Dictionary> loader) {
+    public SharedDictionary loadDictionary(
+            long offset, boolean isOnHeap, Supplier<Dictionary> loader) {
         hasDictionaries = true;
-        DictionaryCache cache = dictionaries();
+        DictionaryCache cache = dictionaries(isOnHeap);
         // The load and the removal share one acquisition of the cache's monitor. Otherwise a
         // reader could wait for the monitor between them, and its reference would keep the
         // dictionary in native memory. Many waiting readers would exceed the cache's limit.
@@ -216,13 +217,18 @@ public final class CachedFile {
         }
     }
 
-    /** Takes back a reference from {@link #dictionary} or {@link #loadDictionary}. */
+    /**
+     * Takes back a reference to a native dictionary from {@link #dictionary} or {@link
+     * #loadDictionary}.
+     */
     public void release(SharedDictionary dictionary) {
-        dictionaries().release(dictionary);
+        dictionaries(false).release(dictionary);
     }
 
-    private DictionaryCache dictionaries() {
-        return residency == null ? CompressorMemory.UNOWNED : residency.shared().dictionaries();
+    private DictionaryCache dictionaries(boolean isOnHeap) {
+        return residency == null
+                ? CompressorMemory.UNOWNED
+                : residency.shared().dictionaries(isOnHeap);
     }
 
     /**
@@ -306,7 +312,8 @@ public final class CachedFile {
         release(any -> true);
         isClosed = true;
         if (hasDictionaries) {
-            dictionaries().remove(id);
+            dictionaries(false).remove(id);
+            dictionaries(true).remove(id);
         }
     }
 

@@ -33,22 +33,6 @@ public final class ColdPages {
     }
 
     /**
-     * Loads a range on its first access. Does nothing if memory is scarce, because a point read has
-     * then loaded exactly what it needs.
-     *
-     * @return whether the rest of the range's first piece is loaded too
-     */
-    public boolean loadFirst(long offset, long bytes) {
-        if (file.isScarce()) {
-            return false;
-        }
-        load(offset, bytes);
-        Window loaded = last;
-        long piece = offset & -PIECE_BYTES;
-        return loaded.from <= piece && piece + PIECE_BYTES <= loaded.to;
-    }
-
-    /**
      * Loads a range and its surroundings, unless they are in the page cache.
      *
      * @throws dev.logkv.engine.serving.CacheMiss if the range itself is not in the page cache, and

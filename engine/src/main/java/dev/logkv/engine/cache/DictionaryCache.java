@@ -56,6 +56,15 @@ final class DictionaryCache {
         return found;
     }
 
+    /** Like {@link #find}, but does not keep the dictionary from being closed. */
+    @Nullable Dictionary peek(long file, long offset) {
+        SharedDictionary found = loaded.get(new Key(file, offset));
+        if (found != null && !found.wasUsed) {
+            found.wasUsed = true;
+        }
+        return found == null ? null : found.dictionary;
+    }
+
     /** Takes back a reference from {@link #find} or {@link #load}. */
     void release(SharedDictionary dictionary) {
         int slot = ownSlot();

@@ -33,6 +33,9 @@ public final class ReadResources {
     /** Compression dictionaries take at most 1/4 of the memory budget. */
     private static final int DICTIONARY_PART = 4;
 
+    /** Those on the heap also take at most 1/16 of it. */
+    private static final int DICTIONARY_PART_OF_HEAP = 16;
+
     private final long sharedBudget;
     private final ParallelLoads parallel;
 
@@ -55,6 +58,7 @@ public final class ReadResources {
     private final EvictionClock evictions = new EvictionClock();
     private final SideMemory sideMemory = new SideMemory();
     private final DictionaryCache dictionaries = new DictionaryCache(0);
+    private final DictionaryCache heapDictionaries = new DictionaryCache(0);
 
     /**
      * @param sharedBudget the memory budget of all stores together, or {@link Long#MAX_VALUE}
@@ -91,8 +95,8 @@ public final class ReadResources {
         return sideMemory;
     }
 
-    DictionaryCache dictionaries() {
-        return dictionaries;
+    DictionaryCache dictionaries(boolean isOnHeap) {
+        return isOnHeap ? heapDictionaries : dictionaries;
     }
 
     BlockCache blocks() {
@@ -137,6 +141,8 @@ public final class ReadResources {
         evictions.resize(pageCacheBytes);
         sideMemory.limit(Math.min(largestBudget / 2, HEAP_BYTES / SIDE_PART_OF_HEAP));
         dictionaries.limit(largestBudget / DICTIONARY_PART);
+        heapDictionaries.limit(
+                Math.min(largestBudget / DICTIONARY_PART, HEAP_BYTES / DICTIONARY_PART_OF_HEAP));
         if (largestBudget > budget || largestBudget == 0) {
             budget = largestBudget;
             long heapBytes = HEAP_BYTES / PART_OF_HEAP;
@@ -146,7 +152,8 @@ public final class ReadResources {
         if (isScarce != (doorkeeper != null)) {
             doorkeeper = isScarce ? new Doorkeeper(pageCacheBytes, PageSize.bytes()) : null;
         }
-        long spare = isScarce ? 0 : largestBudget / 4 * 3 - memtableBytes - dictionaries.bytes();
+        long dictionaryBytes = dictionaries.bytes() + heapDictionaries.bytes();
+        long spare = isScarce ? 0 : largestBudget / 4 * 3 - memtableBytes - dictionaryBytes;
         long share = Math.clamp(spare, largestBudget / 8, largestBudget / 2);
         blocks.limit(Math.min(share, memoryBytes / PART_OF_HEAP));
     }

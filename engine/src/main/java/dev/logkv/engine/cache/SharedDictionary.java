@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class SharedDictionary implements AutoCloseable {
 
-    private final Dictionary dictionary;
+    final Dictionary dictionary;
     private final AtomicInteger references = new AtomicInteger(1);
 
     /** The reference bit of {@link DictionaryCache}. Races may lose updates. */

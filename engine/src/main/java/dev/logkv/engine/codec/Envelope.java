@@ -166,14 +166,14 @@ public final class Envelope {
                     "checksum mismatch in the header: stored %08x, computed %08x"
                             .formatted(expected, actual));
         }
-        int version = bytes.get(Layouts.U16, VERSION) & 0xffff;
-        if (version > versionMax) {
-            throw new LogKVException.UnsupportedFormat(file, version, versionMax);
-        }
         short foundKind = bytes.get(Layouts.U16, KIND);
         if (foundKind != kind) {
             throw new LogKVException.Corruption(
                     file, base + KIND, "expected a file of kind " + kind + ", found " + foundKind);
+        }
+        int version = bytes.get(Layouts.U16, VERSION) & 0xffff;
+        if (version > versionMax) {
+            throw new LogKVException.UnsupportedFormat(file, version, versionMax);
         }
         if (headerBytes != kindBytes) {
             throw new LogKVException.Corruption(

@@ -65,7 +65,7 @@ public final class KeyHash {
         return fold(hash, FINISH);
     }
 
-    static long fold(long left, long right) {
+    public static long fold(long left, long right) {
         return (left * right) ^ Math.unsignedMultiplyHigh(left, right);
     }
 }

@@ -26,7 +26,10 @@ public final class StoredChecksum {
 
     /** Returns the checksum of a range of a mapping. */
     public static int of(MemorySegment bytes, long from, long length) {
-        return of(bytes, from, length, new byte[(int) Math.min(length, PIECE_BYTES)]);
+        byte[] scratch = ScratchArrays.take();
+        int checksum = of(bytes, from, length, scratch);
+        ScratchArrays.give(scratch);
+        return checksum;
     }
 
     /** Returns the checksum of a range of a mapping, copying it through the caller's buffer. */

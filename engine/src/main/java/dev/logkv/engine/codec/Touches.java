@@ -1,7 +1,6 @@
 package dev.logkv.engine.codec;
 
 import java.lang.foreign.MemorySegment;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A batch of addresses to prefetch into the CPU cache. They are collected first and then read in a
@@ -15,28 +14,19 @@ public final class Touches {
     private final MemorySegment[] files;
     private final long[] starts;
     private final long[] ends;
-    private final int[] @Nullable [] sums;
-    private final int[] indexes;
     private int count;
 
     public Touches(int capacity) {
         files = new MemorySegment[capacity];
         starts = new long[capacity];
         ends = new long[capacity];
-        sums = new int[capacity][];
-        indexes = new int[capacity];
     }
 
-    /**
-     * Adds a range of a mapping to prefetch. If {@code array} is not null, the range's checksum at
-     * {@code array[index]} is prefetched too.
-     */
-    public void add(MemorySegment file, long from, long to, int @Nullable [] array, int index) {
+    /** Adds a range of a mapping to prefetch. */
+    public void add(MemorySegment file, long from, long to) {
         files[count] = file;
         starts[count] = from & -LINE_BYTES;
-        ends[count] = Math.min(to, file.byteSize());
-        sums[count] = array;
-        indexes[count++] = index;
+        ends[count++] = Math.min(to, file.byteSize());
     }
 
     public void clear() {
@@ -51,10 +41,6 @@ public final class Touches {
         long sum = 0;
         for (int i = 0; i < count; i++) {
             sum += files[i].get(Layouts.U8, starts[i]);
-        }
-        for (int i = 0; i < count; i++) {
-            int[] array = sums[i];
-            sum += array == null ? 0 : array[indexes[i]];
         }
         for (int i = 0; i < count; i++) {
             for (long at = starts[i] + LINE_BYTES; at < ends[i]; at += LINE_BYTES) {

@@ -46,9 +46,6 @@ public final class Flusher {
          */
         private static final double DENSE = 0.6;
 
-        /** The same fraction for a store with compression, which has been asked to save space. */
-        private static final double DENSE_IF_COMPRESSED = 0.9;
-
         long fileBytes() {
             return file.byteSize();
         }
@@ -65,12 +62,10 @@ public final class Flusher {
      * others would keep the whole file alive.
      */
     public boolean leavesValuesIn(Source source) {
-        if (tools.settings().compressor() == null) {
-            return source.longBytes() >= Source.DENSE * source.fileBytes();
-        }
-        return source.longBytes() >= Source.DENSE_IF_COMPRESSED * source.fileBytes()
-                && new CompressionTrial(tools.settings())
-                        .isIncompressible(source.file(), source.usedBytes());
+        return source.longBytes() >= Source.DENSE * source.fileBytes()
+                && (tools.settings().compressor() == null
+                        || new CompressionTrial(tools.settings())
+                                .isIncompressible(source.file(), source.usedBytes()));
     }
 
     /**

@@ -3,8 +3,11 @@ package dev.logkv.engine.compaction;
 import dev.logkv.engine.compaction.Plan.Target;
 import dev.logkv.engine.compaction.Tree.Compaction;
 import dev.logkv.engine.version.Run;
+import dev.logkv.engine.version.TableMeta;
 import dev.logkv.engine.version.Version;
 import java.util.List;
+import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -149,5 +152,26 @@ public final class Picker {
 
     private static double debt(double partOfLimit) {
         return Math.max(0, (partOfLimit - 1) / EXCESS_PER_DEBT);
+    }
+
+    /**
+     * Returns the rewrite of the first table that has an outdated format, or nothing. It leaves the
+     * space that writers and other steps need alone.
+     */
+    public Plan toUpdateFormat(Version version, PickerInput input, LongPredicate isOutdated) {
+        if (!input.pressure().isShort() && !input.pressure().wantsSpace()) {
+            for (Run run : version.runs()) {
+                for (TableMeta table : run.tables()) {
+                    if (isOutdated.test(table.number())
+                            && 2 * table.properties().fileBytes() < input.freeBytes()) {
+                        Plan plan =
+                                new Steps(shape, values, version, input)
+                                        .rewrite(run.id(), table, Set.of());
+                        return plan.isStep() ? plan : new Plan.Nothing();
+                    }
+                }
+            }
+        }
+        return new Plan.Nothing();
     }
 }

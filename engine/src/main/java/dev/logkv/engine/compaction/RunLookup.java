@@ -64,7 +64,7 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
                 true,
                 table -> {
                     table.rangeDeletions(); // throws if the range tombstones are corrupt
-                    return table.scan(range.from(), range.to(), false, true).next();
+                    return table.scan(range.from(), range.to(), false).next();
                 });
     }
 
@@ -148,7 +148,7 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
     }
 
     private static long find(Table table, BucketKey key, long snapshot, Operation view) {
-        return table.lookup(true)
+        return table.lookup()
                 .find(
                         hash(table, key),
                         PointLookup.UNPROBED,

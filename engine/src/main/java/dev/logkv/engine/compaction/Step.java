@@ -2,7 +2,6 @@ package dev.logkv.engine.compaction;
 
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.table.StoredBlock;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -80,10 +79,6 @@ final class Step {
                     && retention.startsKey(operation)
                     && isTableFull()) {
                 outputs.divide(BucketKey.of(operation));
-            }
-            StoredBlock untouched = cursor.untouchedBlock();
-            if (untouched != null) {
-                outputs.expect(untouched);
             }
             bytesRead += operation.end() - operation.keyOffset() + OPERATION_BYTES;
             outputs.add(operation, cursor.sequence());

@@ -5,7 +5,6 @@ import dev.logkv.engine.entry.EntryCursor;
 import dev.logkv.engine.entry.Keys;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.RangeDeletion;
-import dev.logkv.engine.table.StoredBlock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +36,6 @@ final class StepCursor implements EntryCursor {
     private @Nullable TableInput open;
 
     private Operation inOpen = new Operation();
-    private boolean mayHaveGarbage;
     private int openBucket;
     private long openPrefix;
 
@@ -121,15 +119,6 @@ final class StepCursor implements EntryCursor {
         return source == null ? null : BucketKey.of(source);
     }
 
-    /**
-     * Returns the target table's block that starts at the current operation, if no source has a key
-     * in it, so that it can be reused. Otherwise returns null. Also returns null if the table may
-     * have garbage, because dropping entries would leave tiny blocks.
-     */
-    @Nullable StoredBlock untouchedBlock() {
-        return atSource || open == null || mayHaveGarbage ? null : open.blockBefore(source);
-    }
-
     /** Returns the target table that is being read, or null. */
     @Nullable TableInput open() {
         return open;
@@ -178,7 +167,6 @@ final class StepCursor implements EntryCursor {
             return;
         }
         open = table;
-        mayHaveGarbage = table.meta().properties().mayHaveGarbage(retention.nowMillis());
         deletedTo =
                 deletions.stream()
                         .filter(deletion -> reachesInto(table, deletion))

@@ -148,7 +148,7 @@ final class Steps {
                 : new Plan.AwaitSpace();
     }
 
-    private Plan rewrite(long run, TableMeta table, Set<Long> emptied) {
+    Plan rewrite(long run, TableMeta table, Set<Long> emptied) {
         Set<Long> leaving = Relocation.some(emptied, table, space.plenty() / Relocation.SPACE_PART);
         return space.bytesOf(table) + Relocation.bytesIn(leaving, table) < input.freeBytes()
                 ? new Plan.Rewrite(new TableOfRun(run, table.number()), leaving)

@@ -7,7 +7,6 @@ import dev.logkv.engine.entry.RangeDeletion;
 import dev.logkv.engine.entry.ReferenceTally;
 import dev.logkv.engine.entry.ValuePointer;
 import dev.logkv.engine.entry.ValueReference;
-import dev.logkv.engine.table.StoredBlock;
 import dev.logkv.engine.table.Table;
 import dev.logkv.engine.table.TableCursor;
 import dev.logkv.engine.version.TableMeta;
@@ -114,11 +113,6 @@ final class TableInput implements EntryCursor {
         read = meta.entries();
         atEnd = true;
         skipped = true;
-    }
-
-    /** See {@link TableCursor#blockBefore}. */
-    @Nullable StoredBlock blockBefore(@Nullable Operation next) {
-        return opened().blockBefore(next);
     }
 
     /** Returns whether the table was skipped, including its range tombstones. */

@@ -5,7 +5,6 @@ import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.RangeDeletion;
 import dev.logkv.engine.fs.Cleanup;
-import dev.logkv.engine.table.StoredBlock;
 import dev.logkv.engine.table.TableFiles;
 import dev.logkv.engine.table.TableProperties;
 import dev.logkv.engine.table.TableWriter;
@@ -87,13 +86,6 @@ public final class TableOutputs implements AutoCloseable {
     public void addUnreadable(Operation operation, long sequence) {
         Fate fate = retention.decide(operation, sequence);
         unreadable += fate == Fate.KEPT || fate == Fate.KEPT_AS_TOMBSTONE ? 1 : 0;
-    }
-
-    /** See {@link TableWriter#expect}. */
-    void expect(StoredBlock original) {
-        if (writer != null) {
-            writer.expect(original);
-        }
     }
 
     /** Returns the approximate size of the current table, in bytes. */

@@ -238,6 +238,11 @@ public final class Memtable implements AutoCloseable {
         return view.at(log, offsetOfNumber(sequence - firstSequence));
     }
 
+    /** Verifies the operation with a published sequence number, if there is a verifier. */
+    public void verify(long sequence, @Nullable LogVerifier verifier) {
+        table(verifier).verify((int) (sequence - firstSequence), true);
+    }
+
     /**
      * Prefetches what {@link #findSequence} will read for several keys, so that their cache misses
      * overlap. It compares only hash tags, so it may prefetch a different key's entry.

@@ -1,21 +1,22 @@
 package dev.logkv.engine.read;
 
+import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.KeyRange;
 import dev.logkv.engine.entry.Keys;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.entry.SkippingCursor;
-import dev.logkv.engine.memtable.Memtable;
+import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first live entries of a key range in scan order, at one sequence number. They are read in
- * place, so they are valid only in the view that they were read from. Immutable, as are the
- * operations.
+ * The first live entries of a key range in scan order, at one sequence number. They are verified
+ * copies, but may point to values, so they are valid only in the view that they were read from.
+ * Immutable, as are the operations.
  */
 final class FirstEntries {
 
@@ -27,6 +28,9 @@ final class FirstEntries {
      * reading ahead, so the caller's scan might never have to step over them.
      */
     private static final int DEAD_KEYS_MAX = 256;
+
+    /** The cached entries end before a longer one. */
+    private static final int ENTRY_BYTES_MAX = 1280;
 
     private final KeyRange range;
     private final Operation[] entries;
@@ -64,16 +68,12 @@ final class FirstEntries {
      * Returns null if it stops early without any entry.
      */
     static @Nullable FirstEntries read(LiveEntries.Reader reader, KeyRange range, int count) {
-        LiveEntries scan = LiveEntries.open(reader, range, Overlay.NONE);
+        LiveEntries scan = LiveEntries.open(reader.verifying(), range, Overlay.NONE);
         scan.giveUpAfter(DEAD_KEYS_MAX);
         List<Operation> entries = new ArrayList<>(count);
         boolean hasMore = true;
-        while (entries.size() < count
-                && (hasMore = scan.next())
-                && scan.current().bytes().isNative()) {
-            Operation entry = new Operation();
-            entry.copyFrom(scan.current());
-            entries.add(entry);
+        while (entries.size() < count && (hasMore = scan.next()) && isShort(scan.current())) {
+            entries.add(copyOf(scan.current()));
         }
         boolean isComplete = !hasMore && !scan.hasGivenUp();
         if (entries.isEmpty() && !isComplete) {
@@ -98,7 +98,7 @@ final class FirstEntries {
      * {@code limit} are live at {@code timeMillis}. Returns null if the writes include a range
      * deletion in the bucket, or if the clock has gone back.
      */
-    @Nullable FirstEntries advancedTo(Memtable active, long visible, long timeMillis, int limit) {
+    @Nullable FirstEntries advancedTo(View view, long visible, long timeMillis, int limit) {
         if (timeMillis < nowMillis) {
             return null;
         }
@@ -106,13 +106,17 @@ final class FirstEntries {
         Operation last = edge;
         Operation written = new Operation();
         for (long next = sequence + 1; next <= visible; next++) {
-            if (active.operation(next, written).bucket() != range.bucket()) {
+            view.active().verify(next, view.verifier(0, true));
+            if (view.active().operation(next, written).bucket() != range.bucket()) {
                 continue;
             }
             if (written.kind() == OperationKind.DELETE_RANGE) {
                 return null;
             }
             if ((last == null || compare(written, last) <= 0) && range.contains(written)) {
+                if (!isShort(written)) {
+                    return null;
+                }
                 live = with(live, written, timeMillis);
                 if (live.length > ENTRIES_MAX) {
                     live = Arrays.copyOf(live, ENTRIES_MAX);
@@ -150,9 +154,18 @@ final class FirstEntries {
         Operation[] changed = new Operation[at + 1 + live.length - after];
         System.arraycopy(live, 0, changed, 0, at);
         System.arraycopy(live, after, changed, at + 1, live.length - after);
-        changed[at] = new Operation();
-        changed[at].copyFrom(written);
+        changed[at] = copyOf(written);
         return changed;
+    }
+
+    private static boolean isShort(Operation entry) {
+        return entry.end() - entry.keyOffset() <= ENTRY_BYTES_MAX;
+    }
+
+    private static Operation copyOf(Operation entry) {
+        long start = entry.keyOffset() - entry.headerBytes(entry.kind());
+        byte[] copy = Bytes.copy(entry.bytes(), start, (int) (entry.end() - start));
+        return new Operation().at(MemorySegment.ofArray(copy).asReadOnly(), 0);
     }
 
     private static Operation[] without(Operation[] live, int index) {

@@ -62,7 +62,6 @@ final class KeySearch {
                                 bucket,
                                 key,
                                 sequence,
-                                verifies,
                                 operation);
             }
         }
@@ -112,14 +111,13 @@ final class KeySearch {
             int bucket,
             byte[] key,
             long sequence,
-            boolean verifies,
             Operation operation) {
         try {
             long covering =
                     table.hasRangeDeletions()
                             ? table.rangeDeletions().covering(bucket, key, sequence)
                             : RangeDeletions.NOT_COVERED;
-            PointLookup lookup = table.lookup(verifies);
+            PointLookup lookup = table.lookup();
             long written =
                     isLast && lookup.isMemoryScarce()
                             ? lookup.findLast(hash, bucket, key, sequence, operation)

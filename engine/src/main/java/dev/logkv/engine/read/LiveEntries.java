@@ -112,6 +112,10 @@ final class LiveEntries {
             return new Reader(view, visible, nowMillis, hints, Gaps.NONE, hashSeed, verifies);
         }
 
+        Reader verifying() {
+            return new Reader(view, visible, nowMillis, hints, gaps, hashSeed, true);
+        }
+
         /** Returns this reader with a fork of its hints, and the gaps that the fork has now. */
         Reader with(SkipHints fork) {
             return new Reader(view, visible, nowMillis, fork, fork.gaps(), hashSeed, verifies);
@@ -191,7 +195,6 @@ final class LiveEntries {
                                 from,
                                 to,
                                 keys.reversed(),
-                                verifies,
                                 lost -> deletions.hideAll(lost, source, overlay.hidden()));
             }
         }
@@ -215,7 +218,7 @@ final class LiveEntries {
                 table = Objects.requireNonNull(view.table(DeferredValue.tableOf(current)));
                 lastTable = table;
             }
-            known = DeferredValue.read(table, current, verifies, cachedValuesLeft > 0);
+            known = DeferredValue.read(table, current, cachedValuesLeft > 0);
             cachedValuesLeft = Math.max(0, cachedValuesLeft - 1);
             stored = known;
         }

@@ -503,9 +503,8 @@ public final class ReadPath {
             var reader =
                     new LiveEntries.Reader(
                             view, visible, nowMillis, hints, gaps, hashSeed, verifies);
-            // Use the scan cache only if there are skip hints; otherwise scans are cheap enough. A
-            // verifying reader bypasses it, because it must check the entries each time.
-            boolean usesCache = !gaps.isEmpty() && !verifies && overlay.hidden().isEmpty();
+            // Use the scan cache only if there are skip hints; otherwise scans are cheap enough.
+            boolean usesCache = !gaps.isEmpty() && overlay.hidden().isEmpty();
             boolean mayEvict = measured != 0 || leaks == null;
             FirstEntries first =
                     usesCache ? view.scanCache.find(reader, keys, limit, mayEvict) : null;

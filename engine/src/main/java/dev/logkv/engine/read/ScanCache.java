@@ -1,5 +1,6 @@
 package dev.logkv.engine.read;
 
+import dev.logkv.LogKVException;
 import dev.logkv.engine.entry.KeyRange;
 import dev.logkv.engine.memtable.Memtable;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -125,9 +126,12 @@ final class ScanCache {
 
     private static @Nullable Cached update(Cached cached, LiveEntries.Reader reader, int limit) {
         long visible = reader.visible();
-        FirstEntries first =
-                cached.first()
-                        .advancedTo(reader.view().active(), visible, reader.nowMillis(), limit);
+        FirstEntries first;
+        try {
+            first = cached.first().advancedTo(reader.view(), visible, reader.nowMillis(), limit);
+        } catch (LogKVException.Corruption ignored) {
+            return null; // the ordinary scan reports it, if it needs that write
+        }
         if (first == null) {
             return null;
         }

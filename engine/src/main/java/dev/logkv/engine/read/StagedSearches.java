@@ -108,7 +108,7 @@ final class StagedSearches {
                     table == null
                             ? KeySearch.OPEN
                             : KeySearch.inTable(
-                                    table, place, false, hashes[i], bucket, key, sequence, verifies,
+                                    table, place, false, hashes[i], bucket, key, sequence,
                                     operation);
             kept = note(i, result, kept);
         }
@@ -137,22 +137,19 @@ final class StagedSearches {
         for (int i = 0; i < count; i++) {
             Table table = tables[i];
             if (table != null) {
-                table.lookup(verifies).prefetchLocator(hashes[i], touches);
+                table.lookup().prefetchLocator(hashes[i], touches);
             }
         }
         touches.read();
         for (int i = 0; i < count; i++) {
             Table table = tables[i];
-            places[i] =
-                    table == null
-                            ? PointLookup.NOWHERE
-                            : table.lookup(verifies).firstPlace(hashes[i]);
+            places[i] = table == null ? PointLookup.NOWHERE : table.lookup().firstPlace(hashes[i]);
         }
         touches.clear();
         for (int i = 0; i < count; i++) {
             Table table = tables[i];
             if (table != null && places[i] != PointLookup.NOWHERE) {
-                table.lookup(verifies).prefetchEntry(places[i], touches);
+                table.lookup().prefetchEntry(places[i], touches);
             }
         }
         touches.read();

@@ -199,7 +199,7 @@ public final class TableRun {
         if (from.compareTo(properties.first()) <= 0 && to.compareTo(properties.last()) > 0) {
             return 1 - 2.0 * properties.tombstones() / properties.entries();
         }
-        TableCursor cursor = table.scan(from, to, false, false);
+        TableCursor cursor = table.scan(from, to, false);
         int seen = 0;
         int live = 0;
         while (seen < SAMPLES && cursor.next()) {

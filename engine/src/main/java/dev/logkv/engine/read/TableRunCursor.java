@@ -29,7 +29,6 @@ final class TableRunCursor implements SkippingCursor {
 
     private final TableRun run;
     private final boolean reversed;
-    private final boolean verifies;
     private final Predicate<KeySpan> isHidden;
 
     /** The range that is left after the last seek. */
@@ -51,7 +50,6 @@ final class TableRunCursor implements SkippingCursor {
     /**
      * Creates a cursor over all operations in a key range, regardless of their sequence numbers.
      *
-     * @param verifies see {@link Table#scan}
      * @param isHidden whether newer range deletions hide a whole span from the reader
      */
     TableRunCursor(
@@ -59,7 +57,6 @@ final class TableRunCursor implements SkippingCursor {
             BucketKey from,
             BucketKey to,
             boolean reversed,
-            boolean verifies,
             Predicate<KeySpan> isHidden) {
         this.run = run;
         this.begin = run.indexFor(from);
@@ -67,7 +64,6 @@ final class TableRunCursor implements SkippingCursor {
         this.from = from;
         this.to = to;
         this.reversed = reversed;
-        this.verifies = verifies;
         this.isHidden = isHidden;
     }
 
@@ -217,7 +213,7 @@ final class TableRunCursor implements SkippingCursor {
             Table table = run.table(opened);
             if (table.properties().last().compareTo(from) >= 0) {
                 BucketKey first = BucketKey.later(run.first(opened), from);
-                current = table.scan(first, to, reversed, verifies);
+                current = table.scan(first, to, reversed);
             }
         }
         return current;

@@ -1,5 +1,6 @@
 package dev.logkv.engine.store;
 
+import dev.logkv.Compression;
 import dev.logkv.Options;
 import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.compaction.TreeTools;
@@ -149,7 +150,15 @@ final class StoreAssembly {
         ValueSettings valueSettings = ValueSettings.of(options);
         TreeTools tools =
                 new TreeTools(directory, settings(), valueSettings, shape, manifest::newNumber);
-        DiskBudget diskBudget = new DiskBudget(directory, options, tables, state, tools, finished);
+        StoreResources resources = StoreResources.of(options.resources());
+        DiskBudget diskBudget =
+                new DiskBudget(
+                        directory,
+                        options,
+                        tables,
+                        state,
+                        () -> resources.hasOldReaders() ? tools.forOldReaders() : tools,
+                        finished);
         long memoryBudget = Math.min(options.memoryBudget(), options.resources().memoryBudget());
         GarbageMeter garbage = new GarbageMeter(state, scheduler, manifest.hashSeed());
         Throttle throttle =
@@ -364,7 +373,10 @@ final class StoreAssembly {
                         manifest.storeId(),
                         manifest.hashSeed(),
                         shape.blockBytes(),
-                        Compressors.of(options.compression()))
+                        Compressors.of(
+                                options.compression() == Compression.AUTO
+                                        ? tables.compression()
+                                        : options.compression()))
                 .helpedBy(environment.scheduler()::assist);
     }
 

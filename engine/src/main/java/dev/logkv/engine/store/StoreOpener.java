@@ -84,7 +84,7 @@ public final class StoreOpener {
         DiskFileSystem fileSystem = new DiskFileSystem();
         try {
             if (!fileSystem.isDirectory(path)) {
-                return Compression.NONE;
+                return Compression.LZ4;
             }
             try (Directory directory = fileSystem.openDirectoryForReading(path)) {
                 return StoredCompression.of(directory);
@@ -208,7 +208,9 @@ public final class StoreOpener {
     }
 
     private StoreParts openParts(Path path, FailedOpen undo) throws IOException {
-        Compressors.of(options.compression()); // throws before any write if it cannot run
+        if (options.compression() != Compression.AUTO) {
+            Compressors.of(options.compression()); // throws before any write if it cannot run
+        }
         StoreAdmin.checkNotInterrupted(environment.fileSystem(), path);
         Directory directory = environment.fileSystem().openDirectory(path);
         undo.directory = directory;

@@ -3,26 +3,35 @@ package dev.logkv.engine.table;
 import dev.logkv.BlockCompressor;
 import dev.logkv.DictionaryCompressor;
 import dev.logkv.engine.codec.Bytes;
+import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.codec.Varint;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.ValuePointer;
 import dev.logkv.engine.fs.FileOutput;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the data blocks of a table. A block is built in an array, and then checksummed, compressed
- * and copied as a whole. Only a value that is too large for that goes straight to the output. Not
- * thread-safe.
+ * Writes the data blocks of a table, and tells the locator where their keys are. A block is built
+ * in an array, and then checksummed, compressed and copied as a whole. Only a value that is too
+ * large for that goes straight to the output. Not thread-safe.
  */
 final class BlockBuilder implements AutoCloseable {
 
     private final FileOutput output;
     private final IndexBuilder index;
+    private final LocatorBuilder locator;
+    private final long table;
+    private final boolean hasPieces;
+
+    /** Null in version 1. */
     private final @Nullable CompressionQueue queue;
-    private final @Nullable DictionaryTrainer trainer;
-    private final byte compression;
+
+    /** Gives the blocks their dictionaries on their way to the queue, if they get any. */
+    private final @Nullable BlockSink trainer;
+
     private final int blockBytes;
     private final int entriesMax;
     private final long entryWeight;
@@ -43,41 +52,53 @@ final class BlockBuilder implements AutoCloseable {
 
     private int entries;
 
-    /** The number of entries at which the block ends. */
-    private int entriesLimit;
+    /** The size at which the current block ends, or 0 before the first. */
+    private int bytesLimit;
 
     private long separator;
 
-    /** The current block if it will be compressed, otherwise null. */
+    /** The current block if it will pass through the queue, otherwise null. */
     private @Nullable PlainBlock plain;
 
-    /** The compaction input block that the next block is expected to equal, or null. */
-    private @Nullable StoredBlock expected;
-
-    /**
-     * The compaction input block that the current block is expected to equal, or null. If they are
-     * equal, its compressed bytes are reused.
-     */
-    private @Nullable StoredBlock original;
-
-    BlockBuilder(FileOutput output, IndexBuilder index, TableSettings settings) {
+    BlockBuilder(
+            FileOutput output,
+            IndexBuilder index,
+            LocatorBuilder locator,
+            long table,
+            TableSettings settings) {
         this.output = output;
         this.index = index;
+        this.locator = locator;
+        this.table = table;
+        this.hasPieces = settings.hasPieces();
         BlockCompressor compressor = settings.compressor();
-        this.queue =
-                compressor == null
-                        ? null
-                        : new CompressionQueue(output, index, compressor, settings);
-        this.trainer =
-                queue != null
-                                && settings.mayTrain()
-                                && compressor instanceof DictionaryCompressor trainable
-                        ? new DictionaryTrainer(output, queue, trainable, settings)
-                        : null;
-        this.compression = settings.compression();
+        if (hasPieces) {
+            queue =
+                    new CompressionQueue(
+                            output,
+                            index,
+                            settings,
+                            PiecePacker::new,
+                            PiecePacker.placement(table, locator));
+            trainer = compressor == null ? null : new DictionarySampler(output, queue);
+        } else if (compressor != null) {
+            queue =
+                    new CompressionQueue(
+                            output,
+                            index,
+                            settings,
+                            () -> new BlockPacker(compressor, settings.version()),
+                            (block, stored, offset) -> {});
+            trainer =
+                    settings.mayTrain() && compressor instanceof DictionaryCompressor trainable
+                            ? new DictionaryTrainer(output, queue, trainable, settings)
+                            : null;
+        } else {
+            queue = null;
+            trainer = null;
+        }
         this.blockBytes = settings.blockBytes();
-        this.entriesMax =
-                compressor == null ? blockBytes / Operation.BYTES_MIN : PlainBlock.ENTRIES_MAX;
+        this.entriesMax = queue == null ? blockBytes / Operation.BYTES_MIN : PlainBlock.ENTRIES_MAX;
         this.entryWeight = settings.entryWeight();
         this.offsets = new byte[entriesMax * EntryLayout.OFFSET_BYTES];
     }
@@ -87,16 +108,8 @@ final class BlockBuilder implements AutoCloseable {
      * none.
      */
     boolean needsNewBlock(long entryBytes) {
-        return entries == entriesLimit
-                || entriesBytes + entries * entryWeight + entryBytes > blockBytes;
-    }
-
-    /** See {@link TableWriter#expect}. */
-    void expect(StoredBlock block) {
-        if (block.compression == compression) {
-            expected = block;
-            entriesLimit = entries;
-        }
+        return entries == entriesMax
+                || entriesBytes + entries * entryWeight + entryBytes > bytesLimit;
     }
 
     /** Estimates how many bytes the buffered entries will add to the file. */
@@ -112,27 +125,33 @@ final class BlockBuilder implements AutoCloseable {
      * @param separator the offset of the block's separator key, from {@link
      *     IndexBuilder#startBlock}
      * @param entryBytes the length of its first entry
-     * @param keyBytes the length of that entry's key
      */
-    void start(long separator, long entryBytes, int keyBytes) throws IOException {
+    void start(long separator, long entryBytes, Operation first) throws IOException {
         this.separator = separator;
-        original = expected;
-        expected = null;
-        entriesLimit = original == null ? entriesMax : Math.min(entriesMax, original.entries);
+        bytesLimit =
+                queue != null && queue.isInStreak()
+                        ? Math.min(blockBytes, TableSettings.UNCOMPRESSED_BLOCK_BYTES)
+                        : blockBytes;
         if (queue != null
-                && entryBytes + EntryLayout.OFFSET_BYTES <= IndexLayout.COMPRESSED_BYTES_MAX
-                && (original != null || entryBytes > blockBytes || !queue.skipsBlock())) {
-            bytes = new byte[Math.max(blockBytes, (int) entryBytes)];
-            plain = new PlainBlock(bytes, separator);
+                && entryBytes + EntryLayout.OFFSET_BYTES <= IndexLayout.COMPRESSED_BYTES_MAX) {
+            if (bytes.length < Math.max(bytesLimit, entryBytes)) {
+                bytes = new byte[Math.max(bytesLimit, (int) entryBytes)];
+            }
+            plain = new PlainBlock(bytes, separator, first.bucket());
             return;
         }
         int needed =
-                Varint.LONG_BYTES_MAX + Operation.HEADER_BYTES_MAX + keyBytes + ValuePointer.BYTES;
+                Piece.HEADER_BYTES_MAX
+                        + Varint.LONG_BYTES_MAX
+                        + Operation.HEADER_BYTES_MAX
+                        + first.keyBytes()
+                        + ValuePointer.BYTES;
         if (needed > bytes.length || blockBytes > bytes.length) {
             bytes = new byte[Math.max(blockBytes, needed)];
         }
         drain();
         output.startSection();
+        filled = hasPieces ? Piece.writeHeader(bytes, 0, 1, true, entryBytes) : 0;
     }
 
     /**
@@ -150,6 +169,20 @@ final class BlockBuilder implements AutoCloseable {
         }
         entries++;
         return offset;
+    }
+
+    /**
+     * Enters the key of the entry that has just begun at an offset into the locator, now or later.
+     */
+    void locate(long hash, int offset) {
+        if (!hasPieces) {
+            locator.add(hash, LocatorLayout.place(index.blocks() - 1, offset));
+        } else if (plain == null) {
+            locator.add(hash, output.position());
+        } else {
+            plain.hashes[entries - 1] = hash;
+            plain.located |= 1L << (entries - 1);
+        }
     }
 
     /** Appends the header, with the given kind, and the key of an operation. */
@@ -187,21 +220,24 @@ final class BlockBuilder implements AutoCloseable {
             return;
         }
         if (plain != null && queue != null) {
-            if (original != null && original.isSameAs(plain)) {
-                plain.stored = original.stored;
-            }
-            if (trainer == null) {
-                queue.add(plain);
+            // A queued block counts with its entries' length, so it must not keep a larger array.
+            if (filled < bytes.length - bytes.length / 4) {
+                plain.bytes = Arrays.copyOf(bytes, filled);
             } else {
-                trainer.add(plain);
+                bytes = new byte[0];
             }
+            (trainer == null ? queue : trainer).add(plain);
             plain = null;
-            bytes = new byte[0];
         } else {
-            int offsetsBytes = entries * EntryLayout.OFFSET_BYTES;
             output.append(bytes, 0, filled);
-            output.append(offsets, 0, offsetsBytes);
-            index.endBlock(output, separator, (int) entriesBytes + offsetsBytes, entries, (byte) 0);
+            if (hasPieces) {
+                long offset = output.position() - output.sectionBytes();
+                Layouts.U32_IN_ARRAY.set(bytes, 0, output.checksum() ^ Piece.salt(table, offset));
+                output.append(bytes, 0, Piece.CHECKSUM_BYTES);
+            } else {
+                output.append(offsets, 0, entries * EntryLayout.OFFSET_BYTES);
+            }
+            index.endBlock(output, separator, (int) output.sectionBytes(), entries, (byte) 0);
         }
         filled = 0;
         entriesBytes = 0;
@@ -221,7 +257,7 @@ final class BlockBuilder implements AutoCloseable {
     @Override
     public void close() {
         if (queue != null) {
-            queue.cancel();
+            queue.close();
         }
         if (trainer != null) {
             trainer.close();

@@ -5,7 +5,6 @@ import dev.logkv.DictionaryCompressor;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.cache.CachedFile;
 import dev.logkv.engine.cache.SharedDictionary;
-import java.lang.foreign.MemorySegment;
 
 /**
  * Opens the packed blocks of one table, each with the dictionary that it names. A block's checksum
@@ -41,26 +40,9 @@ record BlockDecompressor(CachedFile file, int version, BlockCompressor compresso
         if (known != null) {
             return known;
         }
-        MemorySegment bytes = file.mapping();
-        if (!(compressor instanceof DictionaryCompressor loader)
-                || offset > bytes.byteSize() - TableHeader.BYTES) {
+        if (!(compressor instanceof DictionaryCompressor loader)) {
             throw new PackedBlock.Malformed("it names no valid dictionary", null);
         }
-        // Wait for the disk here, and not under the cache's monitor.
-        file.load(offset, TableHeader.BYTES);
-        file.load(offset, DictionarySection.firstCopyBytes(bytes, offset));
-        return file.loadDictionary(offset, () -> load(loader, offset));
-    }
-
-    private DictionaryCompressor.Dictionary load(DictionaryCompressor loader, long offset) {
-        byte[] content = DictionarySection.read(file.mapping(), offset);
-        if (content == null) {
-            throw DictionarySection.lost(file.name(), offset);
-        }
-        try {
-            return loader.load(content, false);
-        } catch (RuntimeException e) {
-            throw new PackedBlock.Malformed("its dictionary is invalid", e);
-        }
+        return DictionarySection.load(file, offset, false, content -> loader.load(content, false));
     }
 }

@@ -25,13 +25,15 @@ import org.jspecify.annotations.Nullable;
 final class BlockIndex {
 
     /**
-     * A {@linkplain #verifying verifying} index keeps a checksum in memory for each small piece of
-     * its bytes. If the memory budget has no room for that many checksums, the piece size is
-     * shifted left by this many bits, at most twice.
+     * An open table's index keeps a checksum in memory for each small piece of its bytes. If the
+     * memory budget has no room for that many checksums, the piece size is shifted left by this
+     * many bits, at most twice.
      */
     private static final int COARSER_BITS = 3;
 
     private final MemorySegment bytes;
+    private final String name;
+    private final int checksum;
     private final IndexLayout layout;
     private final long offset;
     private final int blocks;
@@ -39,13 +41,10 @@ final class BlockIndex {
     private final long pageChecksums;
     private final long separators;
 
-    /**
-     * The in-memory checksums of the index's pieces. Null unless this index {@linkplain #verifying
-     * verifies} each entry that it uses.
-     */
+    /** The in-memory checksums of the index's pieces. Null if it is being salvaged. */
     private final @Nullable Sums sums;
 
-    private record Sums(PieceSums pieces, int pieceBytes, String name) {}
+    private record Sums(PieceSums pieces, int pieceBytes) {}
 
     /**
      * Loads the index's pages before they are accessed. Null if this index is not read from the
@@ -54,24 +53,26 @@ final class BlockIndex {
     private final @Nullable WarmPages pages;
 
     /**
-     * Reads the index of a file, which the caller has loaded into the page cache.
+     * Reads the index of a file, which the caller has loaded into the page cache. Its searches and
+     * separators throw {@link LogKVException.Corruption} rather than use a corrupt entry. A
+     * descriptor must be {@linkplain #verifyEntry verified} before it is used.
      *
      * @throws LogKVException.Corruption if the index is corrupt
      */
     BlockIndex(CachedFile file, TableFooter footer, boolean isFresh) {
         this(
-                null,
+                sumsOf(file, footer),
                 new WarmPages(file, footer.indexOffset()),
                 file.mapping().asSlice(footer.indexOffset(), footer.indexBytes()),
-                footer);
-        verify(file.mapping(), footer, file.name());
+                footer,
+                file.name());
         // Check the structure too, unless this process has just written the file.
         if (!isFresh) {
-            checkParts(footer, file.name());
+            checkParts(footer);
         }
     }
 
-    private void checkParts(TableFooter footer, String name) {
+    private void checkParts(TableFooter footer) {
         for (int block = 0; block < blocks; block++) {
             if (!isPlausible(block, footer.locatorOffset()) || !hasSeparator(block)) {
                 throw new LogKVException.Corruption(
@@ -80,15 +81,14 @@ final class BlockIndex {
         }
     }
 
-    private BlockIndex(MemorySegment index, TableFooter footer) {
-        this(null, null, index, footer);
-    }
-
     private BlockIndex(
             @Nullable Sums sums,
             @Nullable WarmPages pages,
             MemorySegment index,
-            TableFooter footer) {
+            TableFooter footer,
+            String name) {
+        this.name = name;
+        this.checksum = footer.indexChecksum();
         this.pages = pages;
         this.sums = sums;
         bytes = index;
@@ -106,8 +106,8 @@ final class BlockIndex {
      *
      * @param index the bytes of the index alone
      */
-    static BlockIndex unchecked(MemorySegment index, TableFooter footer) {
-        return new BlockIndex(index, footer);
+    static BlockIndex unchecked(MemorySegment index, TableFooter footer, String name) {
+        return new BlockIndex(null, null, index, footer, name);
     }
 
     /**
@@ -116,8 +116,8 @@ final class BlockIndex {
      * @throws LogKVException.Corruption if its content is invalid despite the checksum
      */
     static BlockIndex ofCopy(MemorySegment index, TableFooter footer, String name) {
-        BlockIndex copy = new BlockIndex(index, footer);
-        copy.checkParts(footer, name);
+        BlockIndex copy = unchecked(index, footer, name);
+        copy.checkParts(footer);
         return copy;
     }
 
@@ -137,15 +137,11 @@ final class BlockIndex {
     }
 
     /**
-     * Returns a view of this index that verifies checksums on every read. Its searches and
-     * separators throw {@link LogKVException.Corruption} rather than use a corrupt entry. A
-     * descriptor must be {@linkplain #verifyEntry verified} before it is used.
-     *
-     * @throws LogKVException.Corruption if the index is already corrupt
+     * Verifies an index, and records the checksums with which later reads verify their parts of it.
      */
-    BlockIndex verifying(CachedFile file, TableFooter footer) {
-        String name = file.name();
-        long size = bytes.byteSize();
+    private static Sums sumsOf(CachedFile file, TableFooter footer) {
+        long size = footer.indexBytes();
+        MemorySegment bytes = file.mapping().asSlice(footer.indexOffset(), size);
         int bits = PieceSums.PIECE_BITS;
         SideArray<int[]> fine = SideArray.ofInts(file, (size >> bits) + 1);
         int[] known = (file.isScarce() ? fine.large() : fine).get();
@@ -160,26 +156,22 @@ final class BlockIndex {
         PieceSums pieces = new PieceSums(bytes, 0, size, bits, known, 0);
         while (!pieces.record(actual -> actual == footer.indexChecksum())) {
             // Throws a corruption error that reports the expected and the actual checksum.
-            verifyAll(footer, name);
+            verify(file.mapping(), footer, file.name());
         }
-        return new BlockIndex(new Sums(pieces, 1 << bits, name), pages, bytes, footer);
-    }
-
-    boolean isVerifying() {
-        return sums != null;
+        return new Sums(pieces, 1 << bits);
     }
 
     /** Verifies the checksum of this index, which may be a corrected copy of the stored one. */
-    void verifyAll(TableFooter footer, String name) {
-        int actual = ScratchArrays.checksum(bytes, 0, bytes.byteSize());
-        if (actual != footer.indexChecksum()) {
-            throw StoredChecksum.mismatch(name, offset, "index", footer.indexChecksum(), actual);
+    void verifyAll() {
+        int actual = StoredChecksum.of(bytes, 0, bytes.byteSize());
+        if (actual != checksum) {
+            throw StoredChecksum.mismatch(name, offset, "index", checksum, actual);
         }
     }
 
     /**
-     * Loads a block's descriptor if memory is scarce. Verifies it and the fence if this index is
-     * {@link #verifying}.
+     * Loads a block's descriptor if memory is scarce. Verifies it and the fence, unless this index
+     * is unchecked.
      */
     void verifyEntry(int block) {
         verifyFence(block);
@@ -207,8 +199,7 @@ final class BlockIndex {
     private void verifyBytes(long at, int count) {
         load(at, count);
         if (sums != null && !sums.pieces().matches(at, at + count)) {
-            throw new LogKVException.Corruption(
-                    sums.name(), offset, "checksum mismatch in the index");
+            throw new LogKVException.Corruption(name, offset, "checksum mismatch in the index");
         }
     }
 
@@ -441,5 +432,24 @@ final class BlockIndex {
 
     private long descriptor(int block) {
         return descriptors + (long) block * layout.descriptorBytes();
+    }
+
+    /**
+     * Returns the last block that starts at or before a file offset, or 0. The result is not
+     * verified.
+     */
+    int blockAt(long fileOffset) {
+        int low = 0;
+        int high = blocks - 1;
+        while (low < high) {
+            int middle = (low + high + 1) >>> 1;
+            load(descriptor(middle), layout.descriptorBytes());
+            if (offset(middle) <= fileOffset) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low;
     }
 }

@@ -5,8 +5,8 @@ import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Operation;
 
 /**
- * Searches data blocks for a key, when a {@link PointLookup} cannot read the entry directly from
- * the mapping. Works in compressed and uncompressed tables. Thread-safe.
+ * Searches data blocks for a key, when a {@link PointLookup} cannot read just one piece. Works in
+ * tables of all versions. Thread-safe.
  */
 final class BlockLookup {
     /**
@@ -87,7 +87,7 @@ final class BlockLookup {
      *     than {@code sequenceMax}, or {@link #OTHER_KEY} if there are none
      */
     long search(int block, int bucket, byte[] key, long sequenceMax, Operation view) {
-        contents.mappedBlocks().releaseIfScarce();
+
         index.verifyEntry(block);
         LargeEntries large = contents.largeEntries();
         if (!large.contains(block)) {
@@ -109,8 +109,7 @@ final class BlockLookup {
             return contents.blocks().search(block, bucket, key, sequenceMax, view);
         }
         BucketKey wanted = new BucketKey(bucket, key);
-        BlockCursor entries = new BlockCursor(contents);
-        entries.enterForGet(block);
+        BlockCursor entries = new BlockCursor().enter(contents.blocks().readCached(block));
         entries.startAt(wanted);
         long result = OTHER_KEY;
         while (entries.next() && wanted.compareTo(entries.operation()) == 0) {

@@ -1,22 +1,17 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
+import dev.logkv.engine.cache.SharedDictionary;
 import dev.logkv.engine.codec.Varint;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Turns a finished block into its compressed form, see {@link PackedBlock}. Not thread-safe. */
-final class BlockPacker {
+final class BlockPacker implements CompressionQueue.Packer {
     /**
      * Compression must save at least 1/8 of a block's size, or the block is stored uncompressed.
      */
     private static final int GAIN_MIN = 8;
-
-    /**
-     * A block that is smaller than 1/32 of the values that it points to is stored uncompressed. Its
-     * compression would slow their gets, and hardly shrink the store.
-     */
-    private static final int POINTERS_PART = 32;
 
     private final BlockCompressor compressor;
     private final boolean namesDictionary;
@@ -34,8 +29,8 @@ final class BlockPacker {
      * @param version the table's format version
      */
     BlockPacker(BlockCompressor compressor, int version) {
-        this.compressor = compressor;
         this.namesDictionary = version >= TableHeader.WITH_DICTIONARIES;
+        this.compressor = compressor;
     }
 
     /**
@@ -44,12 +39,11 @@ final class BlockPacker {
      * @param dictionary null for none; the caller holds a reference to it
      */
     byte[] stored(PlainBlock block, @Nullable BlockDictionary dictionary) {
-        assert dictionary == null || namesDictionary;
         int dataBytes = block.dataBytes();
-        if (dataBytes < block.separatedBytes / POINTERS_PART) {
+        if (block.isNegligible()) {
             return block.uncompressed();
         }
-        int valuesEnd = pack(block);
+        int valuesEnd = packColumns(block);
         BlockCompressor algorithm =
                 dictionary == null ? compressor : dictionary.loaded().compressor();
         int compressedBytes =
@@ -77,12 +71,12 @@ final class BlockPacker {
 
     /** Returns the compressor's input for a block. */
     byte[] packed(PlainBlock block) {
-        int length = pack(block); // first, as it may replace the array
+        int length = packColumns(block); // first, as it may replace the array
         return Arrays.copyOf(packed, length);
     }
 
     /** Packs a block into {@link #packed}, and returns the length. */
-    private int pack(PlainBlock block) {
+    private int packColumns(PlainBlock block) {
         reserve(block.dataBytes() + block.entries * Varint.LONG_BYTES_MAX);
         headersEnd = packHeaders(block);
         keysEnd = packKeys(block, headersEnd);
@@ -131,5 +125,21 @@ final class BlockPacker {
             packed = new byte[bytes + bytes / 4];
             compressed = new byte[packed.length];
         }
+    }
+
+    @Override
+    public void pack(PlainBlock block, boolean compresses) {
+        BlockDictionary dictionary = block.dictionary;
+        if (!compresses || dictionary == null) {
+            publish(block, compresses ? stored(block, null) : block.uncompressed());
+        } else if (dictionary.loaded().retain()) { // fails if the writer is past the block
+            try (SharedDictionary ignored = dictionary.loaded()) {
+                publish(block, stored(block, dictionary));
+            }
+        }
+    }
+
+    static void publish(PlainBlock block, byte[] stored) {
+        block.setStored(stored, stored.length < block.dataBytes());
     }
 }

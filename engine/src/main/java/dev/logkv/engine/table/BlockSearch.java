@@ -1,7 +1,9 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
+import dev.logkv.LogKVException;
 import dev.logkv.engine.cache.CachedFile;
+import dev.logkv.engine.cache.Preloader;
 import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.Envelope;
 import dev.logkv.engine.codec.Layouts;
@@ -14,6 +16,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +51,9 @@ final class BlockSearch {
 
     private final @Nullable TableProperties known;
     private final Consumer<Loss> losses;
+
+    /** Null unless the blocks consist of pieces. */
+    private final @Nullable Pieces pieces;
 
     /**
      * Whether the last descriptors found reach the end of the file, so that more may have been
@@ -84,15 +90,21 @@ final class BlockSearch {
         this.name = name;
         this.known = known;
         this.losses = losses;
+        var cache = new CachedFile(null, name, file);
+        this.pieces =
+                Envelope.version(file) < TableHeader.IN_PIECES
+                        ? null
+                        : new Pieces(
+                                cache,
+                                new Preloader(cache, true),
+                                Envelope.fileNumber(file),
+                                file.byteSize());
         this.layout = IndexLayout.of(Envelope.version(file), compressionOfHeader());
         BlockCompressor compressor = Compressors.forReading(compressionOfHeader(), name);
         this.decompressor =
                 compressor == null
                         ? null
-                        : new BlockDecompressor(
-                                new CachedFile(null, name, file),
-                                Envelope.version(file),
-                                compressor);
+                        : new BlockDecompressor(cache, Envelope.version(file), compressor);
     }
 
     /** Returns an index of the blocks, or null if none were found. */
@@ -154,7 +166,7 @@ final class BlockSearch {
                     TableFooter footer = footer(offset, blocks, (byte) compression);
                     MemorySegment index = file.asSlice(offset, footer.indexBytes());
                     return new SalvagedIndex(
-                            footer, BlockIndex.unchecked(index, footer), false, true);
+                            footer, BlockIndex.unchecked(index, footer, name), false, true);
                 }
                 if (++candidates == CANDIDATES_MAX) {
                     break;
@@ -218,7 +230,10 @@ final class BlockSearch {
      * is ignored, because the only block that is still described may be corrupt.
      */
     private boolean isOfFirstBlock(long descriptor) {
-        Block first = walk(TableHeader.BYTES);
+        Block first =
+                pieces == null
+                        ? walk(TableHeader.BYTES)
+                        : walkPieces(pieces::header, TableHeader.BYTES);
         return first != null
                 && first.storedBytes() == layout.storedBytes(file, descriptor)
                 && first.entries() == layout.entries(file, descriptor);
@@ -249,7 +264,8 @@ final class BlockSearch {
         }
         byte compression = described == null ? 0 : described.footer().compression();
         TableFooter footer = footer(at, blocks.size(), compression);
-        return new SalvagedIndex(footer, BlockIndex.unchecked(index(blocks), footer), false, false);
+        return new SalvagedIndex(
+                footer, BlockIndex.unchecked(index(blocks), footer, name), false, false);
     }
 
     private static Block described(BlockIndex index, int block) {
@@ -275,9 +291,52 @@ final class BlockSearch {
 
     private @Nullable Block walkAt(long start) {
         // Try the packed form first, because few bytes pass its decompression by chance.
-        Block packed = walkPacked(start);
-        Block block = packed != null ? packed : walkPlain(start);
+        Block block = pieces != null ? walkPieces(pieces::verify, start) : walkPacked(start);
+        if (block == null && pieces == null) {
+            block = walkPlain(start);
+        }
         return block != null && layout.canDescribe(start, block.entries()) ? block : null;
+    }
+
+    /**
+     * Returns the pieces that a reader accepts from an offset to the end of their block, or null if
+     * there are none.
+     */
+    private @Nullable Block walkPieces(LongFunction<Piece> reader, long start) {
+        long end = start;
+        int entries = 0;
+        long plainBytes = 0;
+        boolean isCompressed = false;
+        try {
+            for (boolean isLast = false; !isLast && end < file.byteSize(); ) {
+                Piece piece = reader.apply(end);
+                if (entries > 0
+                        && (entries + piece.entries() > PlainBlock.ENTRIES_MAX
+                                || end - start + piece.end() > Blocks.COPIED_BYTES_MAX)) {
+                    break;
+                }
+                end += piece.end();
+                entries += piece.entries();
+                plainBytes += piece.plainBytes + (long) piece.entries() * EntryLayout.OFFSET_BYTES;
+                isCompressed |= piece.isCompressed();
+                isLast = piece.isLast();
+            }
+        } catch (LogKVException.Corruption ignored) {
+            // The block ends before the first corrupt piece.
+        }
+        int bytes = (int) (end - start);
+        return entries == 0
+                        || (isCompressed
+                                && (plainBytes > IndexLayout.COMPRESSED_BYTES_MAX
+                                        || compressionOfHeader() == 0))
+                ? null
+                : new Block(
+                        start,
+                        bytes,
+                        isCompressed ? (int) plainBytes : bytes,
+                        StoredChecksum.of(file, start, bytes),
+                        entries,
+                        isCompressed ? compressionOfHeader() : 0);
     }
 
     private byte compressionOfHeader() {

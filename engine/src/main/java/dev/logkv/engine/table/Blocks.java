@@ -1,44 +1,31 @@
 package dev.logkv.engine.table;
 
-import static dev.logkv.engine.table.PartStates.TRUSTED;
-import static dev.logkv.engine.table.PartStates.UNTOUCHED;
-import static dev.logkv.engine.table.PartStates.VERIFIED;
-
 import dev.logkv.BlockCompressor;
 import dev.logkv.DictionaryCompressor;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.cache.CachedFile;
-import dev.logkv.engine.cache.ColdPages;
+import dev.logkv.engine.cache.Preloader;
 import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.MappedReads;
+import dev.logkv.engine.codec.ScratchArrays;
 import dev.logkv.engine.codec.StoredChecksum;
 import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
-import java.util.function.BooleanSupplier;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data blocks of an open table. Thread-safe.
+ * The data blocks of an open table, of any version. Each read copies a block and verifies the copy,
+ * which stays readable as long as a reader refers to it. Thread-safe.
  *
- * <p>An uncompressed block is verified on first use, and then read directly from the mapping. A
- * verified block matches its checksum and is exactly filled by complete entries. A reader therefore
- * never reads outside the block, even in a maliciously crafted file.
- *
- * <p>A compressed block is copied, checksummed and decompressed. The result is on the heap, so it
- * stays readable as long as a reader refers to it.
- *
- * <p>Only {@link #search} and {@link #readForGet} use the block cache. All other methods read the
+ * <p>Only {@link #search} and {@link #readCached} use the block cache. All other methods read the
  * file, as verification and compaction must.
- *
- * <p>The blocks of {@linkplain TableContents#verifying verifying contents} are checksummed for each
- * read, whether compressed or not. The caller verifies a block's {@linkplain BlockIndex#verifyEntry
- * entry in the index}.
  */
 final class Blocks {
 
     /**
-     * The size of the largest block that a scan copies in order to verify it. A larger block has a
-     * single entry, and is verified in the mapping.
+     * The size of the largest uncompressed block that is copied. A larger block has a single entry,
+     * and is verified in the mapping.
      */
     static final int COPIED_BYTES_MAX = 64 << 10;
 
@@ -48,105 +35,134 @@ final class Blocks {
     private final String name;
     private final @Nullable BlockDecompressor decompressor;
     private final boolean arePacked;
-    private final boolean verifiesAlways;
-    private final BooleanSupplier trusted;
-    private final ColdPages cold;
+    private final Preloader preloader;
 
-    /**
-     * Records which blocks are verified. Not allocated while memory is scarce, because most blocks
-     * are then reread from disk and verified anyway.
-     */
-    private final PartStates states;
+    /** Null unless the blocks consist of pieces. */
+    private final @Nullable Pieces pieces;
 
-    /** Records which pieces of the file have been loaded for compressed blocks. */
-    private final PartStates pieces;
-
-    /**
-     * Creates the reader of a table's blocks.
-     *
-     * @param version the table's format version
-     * @param trusted whether a block may be used without verification; evaluated on its first use
-     * @param cold loads a block into the page cache before it is verified
-     */
     Blocks(
             CachedFile cache,
             BlockIndex index,
             @Nullable BlockCompressor compressor,
             int version,
-            BooleanSupplier trusted,
-            ColdPages cold) {
+            Preloader preloader,
+            @Nullable Pieces pieces) {
         this.cache = cache;
         this.file = cache.mapping();
         this.index = index;
         this.name = cache.name();
         this.decompressor =
                 compressor == null ? null : new BlockDecompressor(cache, version, compressor);
-        this.arePacked = version >= TableHeader.PACKED;
-        this.verifiesAlways = index.isVerifying();
-        this.trusted = trusted;
-        this.cold = cold;
-        this.states = new PartStates(cache, index.blocks());
-        this.pieces = new PartStates(cache, file.byteSize() / ColdPages.PIECE_BYTES + 1);
+        this.arePacked = version >= TableHeader.PACKED && pieces == null;
+        this.preloader = preloader;
+        this.pieces = pieces;
     }
 
     /**
-     * Returns memory that contains a block in its {@linkplain EntryLayout uncompressed layout}.
-     * {@link #start} gives the block's offset in that memory.
+     * Reads a block from the file.
      *
      * @throws LogKVException.Corruption if the block is corrupt
      */
-    MemorySegment read(int block) {
-        if (verifiesAlways) {
-            checkAgain(block);
-        } else {
-            touch(block);
-        }
-        return isCompressed(block) ? decompressed(block, false) : file;
-    }
-
-    /**
-     * Like {@link #read}, for a reader that may stay in the block for long. If checksums are
-     * verified on every read, returns a copy, which cannot change after its verification.
-     */
-    MemorySegment readForScan(int block) {
-        if (!verifiesAlways || isCompressed(block) || index.storedBytes(block) > COPIED_BYTES_MAX) {
-            return read(block);
-        }
-        touch(block);
-        return MemorySegment.ofArray(stored(block)).asReadOnly();
+    EntryBlock read(int block) {
+        return read(block, false);
     }
 
     /** Like {@link #read}, through the block cache. Reads nothing else of the file. */
-    MemorySegment readForGet(int block) {
-        if (!isCacheable(block)) {
-            if (cache.isScarce()) {
-                load(block);
-            }
-            return read(block);
-        }
-        if (isCompressed(block)) {
-            return decompressed(block, true);
-        }
-        MemorySegment bytes = MemorySegment.ofArray(fetch(block)).asReadOnly();
-        if (states.of(block) != VERIFIED) {
-            checkEntries(block, bytes);
-        }
-        return bytes;
+    EntryBlock readCached(int block) {
+        return read(block, true);
     }
 
-    /** Loads just one block into the page cache. */
-    private void load(int block) {
-        index.verifyEntry(block);
-        cache.load(index.offset(block), index.storedBytes(block));
-    }
-
-    /**
-     * Returns whether {@link #readForGet} reads a block through the block cache, and so returns a
-     * copy instead of the mapping.
-     */
+    /** Returns whether {@link #readCached} may find a block in the block cache. */
     boolean isCacheable(int block) {
         return isPacked(block)
+                || isLargePiece(block)
                 || (cache.isScarce() && index.storedBytes(block) <= CachedFile.READ_BYTES_MAX);
+    }
+
+    private EntryBlock read(int block, boolean usesCache) {
+        index.verifyEntry(block);
+        if (isPacked(block)) {
+            return checked(block, MemorySegment.ofArray(unpacked(block, usesCache)));
+        }
+        if (!isCompressed(block) && index.storedBytes(block) > COPIED_BYTES_MAX) {
+            return inMapping(block, usesCache);
+        }
+        if (usesCache && isLargePiece(block)) {
+            return largePiece(block);
+        }
+        byte[] stored = usesCache ? fetch(block) : stored(block);
+        if (!isCompressed(block)) {
+            return uncompressed(block, MemorySegment.ofArray(stored), stored);
+        }
+        return pieces != null
+                ? inPieces(block, stored)
+                : checked(block, decompressedWhole(block, stored));
+    }
+
+    private EntryBlock inMapping(int block, boolean mustLoad) {
+        long offset = index.offset(block);
+        int length = index.storedBytes(block);
+        if (mustLoad && cache.isScarce()) {
+            cache.load(offset, length);
+        }
+        preloader.require(offset, length);
+        checkStored(block);
+        return uncompressed(
+                block,
+                file.asSlice(offset, length),
+                Bytes.copy(file, offset, Piece.HEADER_BYTES_MAX));
+    }
+
+    private EntryBlock uncompressed(int block, MemorySegment bytes, byte[] start) {
+        try {
+            return pieces == null
+                    ? checked(block, bytes)
+                    : PieceBlock.ofUncompressed(bytes, start, index.entries(block));
+        } catch (PackedBlock.Malformed e) {
+            throw malformedPiece(block);
+        }
+    }
+
+    private EntryBlock checked(int block, MemorySegment bytes) {
+        return EntryLayout.check(bytes, index, block, name);
+    }
+
+    private PieceBlock inPieces(int block, byte[] stored) {
+        try {
+            return PieceBlock.ofCompressed(
+                    stored,
+                    index.entries(block),
+                    index.dataBytes(block),
+                    Objects.requireNonNull(pieces),
+                    () -> malformedPiece(block));
+        } catch (PackedBlock.Malformed e) {
+            throw malformedPiece(block);
+        }
+    }
+
+    /** Reads a block whose one piece the block cache may hold, as it does for a get. */
+    private EntryBlock largePiece(int block) {
+        long offset = index.offset(block);
+        byte[] cached = cache.decompressed(offset, new byte[0]);
+        if (cached != null) {
+            MemorySegment bytes = MemorySegment.ofArray(cached);
+            if (EntryLayout.endChecked(bytes, 0, cached.length) < 0) {
+                throw malformedPiece(block);
+            }
+            return EntryBlock.ofOne(bytes, 0);
+        }
+        PieceBlock read = inPieces(block, fetch(block));
+        if (cache.admitsLarge(offset, index.dataBytes(block))) {
+            cache.keep(offset, read.plain());
+        }
+        return read;
+    }
+
+    private boolean isLargePiece(int block) {
+        return pieces != null
+                && isCompressed(block)
+                && index.entries(block) == 1
+                && index.dataBytes(block) >= Pieces.CACHED_BYTES_MIN;
     }
 
     /** Like {@link #stored}; avoids the mapping if memory is scarce. */
@@ -156,7 +172,6 @@ final class Blocks {
 
     private byte[] fetch(int block, Runnable onDiskRead) {
         if (!cache.isScarce()) {
-            touch(block);
             return stored(block);
         }
         long offset = index.offset(block);
@@ -168,11 +183,6 @@ final class Blocks {
             cache.load(offset, length);
         }
         return stored != null ? stored : stored(block);
-    }
-
-    /** Returns the offset of a block in the result of {@link #read}. */
-    long start(int block, MemorySegment bytes) {
-        return bytes == file ? index.offset(block) : 0;
     }
 
     private boolean isCompressed(int block) {
@@ -194,96 +204,16 @@ final class Blocks {
     }
 
     /**
-     * Returns whether a block is packed and cannot depend on a dictionary, so that another table
-     * can store the same bytes.
-     */
-    boolean isSelfContained(int block) {
-        return isPacked(block) && decompressorOf(block).version() < TableHeader.WITH_DICTIONARIES;
-    }
-
-    /**
-     * Verifies a block of an uncompressed table, unless the block is trusted or already verified.
-     */
-    void touchPlain(int block) {
-        if (isCompressed(block)) {
-            throw corruption(block, "needs compressor " + index.compression(block));
-        }
-        touch(block);
-    }
-
-    /**
-     * Loads a block on its first use, and verifies it if it is uncompressed. The blocks of a newly
-     * written table are trusted without this until memory is scarce.
-     *
-     * @return whether this call has verified the block
-     */
-    private boolean touch(int block) {
-        byte state = states.of(block);
-        return state != VERIFIED && (state != TRUSTED || cache.isScarce()) && firstUse(block);
-    }
-
-    private boolean firstUse(int block) {
-        boolean isTrusted = trusted.getAsBoolean();
-        if (!isTrusted) {
-            loadFirst(block);
-        }
-        if (isTrusted || isCompressed(block)) {
-            // Surface any pending I/O error from reading the mapped index.
-            MappedReads.settle();
-            states.set(block, TRUSTED, !cache.isScarce());
-            return false;
-        }
-        checkStored(block);
-        checkEntries(block, file);
-        return true;
-    }
-
-    /**
-     * Loads a block with the piece of the file around it. Many compressed blocks share a piece, and
-     * only the first of them pays for the system call.
-     */
-    private void loadFirst(int block) {
-        long offset = index.offset(block);
-        int length = index.storedBytes(block);
-        int piece = (int) (offset / ColdPages.PIECE_BYTES);
-        boolean isShared =
-                isCompressed(block) && (offset + length - 1) / ColdPages.PIECE_BYTES == piece;
-        if (!isShared) {
-            cold.loadFirst(offset, length);
-        } else if (pieces.of(piece) == UNTOUCHED && cold.loadFirst(offset, length)) {
-            pieces.set(piece, TRUSTED, true);
-        }
-    }
-
-    /**
-     * Verifies an uncompressed block's checksum even if the block is trusted or was verified
-     * earlier.
-     *
-     * @throws LogKVException.Corruption if the block is corrupt
-     */
-    void checkAgain(int block) {
-        if (!touch(block) && !isCompressed(block)) {
-            checkStored(block);
-        }
-    }
-
-    /**
      * Verifies the checksum of a block's stored bytes, without decompressing them.
      *
      * @throws LogKVException.Corruption if the block is corrupt
      */
     void checkStored(int block) {
         long offset = index.offset(block);
-        int actual = ScratchArrays.checksum(file, offset, index.storedBytes(block));
+        int actual = StoredChecksum.of(file, offset, index.storedBytes(block));
         if (actual != index.checksum(block)) {
             throw StoredChecksum.mismatch(name, offset, part(block), index.checksum(block), actual);
         }
-    }
-
-    private void checkEntries(int block, MemorySegment bytes) {
-        EntryLayout.check(bytes, start(block, bytes), index, block, name);
-        MappedReads.settle();
-        states.set(block, VERIFIED, !cache.isScarce());
     }
 
     /** See {@link BlockLookup#search}; for a packed block. */
@@ -346,30 +276,17 @@ final class Blocks {
         }
     }
 
-    /** Returns the first entry of a block. A packed block is decompressed only up to its key. */
+    /** Returns the first entry of a block, which is decompressed only up to its key if possible. */
     LargeEntries.Entry firstEntry(int block) {
         if (!isPacked(block)) {
-            MemorySegment bytes = read(block);
-            Operation first = new Operation();
-            return new LargeEntries.Entry(
-                    EntryLayout.read(bytes, start(block, bytes), first), first);
+            return LargeEntries.Entry.firstOf(read(block));
         }
-        touch(block);
         PackedBlock packed = open(block, stored(block), new byte[0]);
         try {
             return packed.firstEntry();
         } catch (RuntimeException e) {
             throw malformed(block, e);
         }
-    }
-
-    private MemorySegment decompressed(int block, boolean usesCache) {
-        byte[] plain = arePacked ? unpacked(block, usesCache) : decompressedWhole(block, usesCache);
-        MemorySegment bytes = MemorySegment.ofArray(plain).asReadOnly();
-        if (states.of(block) != VERIFIED && !trusted.getAsBoolean()) {
-            checkEntries(block, bytes);
-        }
-        return bytes;
     }
 
     private byte[] unpacked(int block, boolean usesCache) {
@@ -387,17 +304,15 @@ final class Blocks {
     }
 
     /** Reads a compressed block of format version 1. */
-    private byte[] decompressedWhole(int block, boolean usesCache) {
+    private MemorySegment decompressedWhole(int block, byte[] stored) {
         BlockCompressor algorithm = decompressorOf(block).compressor();
-        int dataBytes = index.dataBytes(block);
-        byte[] stored = usesCache ? fetch(block) : stored(block);
-        byte[] plain = new byte[dataBytes];
+        byte[] plain = new byte[index.dataBytes(block)];
         try {
-            algorithm.decompress(stored, stored.length, plain, dataBytes);
+            algorithm.decompress(stored, stored.length, plain, plain.length);
         } catch (RuntimeException e) {
             throw malformed(block, e);
         }
-        return plain;
+        return MemorySegment.ofArray(plain);
     }
 
     /** Returns a copy of a block's stored bytes that matches its checksum. */
@@ -406,6 +321,7 @@ final class Blocks {
         int length = index.storedBytes(block);
         int expected = index.checksum(block);
         MappedReads.settle();
+        preloader.require(offset, length);
         byte[] stored = Bytes.copy(file, offset, length);
         MappedReads.settle();
         int actual = StoredChecksum.of(stored);
@@ -425,6 +341,10 @@ final class Blocks {
 
     private LogKVException.Corruption malformed(int block, RuntimeException cause) {
         return corruption(block, "cannot be decompressed: " + cause);
+    }
+
+    private LogKVException.Corruption malformedPiece(int block) {
+        return corruption(block, "has a malformed piece");
     }
 
     private LogKVException.Corruption corruption(int block, String problem) {

@@ -1,7 +1,5 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.BlockCompressor;
-import dev.logkv.engine.cache.SharedDictionary;
 import dev.logkv.engine.fs.FileOutput;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -9,6 +7,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * Compresses the blocks of a table and writes them in order. Confined to the table's writer.
@@ -18,7 +17,18 @@ import java.util.concurrent.Executor;
  * writer never waits for it: the writer itself compresses what is not ready. The file is the same
  * either way.
  */
-final class CompressionQueue {
+final class CompressionQueue implements BlockSink {
+
+    /** Computes the bytes that the file gets for a block. Each thread has its own. */
+    interface Packer {
+        /** Calls {@link PlainBlock#setStored}, unless the writer is past the block. */
+        void pack(PlainBlock block, boolean compresses);
+    }
+
+    /** Completes the bytes of a block once its file offset is known. */
+    interface Placement {
+        void place(PlainBlock block, byte[] stored, long offset);
+    }
 
     /** The maximum uncompressed size of the queued blocks. */
     private static final int WAITING_BYTES_MAX = 512 << 10;
@@ -42,10 +52,15 @@ final class CompressionQueue {
 
     private final FileOutput output;
     private final IndexBuilder index;
-    private final BlockCompressor compressor;
-    private final int version;
+    private final byte compression;
+
+    /** A block that exceeds this size has one large entry, and is always tried. */
+    private final int blockBytes;
+
+    private final Supplier<Packer> packers;
+    private final Placement beforeWrite;
     private final Executor helpers;
-    private final BlockPacker packer;
+    private final Packer packer;
     private final Queue<PlainBlock> waiting = new ArrayDeque<>();
 
     /** The waiting blocks that no thread has begun to compress. */
@@ -65,23 +80,34 @@ final class CompressionQueue {
     /** The number of consecutive blocks that were last written uncompressed. */
     private int streakBlocks;
 
-    /** The number of blocks that {@link #skipsBlock} will skip. */
+    /** The number of blocks that will be stored without an attempt to compress them. */
     private int untriedBlocks;
 
     CompressionQueue(
             FileOutput output,
             IndexBuilder index,
-            BlockCompressor compressor,
-            TableSettings settings) {
+            TableSettings settings,
+            Supplier<Packer> packers,
+            Placement beforeWrite) {
         this.output = output;
         this.index = index;
-        this.compressor = compressor;
-        this.version = settings.version();
+        this.compression = settings.compression();
+        this.blockBytes = settings.blockBytes();
         this.helpers = settings.helpers();
-        this.packer = new BlockPacker(compressor, version);
+        this.packers = packers;
+        this.beforeWrite = beforeWrite;
+        this.packer = packers.get();
     }
 
-    void add(PlainBlock block) throws IOException {
+    @Override
+    public void add(PlainBlock block) throws IOException {
+        if (block.stored == null
+                && (compression == 0
+                        || (untriedBlocks > 0 && block.entriesBytes() <= blockBytes))) {
+            block.isUntried = true;
+            packer.pack(block, false);
+            untriedBlocks--;
+        }
         waiting.add(block);
         waitingBytes += block.dataBytes();
         if (block.stored == null) {
@@ -100,45 +126,33 @@ final class CompressionQueue {
         return streakBlocks >= UNTRIED_PART;
     }
 
-    /**
-     * Returns whether the next block should bypass this queue and be stored uncompressed, and if so
-     * counts it.
-     */
-    boolean skipsBlock() {
-        if (untriedBlocks == 0) {
-            return false;
-        }
-        untriedBlocks--;
-        streakBlocks++;
-        return true;
+    /** Ends a streak, because a new dictionary may compress the next blocks. */
+    void tryAgain() {
+        streakBlocks = 0;
+        untriedBlocks = 0;
     }
 
-    /** Writes all waiting blocks. */
-    void drain() throws IOException {
+    @Override
+    public void drain() throws IOException {
         writeDownTo(0);
     }
 
     /** Stops the helper threads at their next block. */
-    void cancel() {
+    @Override
+    public void close() {
         unclaimed.clear();
     }
 
-    long expectedBytes() {
+    @Override
+    public long expectedBytes() {
         return expectedBytes;
     }
 
     /** Compresses unclaimed blocks until none is left. Runs on a helper thread. */
     private void help() {
-        BlockPacker own = new BlockPacker(compressor, version);
+        Packer own = packers.get();
         for (PlainBlock block = unclaimed.poll(); block != null; block = unclaimed.poll()) {
-            BlockDictionary dictionary = block.dictionary;
-            if (dictionary == null) {
-                block.stored = own.stored(block, null);
-            } else if (dictionary.loaded().retain()) { // fails if the writer is past the block
-                try (SharedDictionary ignored = dictionary.loaded()) {
-                    block.stored = own.stored(block, dictionary);
-                }
-            }
+            own.pack(block, true);
         }
     }
 
@@ -152,20 +166,22 @@ final class CompressionQueue {
     private void write(PlainBlock block) throws IOException {
         byte[] stored;
         while ((stored = block.stored) == null) {
-            PlainBlock next = Objects.requireNonNullElse(unclaimed.poll(), block);
-            next.stored = packer.stored(next, next.dictionary);
+            packer.pack(Objects.requireNonNullElse(unclaimed.poll(), block), true);
         }
         int dataBytes = block.dataBytes();
+        beforeWrite.place(block, stored, output.position());
         output.startSection();
         output.append(stored, 0, stored.length);
         index.endBlock(
                 output,
                 block.separator,
-                dataBytes,
+                block.isCompressed ? dataBytes : stored.length,
                 block.entries,
-                stored.length < dataBytes ? compressor.id() : 0);
-        streakBlocks = stored.length < dataBytes ? 0 : streakBlocks + 1;
-        untriedBlocks = Math.min(streakBlocks / UNTRIED_PART, UNTRIED_BLOCKS_MAX);
+                block.isCompressed ? compression : 0);
+        streakBlocks = block.isCompressed ? 0 : streakBlocks + 1;
+        if (block.isCompressed || !block.isUntried) {
+            untriedBlocks = Math.min(streakBlocks / UNTRIED_PART, UNTRIED_BLOCKS_MAX);
+        }
         waitingBytes -= dataBytes;
         writtenBytes += dataBytes;
         storedBytes += stored.length;

@@ -4,6 +4,7 @@ import dev.logkv.BlockCompressor;
 import dev.logkv.Compression;
 import dev.logkv.DictionaryCompressor;
 import dev.logkv.engine.cache.CompressorMemory;
+import dev.logkv.engine.table.lz4.Lz4;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -70,6 +71,9 @@ public final class Compressors {
     }
 
     private static BlockCompressor find(byte id, String reason) {
+        if (id == Compression.LZ4.id()) {
+            return Lz4.PLAIN;
+        }
         synchronized (SHARED) {
             DictionaryCompressor shared = SHARED.get(id);
             if (shared != null) {

@@ -25,6 +25,7 @@ public final class CorruptTable {
     private final Table table;
     private final LogKVException.Corruption cause;
     private final SalvagedIndex index;
+    private final TableContents contents;
     private final BitSet intact = new BitSet();
     private final List<KeySpan> lost = new ArrayList<>();
     private final RangeDeletions deletions;
@@ -38,6 +39,7 @@ public final class CorruptTable {
         table.readWith(index.isWhole() ? index.blocks() : null, read);
         // Find the intact blocks even if lost range tombstones invalidate the whole table. Entries
         // of the bucket catalog stay valid, because no range tombstone ever covers them.
+        this.contents = table.contentsWith(index.blocks());
         findLostBlocks();
         if (read == null) {
             lost.clear();
@@ -85,7 +87,7 @@ public final class CorruptTable {
 
     /** Returns a cursor over the intact blocks, starting at a key. It verifies them again. */
     public EntryCursor intactEntries(BucketKey from) {
-        BlockCursor entries = newBlockCursor();
+        BlockCursor entries = new BlockCursor();
         return new EntryCursor() {
             private int block = -1;
 
@@ -97,7 +99,7 @@ public final class CorruptTable {
                         return false;
                     }
                     block = next;
-                    entries.enter(block);
+                    entries.enter(contents.readWhole(block));
                     entries.startAt(from);
                 }
                 return true;
@@ -115,12 +117,8 @@ public final class CorruptTable {
         };
     }
 
-    private BlockCursor newBlockCursor() {
-        return new BlockCursor(table.contentsWith(index.blocks()));
-    }
-
     private void findLostBlocks() {
-        BlockCursor entries = newBlockCursor();
+        BlockCursor entries = new BlockCursor();
         int blocks = index.blocks().blocks();
         for (int block = 0; block < blocks; block++) {
             intact.set(block, isIntact(entries, block));
@@ -141,7 +139,7 @@ public final class CorruptTable {
             return false;
         }
         try {
-            entries.enter(block);
+            entries.enter(contents.readWhole(block));
             return true;
         } catch (LogKVException.Corruption ignored) {
             return false;
@@ -155,12 +153,12 @@ public final class CorruptTable {
         BucketKey first = table.properties().first();
         BucketKey last = table.properties().last();
         if (before >= 0) {
-            entries.enter(before);
+            entries.enter(contents.readWhole(before));
             entries.previous();
             first = BucketKey.of(entries.operation());
         }
         if (after >= 0) {
-            entries.enter(after);
+            entries.enter(contents.readWhole(after));
             entries.next();
             last = BucketKey.of(entries.operation());
         }

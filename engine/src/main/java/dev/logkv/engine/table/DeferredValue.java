@@ -26,22 +26,13 @@ public final class DeferredValue {
     /**
      * Returns the stored operation, with its value or its value pointer.
      *
-     * @param verifies whether to verify checksums again; the same setting as in the scan that
-     *     returned the placeholder
      * @param usesCache whether to read a compressed value through the block cache, as a get does
      * @throws dev.logkv.LogKVException.Corruption if its block is corrupt
      */
-    public static Operation read(Table table, Operation stub, boolean verifies, boolean usesCache) {
-        TableContents contents = verifies ? table.contents().verifying() : table.contents();
+    public static Operation read(Table table, Operation stub, boolean usesCache) {
         int block = (int) ValuePointer.offset(stub.bytes(), stub.valueOffset());
-        contents.index().verifyEntry(block);
-        BlockCursor entries = new BlockCursor(contents);
-        if (usesCache && contents.blocks().isPacked(block)) {
-            entries.enterForGet(block);
-        } else {
-            contents.loadForScan(block);
-            entries.enterForScan(block);
-        }
+        BlockCursor entries =
+                new BlockCursor().enter(table.contents().readForScan(block, usesCache));
         entries.next();
         return entries.operation();
     }

@@ -1,6 +1,9 @@
 package dev.logkv.engine.table;
 
+import dev.logkv.DictionaryCompressor.Dictionary;
 import dev.logkv.LogKVException;
+import dev.logkv.engine.cache.CachedFile;
+import dev.logkv.engine.cache.SharedDictionary;
 import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.codec.MappedReads;
@@ -10,6 +13,7 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -156,5 +160,35 @@ final class DictionarySection {
         return length > 0
                 && length <= CONTENT_BYTES_MAX
                 && offset <= file.byteSize() - HEADER_BYTES - length;
+    }
+
+    /**
+     * Loads the dictionary at an offset into the file's cache, and returns it retained.
+     *
+     * @param loader makes the dictionary of a content
+     * @throws PackedBlock.Malformed if the offset or the content is invalid
+     */
+    static SharedDictionary load(
+            CachedFile file, long offset, boolean isOnHeap, Function<byte[], Dictionary> loader) {
+        MemorySegment bytes = file.mapping();
+        if (offset > bytes.byteSize() - TableHeader.BYTES) {
+            throw new PackedBlock.Malformed("it names no valid dictionary", null);
+        }
+        file.load(offset, TableHeader.BYTES);
+        file.load(offset, firstCopyBytes(bytes, offset));
+        return file.loadDictionary(
+                offset,
+                isOnHeap,
+                () -> {
+                    byte[] content = read(bytes, offset);
+                    if (content == null) {
+                        throw lost(file.name(), offset);
+                    }
+                    try {
+                        return loader.apply(content);
+                    } catch (RuntimeException e) {
+                        throw new PackedBlock.Malformed("its dictionary is invalid", e);
+                    }
+                });
     }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * collapsed, as at the start of a bucket with other data, it trains a new one. The pause between
  * two trainings doubles each time, which bounds their CPU time and a table's dictionaries.
  */
-final class DictionaryTrainer implements AutoCloseable {
+final class DictionaryTrainer implements BlockSink {
 
     /** One block in this many is compressed both ways. */
     private static final int PROBED_PART = 48;
@@ -57,7 +57,8 @@ final class DictionaryTrainer implements AutoCloseable {
         this.window = new TrainingWindow(packer, blockBytes);
     }
 
-    void add(PlainBlock block) throws IOException {
+    @Override
+    public void add(PlainBlock block) throws IOException {
         boolean isStale = dictionary == null || gain < firstGain / STALE_PART;
         if (window == null
                 && isStale
@@ -76,19 +77,21 @@ final class DictionaryTrainer implements AutoCloseable {
             byte[] with = packer.stored(block, dictionary);
             byte[] without = packer.stored(block, null);
             gain = (gain + 1 - (double) with.length / without.length) / 2;
-            block.stored = with.length < without.length ? with : without;
+            BlockPacker.publish(block, with.length < without.length ? with : without);
         }
         block.dictionary = gain > 0 ? dictionary : null;
         queue.add(block);
     }
 
     /** Returns the expected length of the blocks that are held back, once they are in the file. */
-    long expectedBytes() {
+    @Override
+    public long expectedBytes() {
         return window == null ? 0 : window.expectedBytes();
     }
 
     /** Ends the current window, if there is one, and queues its blocks. */
-    void drain() throws IOException {
+    @Override
+    public void drain() throws IOException {
         TrainingWindow ended = window;
         if (ended == null) {
             return;

@@ -34,20 +34,19 @@ final class EntryLayout {
     }
 
     /**
-     * Checks the structure of a block, which a checksum cannot guarantee: complete entries must
-     * fill it exactly, and its offset array must point to them.
+     * Returns the block that some bytes hold in this layout. A cursor then never reads outside it,
+     * even in a maliciously crafted file.
      *
-     * @param bytes the memory that contains the block
-     * @param start the offset of the block in that memory
-     * @throws LogKVException.Corruption if the structure is invalid
+     * @throws LogKVException.Corruption unless complete entries fill it at their offsets
      */
-    static void check(MemorySegment bytes, long start, BlockIndex index, int block, String name) {
-        long end = start + index.entriesEnd(block);
-        long at = start;
-        for (int i = 0; i < index.entries(block); i++) {
-            int offset = Segments.u16(bytes, end + (long) i * OFFSET_BYTES) & 0xffff;
+    static EntryBlock check(MemorySegment bytes, BlockIndex index, int block, String name) {
+        int end = index.entriesEnd(block);
+        int[] starts = new int[index.entries(block)];
+        long at = 0;
+        for (int i = 0; i < starts.length; i++) {
+            starts[i] = Segments.u16(bytes, end + (long) i * OFFSET_BYTES) & 0xffff;
             long next = at < end ? endChecked(bytes, at, end) : -1;
-            if (start + offset != at || next < 0) {
+            if (starts[i] != at || next < 0) {
                 throw new LogKVException.Corruption(
                         name,
                         index.offset(block),
@@ -55,10 +54,11 @@ final class EntryLayout {
             }
             at = next;
         }
-        if (at != end || index.entries(block) == 0) {
+        if (at != end || starts.length == 0) {
             throw new LogKVException.Corruption(
                     name, index.offset(block), "the entries do not fill data block " + block);
         }
+        return new EntryBlock(bytes, starts);
     }
 
     /** Returns the end offset of an entry, or -1 if the bytes are not a valid entry. */

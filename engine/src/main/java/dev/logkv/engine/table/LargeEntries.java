@@ -33,7 +33,12 @@ final class LargeEntries {
             new SoftReference<>(null);
 
     /** The sequence number and the operation of an entry, whose value may be missing. */
-    record Entry(long sequence, Operation operation) {}
+    record Entry(long sequence, Operation operation) {
+        static Entry firstOf(EntryBlock block) {
+            Operation first = new Operation();
+            return new Entry(EntryLayout.read(block.bytes, block.firstKey(), first), first);
+        }
+    }
 
     LargeEntries(Blocks blocks, BlockIndex index, long table) {
         this.blocks = blocks;
@@ -46,7 +51,7 @@ final class LargeEntries {
      * or checksum.
      */
     boolean contains(int block) {
-        return (index.compression(block) != 0 || index.isVerifying()) && isLarge(index, block);
+        return isLarge(index, block);
     }
 
     /** Returns whether a block consists of one large entry. */
@@ -105,8 +110,7 @@ final class LargeEntries {
         byte kind = hasValue ? OperationKind.separated(operation.kind()) : operation.kind();
         int pointer =
                 Varint.bytes(entry.sequence()) + operation.headerBytes(kind) + operation.keyBytes();
-        byte[] stub =
-                new byte[pointer + (hasValue ? ValuePointer.BYTES : 0) + EntryLayout.OFFSET_BYTES];
+        byte[] stub = new byte[pointer + (hasValue ? ValuePointer.BYTES : 0)];
         operation.writeHeaderAndKey(stub, Varint.write(stub, 0, entry.sequence()), kind);
         if (hasValue) {
             DeferredValue.write(stub, pointer, table, block);

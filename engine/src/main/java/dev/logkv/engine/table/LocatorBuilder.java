@@ -48,25 +48,30 @@ final class LocatorBuilder implements AutoCloseable {
         return keys;
     }
 
-    /** Returns the size that the locator will have, in bytes. */
-    long bytes(LocatorLayout layout) {
-        return layout.lines(keys) * LocatorLayout.LINE_BYTES;
-    }
-
     /**
      * Builds the locator. The used slots of each line are counted on the heap, so that entering a
      * key only writes to the target, and does not wait for a cache miss.
      *
-     * @param target zeroed memory of {@link #bytes} bytes
+     * @param target zeroed memory for all lines
      */
     void build(MemorySegment target, LocatorLayout layout) {
-        spill();
         byte[] used = new byte[Math.toIntExact(layout.lines(keys))];
+        forEach((hash, place) -> enter(target, layout, used, hash, place));
+    }
+
+    /** Receives a key's hash and place. */
+    interface Visitor {
+        void visit(long hash, long place);
+    }
+
+    /** Visits the keys in order. No key may be added afterwards. */
+    void forEach(Visitor visitor) {
+        spill();
         for (MemorySegment from : batches) {
             int count = (int) (from.byteSize() / Long.BYTES);
             MemorySegment.copy(from, ValueLayout.JAVA_LONG, 0, batch, 0, count);
             for (int i = 0; i < count; i += 2) {
-                enter(target, layout, used, batch[i], batch[i + 1]);
+                visitor.visit(batch[i], batch[i + 1]);
             }
         }
     }

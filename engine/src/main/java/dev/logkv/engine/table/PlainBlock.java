@@ -14,8 +14,10 @@ final class PlainBlock {
      */
     static final int ENTRIES_MAX = 48;
 
+    private static final int POINTERS_PART = 32;
+
     /** The entries, without the array of their offsets. */
-    final byte[] bytes;
+    byte[] bytes;
 
     // For each entry: its sequence number, and the offsets of its header, key, value and end.
     final long[] sequences = new long[ENTRIES_MAX];
@@ -25,6 +27,24 @@ final class PlainBlock {
     final int[] ends = new int[ENTRIES_MAX];
 
     int entries;
+
+    /** In version 4, the hash of each entry that is the newest version of its key. */
+    final long[] hashes = new long[ENTRIES_MAX];
+
+    /** A bit for each entry that has such a hash. */
+    long located;
+
+    /** The bucket of the first entry. */
+    final int bucket;
+
+    /** The dictionary of a block of version 4. */
+    PieceDictionary pieceDictionary = PieceDictionary.NONE;
+
+    /** Whether {@link #stored} is compressed. It is set first. */
+    boolean isCompressed;
+
+    /** Whether the block is stored without an attempt to compress it. */
+    boolean isUntried;
 
     /** The total length of the values in the value log that the entries point to. */
     long separatedBytes;
@@ -41,7 +61,8 @@ final class PlainBlock {
     /** The dictionary to compress with, or null. Set before the block is queued. */
     @Nullable BlockDictionary dictionary;
 
-    PlainBlock(byte[] bytes, long separator) {
+    PlainBlock(byte[] bytes, long separator, int bucket) {
+        this.bucket = bucket;
         this.bytes = bytes;
         this.separator = separator;
     }
@@ -71,5 +92,24 @@ final class PlainBlock {
             EntryLayout.writeOffset(data, entriesBytes(), i, i == 0 ? 0 : ends[i - 1]);
         }
         return data;
+    }
+
+    /** Returns the offset of an entry, or the end of the entries for their count. */
+    int start(int entry) {
+        return entry == 0 ? 0 : ends[entry - 1];
+    }
+
+    /**
+     * Returns whether compression is pointless, because the block is tiny beside the values that it
+     * points to.
+     */
+    boolean isNegligible() {
+        return dataBytes() < separatedBytes / POINTERS_PART;
+    }
+
+    /** Publishes the bytes that the file gets. */
+    void setStored(byte[] result, boolean compressed) {
+        isCompressed = compressed;
+        stored = result;
     }
 }

@@ -3,17 +3,14 @@ package dev.logkv.engine.table;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.codec.Touches;
 import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.Keys;
 import dev.logkv.engine.entry.Operation;
-import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Looks up single keys in an open {@link Table}. The table's hash index, the {@link Locator}, gives
- * a key's candidate <i>places</i>: entry addresses made of a block number and an offset. The first
- * place that contains the key has its newest version. The table's {@link TableContents} decide
- * whether each read is verified. An entry is read in the mapping if the table is uncompressed and
- * fits into memory; otherwise {@link BlockLookup} searches its block. Thread-safe.
+ * a key's candidate <i>places</i>. The first place that contains the key has its newest version. In
+ * version 4, a place is one {@linkplain Pieces piece}. {@link BlockLookup} searches its block
+ * instead in the other versions, and while memory is scarce. Thread-safe.
  */
 public final class PointLookup {
 
@@ -23,39 +20,26 @@ public final class PointLookup {
     /** Passed instead of the first place of a key if the locator has not been probed yet. */
     public static final long UNPROBED = Long.MIN_VALUE + 1;
 
-    /**
-     * Returned instead of a sequence number if an entry can only be read by reading its whole
-     * block.
-     */
-    private static final long UNREAD = -1;
-
     /** The maximum absolute value of {@link #absences}. */
     private static final int ABSENCES_MAX = 64;
 
     private final TableContents contents;
-    private final MemorySegment file;
     private final Locator locator;
-    private final MappedBlocks blocks;
+    private final @Nullable Pieces pieces;
     private final BlockLookup byBlock;
-    private final TableFooter footer;
     private final boolean mayBypassLocator;
 
     /** Misses minus hits among the recent calls of {@link #findLast}. Races may lose updates. */
     private int absences;
 
-    /** Created on first use; racing threads may each create it. */
-    private volatile @Nullable PointLookup verifying;
-
     /**
      * @param mayBypassLocator whether to fall back to the index where the locator is corrupt
      */
-    PointLookup(TableContents contents, TableFooter footer, boolean mayBypassLocator) {
+    PointLookup(TableContents contents, boolean mayBypassLocator) {
         this.contents = contents;
         this.locator = contents.locator();
-        this.blocks = contents.mappedBlocks();
-        this.file = locator.file();
+        this.pieces = contents.pieces();
         this.byBlock = new BlockLookup(contents);
-        this.footer = footer;
         this.mayBypassLocator = mayBypassLocator;
     }
 
@@ -96,7 +80,6 @@ public final class PointLookup {
      * bypasses the locator and reads only that block.
      */
     public long findLast(long hash, int bucket, byte[] key, long sequenceMax, Operation view) {
-        contents.verifyIndex();
         int block = absences > 0 ? -1 : contents.index().blockOf(new BucketKey(bucket, key));
         long found =
                 block < 0
@@ -120,61 +103,25 @@ public final class PointLookup {
         return locator.probe(hash, 0);
     }
 
-    /** Adds the entry at a place, if there is one, to a prefetch batch. */
+    /** Adds the piece at a place, if there is one, to a prefetch batch. */
     public void prefetchEntry(long place, Touches batch) {
-        blocks.prefetch(place, batch);
+        if (pieces != null) {
+            pieces.prefetch(place, batch);
+        }
     }
 
     TableContents contents() {
         return contents;
     }
 
-    /** Returns a lookup of the same table that verifies checksums on every read. */
-    PointLookup verifying() {
-        PointLookup known = verifying;
-        if (known == null) {
-            known = new PointLookup(contents.verifying(), footer, mayBypassLocator);
-            verifying = known;
-        }
-        return known;
-    }
-
-    /**
-     * Like {@link BlockLookup#findFrom}, but first tries the entry at a place. The block is
-     * searched only if that entry cannot be read directly, or is a version newer than {@code
-     * sequenceMax}.
-     */
+    /** Like {@link BlockLookup#findFrom}, for the piece or block at a place. */
     private long findAt(long place, int bucket, byte[] key, long sequenceMax, Operation view) {
-        int block = LocatorLayout.block(place);
-        long sequence = blocks.isUsable() ? read(block, LocatorLayout.offset(place), view) : UNREAD;
-        if (sequence != UNREAD
-                && (view.bucket() != bucket
-                        || view.keyBytes() != key.length
-                        || !Keys.equal(file, view.keyOffset(), key))) {
-            return BlockLookup.OTHER_KEY;
-        }
-        return sequence != UNREAD && sequence <= sequenceMax
-                ? sequence
-                : byBlock.findFrom(block, bucket, key, sequenceMax, view);
-    }
-
-    /**
-     * Positions a view at an entry in the mapping. The bytes of an average-sized entry are verified
-     * before the actual length is decoded, so that the CPU fetches their cache lines in parallel.
-     *
-     * @return its sequence number, or {@link #UNREAD}
-     */
-    private long read(int block, int offset, Operation view) {
-        long entry = blocks.offset(block) + offset;
-        long likelyEnd = blocks.likelyEnd(entry);
-        if (!blocks.confirms(block, entry, likelyEnd)) {
-            return UNREAD;
-        }
-        long sequence = EntryLayout.read(file, entry, view);
-        long end = view.end();
-        if (end > footer.locatorOffset()) {
-            throw locator.misled("points to an invalid entry in block " + block);
-        }
-        return end <= likelyEnd || blocks.confirms(block, likelyEnd, end) ? sequence : UNREAD;
+        long found =
+                pieces == null || contents.isMemoryScarce()
+                        ? Pieces.BY_BLOCK
+                        : pieces.search(place, bucket, key, sequenceMax, view);
+        return found != Pieces.BY_BLOCK
+                ? found
+                : byBlock.findFrom(locator.blockOf(place), bucket, key, sequenceMax, view);
     }
 }

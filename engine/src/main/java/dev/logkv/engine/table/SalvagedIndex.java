@@ -81,6 +81,6 @@ record SalvagedIndex(
                 }
             }
         }
-        return new SalvagedIndex(footer, BlockIndex.unchecked(index, footer), false, true);
+        return new SalvagedIndex(footer, BlockIndex.unchecked(index, footer, name), false, true);
     }
 }

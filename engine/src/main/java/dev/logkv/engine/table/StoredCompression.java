@@ -7,51 +7,39 @@ import dev.logkv.engine.fs.StoreFile;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** Infers from a store's tables with which compression it was last written. */
+/**
+ * Determines what {@link Compression#AUTO} means for a store: the choice with which its newest
+ * table was written. The manifest does not record that.
+ */
 public final class StoredCompression {
 
-    /**
-     * What one table records.
-     *
-     * @param version its format version
-     * @param compression the id of its compressor, or 0
-     */
-    public record Found(long number, long bytes, int version, byte compression) {
-
-        private boolean isLz4() {
-            return compression == Compression.LZ4.id();
-        }
-    }
+    /** A table's number, format version and compression id. */
+    public record Found(long number, int version, byte compression) {}
 
     private StoredCompression() {}
 
-    /** See {@link dev.logkv.LogKV#compressionOf}. */
+    /** Returns the compression of a store's directory. It reads only the ends of the tables. */
     public static Compression of(Directory directory) throws IOException {
         return of(intactTables(directory));
     }
 
     /**
-     * Returns the compression of the newest table, or LZ4 if the largest table is an LZ4 table of
-     * format version 1. In that version, the newest table alone can mislead, because a table
-     * without a compressible block does not record its compressor.
+     * A table of version 1 shows no choice, because earlier releases did not compress by default.
      */
     public static Compression of(List<Found> tables) {
-        if (tables.isEmpty()) {
-            return Compression.NONE;
-        }
-        Found newest = Collections.max(tables, Comparator.comparingLong(Found::number));
-        Found largest = Collections.max(tables, Comparator.comparingLong(Found::bytes));
-        if (newest.compression() == Compression.ZSTD.id()) {
+        Found newest = tables.stream().max(Comparator.comparingLong(Found::number)).orElse(null);
+        if (newest != null && newest.compression() == Compression.ZSTD.id()) {
             return Compression.ZSTD;
         }
-        return newest.isLz4() || (largest.isLz4() && largest.version() == TableHeader.PLAIN)
-                ? Compression.LZ4
-                : Compression.NONE;
+        return newest != null
+                        && newest.version() >= TableHeader.IN_PIECES
+                        && newest.compression() == 0
+                ? Compression.NONE
+                : Compression.LZ4;
     }
 
     /**
@@ -66,9 +54,7 @@ public final class StoredCompression {
             try (StoreFile file = number.isPresent() ? directory.openIfPresent(name) : null) {
                 byte id = file == null ? -1 : TableFooter.compressionOf(file);
                 if (file != null && id >= 0 && file.read(0, header) == Envelope.BYTES) {
-                    tables.add(
-                            new Found(
-                                    number.getAsLong(), file.size(), Envelope.version(header), id));
+                    tables.add(new Found(number.getAsLong(), Envelope.version(header), id));
                 }
             }
         }

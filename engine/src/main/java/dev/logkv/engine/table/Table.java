@@ -24,16 +24,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An SSTable that is open for reading. Its file is memory-mapped, and each part is verified on
- * first use. Thread-safe.
+ * An SSTable that is open for reading. Its file is memory-mapped, and each read verifies the bytes
+ * that it uses. Thread-safe.
  *
  * <p>A table is usable as long as the arena that owns its mapping is open. Later access throws
  * {@link IllegalStateException}.
  *
- * <p>Any read may detect corruption and throw {@link LogKVException.Corruption}. Only a verifying
- * {@link #lookup} or {@link #scan} and {@link #cursorForCompaction} detect bytes that change after
- * their first use. If the disk cannot read a page, the access throws {@link InternalError}, as with
- * any mapping.
+ * <p>Any read may detect corruption and throw {@link LogKVException.Corruption}. If the disk cannot
+ * read a page, the access throws {@link InternalError}, as with any mapping.
  */
 public final class Table {
 
@@ -57,7 +55,7 @@ public final class Table {
     private final boolean hasRangeDeletions;
     private final @Nullable BlockCompressor compressor;
     private final CachedFile file;
-    private volatile boolean fresh;
+    private final boolean fresh;
 
     // Created on first use. The race is benign: two threads may each create an instance.
     private volatile @Nullable PointLookup lookup;
@@ -87,6 +85,7 @@ public final class Table {
     }
 
     private Table(Table other) {
+        this.fresh = false;
         this.bytes = other.bytes;
         this.file = other.file;
         this.number = other.number;
@@ -121,9 +120,7 @@ public final class Table {
 
     /**
      * Opens a table that this process has just written and synced. Its pages are still in the page
-     * cache, so its blocks and locator are trusted without verification as long as all tables fit
-     * into memory. A compaction still verifies the checksum of each block that it reads. After the
-     * store is reopened, the table is verified as usual.
+     * cache, so they need no loading.
      */
     public static Table openFresh(
             Directory directory, long number, UUID storeId, Arena arena, Residency residency)
@@ -193,6 +190,20 @@ public final class Table {
         return footer.properties();
     }
 
+    /**
+     * Returns whether the table has a format that only earlier releases write by default, and would
+     * not grow by a rewrite with some settings.
+     */
+    public boolean isOutdated(TableSettings settings) {
+        return footer.version() < TableHeader.WITH_DICTIONARIES
+                && (footer.compression() == 0 || settings.compressor() != null);
+    }
+
+    /** Returns what {@link StoredCompression} needs to know of this table. */
+    public StoredCompression.Found compression() {
+        return new StoredCompression.Found(number, footer.version(), footer.compression());
+    }
+
     /** Returns whether the table has the format and the compression that some settings produce. */
     public boolean isWrittenWith(TableSettings settings) {
         return footer.version() == settings.version()
@@ -216,19 +227,13 @@ public final class Table {
      * @return the operation's sequence number, or {@link #ABSENT}
      */
     public long find(long hash, int bucket, byte[] key, long sequenceMax, Operation view) {
-        return lookup(false).find(hash, PointLookup.UNPROBED, bucket, key, sequenceMax, view);
+        return lookup().find(hash, PointLookup.UNPROBED, bucket, key, sequenceMax, view);
     }
 
-    /**
-     * Returns the point lookup of this table.
-     *
-     * @param verifies whether it verifies the bytes that it uses, even if they were verified
-     *     earlier
-     */
-    public PointLookup lookup(boolean verifies) {
+    /** Returns the point lookup of this table. */
+    public PointLookup lookup() {
         PointLookup known = lookup;
-        PointLookup plain = known != null ? known : firstLookup();
-        return verifies ? plain.verifying() : plain;
+        return known != null ? known : firstLookup();
     }
 
     /** Returns the range deletions. */
@@ -264,14 +269,9 @@ public final class Table {
         return new TableCursor(contents(), from, to, reversed, false, null);
     }
 
-    /**
-     * Like {@link #cursor}, but may return a {@link DeferredValue} instead of a large value.
-     *
-     * @param verifies whether to verify the bytes that it uses, even if they were verified earlier
-     */
-    public TableCursor scan(BucketKey from, BucketKey to, boolean reversed, boolean verifies) {
-        return new TableCursor(
-                verifies ? contents().verifying() : contents(), from, to, reversed, true, null);
+    /** Like {@link #cursor}, but may return a {@link DeferredValue} instead of a large value. */
+    public TableCursor scan(BucketKey from, BucketKey to, boolean reversed) {
+        return new TableCursor(contents(), from, to, reversed, true, null);
     }
 
     /**
@@ -390,20 +390,19 @@ public final class Table {
     }
 
     /**
-     * Makes readers of a corrupt table verify every block again and bypass the lost parts.
+     * Makes readers of a corrupt table bypass the lost parts.
      *
      * @param index the intact or corrected index; null if it is lost
      * @param rangeDeletions the intact or corrected range deletions; null if they are lost
      */
     void readWith(@Nullable BlockIndex index, @Nullable RangeDeletions rangeDeletions) {
-        fresh = false;
-        lookup = index == null ? null : new PointLookup(contentsWith(index), footer, true);
+        lookup = index == null ? null : new PointLookup(contentsWith(index), true);
         deletions = rangeDeletions;
     }
 
-    /** Returns unverified contents that use the given index instead of the stored one. */
+    /** Returns contents that use the given index instead of the stored one. */
     TableContents contentsWith(BlockIndex index) {
-        return new TableContents(file, footer, index, compressor, false);
+        return new TableContents(file, number, footer, index, compressor, false);
     }
 
     /** Returns the mapping of the entire file. */
@@ -424,14 +423,22 @@ public final class Table {
     }
 
     TableContents contents() {
-        return lookup(false).contents();
+        return lookup().contents();
     }
 
     private PointLookup firstLookup() {
         file.load(footer.indexOffset(), footer.indexBytes());
         TableContents contents =
-                MappedReads.settled(() -> new TableContents(file, footer, compressor, fresh));
-        PointLookup first = new PointLookup(contents, footer, false);
+                MappedReads.settled(
+                        () ->
+                                new TableContents(
+                                        file,
+                                        number,
+                                        footer,
+                                        new BlockIndex(file, footer, fresh),
+                                        compressor,
+                                        fresh));
+        PointLookup first = new PointLookup(contents, false);
         lookup = first;
         return first;
     }

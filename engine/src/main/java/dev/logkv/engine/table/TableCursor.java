@@ -22,12 +22,6 @@ public final class TableCursor implements EntryCursor, Stretch {
      */
     public static final int CACHED_BLOCKS = 3;
 
-    /**
-     * The minimum number of consecutive blocks that a compaction copies without recompressing them.
-     * Copying cuts the previous output block short, which does not pay off for fewer blocks.
-     */
-    private static final int COPIED_BLOCKS_MIN = 4;
-
     private final TableContents contents;
     private final BlockIndex index;
     private final BlockCursor entries;
@@ -70,10 +64,10 @@ public final class TableCursor implements EntryCursor, Stretch {
             boolean reversed,
             boolean defersValues,
             @Nullable ColdPages cold) {
-        contents.verifyIndex();
+
         this.contents = contents;
         this.index = contents.index();
-        this.entries = new BlockCursor(contents);
+        this.entries = new BlockCursor();
         this.reversed = reversed;
         this.defersValues = defersValues;
         this.cold = cold;
@@ -106,7 +100,7 @@ public final class TableCursor implements EntryCursor, Stretch {
 
     @Override
     public boolean step() {
-        return reversed ? entries.previousInWindow() : entries.nextInWindow();
+        return reversed ? entries.previous() : entries.next();
     }
 
     /** Returns whether the next block is in the range, and records if the range ends in it. */
@@ -153,31 +147,6 @@ public final class TableCursor implements EntryCursor, Stretch {
         return index.lastPlace(block(), lastOfTable);
     }
 
-    /**
-     * Returns the current block in its stored form if a compaction can copy it unchanged, otherwise
-     * null. The block must be compressed, the cursor must be at its first entry, and this block and
-     * the next few must end before {@code next}.
-     *
-     * @param next the next operation of the compaction's other inputs, or null if there is none
-     */
-    public @Nullable StoredBlock blockBefore(@Nullable Operation next) {
-        return contents.blocks().isSelfContained(firstBlock)
-                        && entries.offset() == 0
-                        && endsBefore(next)
-                ? new StoredBlock(
-                        index.compression(firstBlock),
-                        index.entries(firstBlock),
-                        contents.blocks().stored(firstBlock),
-                        entries.allEntries())
-                : null;
-    }
-
-    private boolean endsBefore(@Nullable Operation next) {
-        int after = firstBlock + COPIED_BLOCKS_MIN;
-        return next == null
-                || (after < index.blocks() && index.isBefore(after, BucketKey.of(next)));
-    }
-
     BlockIndex index() {
         return index;
     }
@@ -195,24 +164,22 @@ public final class TableCursor implements EntryCursor, Stretch {
                 isLarge
                         && !contents.largeEntries().isCached(block)
                         && contents.blocks().decompressesAtOnce(block);
+        EntryBlock read;
         if (cold != null) {
-            contents.loadForCompaction(block, cold);
-            entries.enterForScan(block);
+            read = contents.readForCompaction(block, cold);
         } else if (isLarge && !makesStub) {
             if (!contents.largeEntries().isCached(block)) {
                 contents.loadForScan(block);
             }
-            entries.enterStub(block);
-        } else if (defersValues && blocksSinceSeek < CACHED_BLOCKS) {
-            blocksSinceSeek++;
-            entries.enterCached(block);
+            read = EntryBlock.ofOne(contents.largeEntries().stub(block), 0);
         } else {
-            contents.loadForScan(block);
-            entries.enterForScan(block);
+            read = contents.readForScan(block, defersValues && blocksSinceSeek < CACHED_BLOCKS);
+            blocksSinceSeek++;
         }
         if (makesStub) {
-            contents.largeEntries().remember(block, entries.firstEntry());
+            contents.largeEntries().remember(block, LargeEntries.Entry.firstOf(read));
         }
+        entries.enter(read);
         if (reversed && to != null) {
             entries.endAt(to);
         }

@@ -14,6 +14,7 @@ import java.lang.foreign.MemorySegment;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.UUID;
+import java.util.stream.IntStream;
 
 /**
  * Prints a table as text: its properties, its blocks with their entries, its locator and its range
@@ -118,7 +119,7 @@ public final class TableDump {
 
     private void block(TableContents contents, int block) throws IOException {
         BlockIndex index = contents.index();
-        BlockCursor entries = new BlockCursor(contents);
+        BlockCursor entries = new BlockCursor();
         long end =
                 block == 0
                         ? TableHeader.BYTES
@@ -127,7 +128,7 @@ public final class TableDump {
             DictionarySection.check(table.bytes(), end, index.offset(block), table.name());
             out.line("%,12d  dictionary, two copies, %,d bytes", end, index.offset(block) - end);
         }
-        entries.enter(block);
+        entries.enter(contents.readWhole(block));
         out.line(
                 "%,12d  data block %d, %,d bytes%s, %,d entries, from %s",
                 index.offset(block),
@@ -146,11 +147,13 @@ public final class TableDump {
     }
 
     private void locator(Locator locator) throws IOException {
+        IntStream.range(0, (int) LocatorLayout.pages(footer.locatorLines()))
+                .forEach(locator::verifyPage);
         out.line(
                 "%,12d  locator, %,d lines, %,d slots used, %,d lines overflowed",
                 footer.locatorOffset(),
                 footer.locatorLines(),
-                locator.slots().count(),
-                locator.slots().filter(slot -> slot < 0).count());
+                locator.allLines().map(locator::usedSlots).sum(),
+                locator.allLines().filter(locator::overflows).count());
     }
 }

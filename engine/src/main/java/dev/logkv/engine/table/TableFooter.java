@@ -83,9 +83,8 @@ record TableFooter(
     private static final int UNCOMPRESSED = 193;
     private static final int EXPIRY_MIN = 200;
 
-    /** Returns whether no block is compressed, and the locator has the offsets of entries. */
-    boolean isPlain() {
-        return isUncompressed || (version == TableHeader.PLAIN && compression == 0);
+    boolean hasPieces() {
+        return version >= TableHeader.IN_PIECES;
     }
 
     LocatorLayout locatorLayout() {

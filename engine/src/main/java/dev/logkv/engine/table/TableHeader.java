@@ -18,8 +18,7 @@ final class TableHeader {
     static final int BYTES = 64;
 
     /**
-     * The format version of uncompressed tables, and of compressed ones that earlier releases
-     * wrote.
+     * The format version of the tables of the first releases, and of uncompressed ones up to 0.8.0.
      */
     static final short PLAIN = 1;
 
@@ -29,8 +28,11 @@ final class TableHeader {
     /** The format version of tables whose packed blocks may name a {@link DictionarySection}. */
     static final short WITH_DICTIONARIES = 3;
 
+    /** The version whose blocks consist of {@linkplain Piece pieces}. */
+    static final short IN_PIECES = 4;
+
     /** The newest format version that this release reads. */
-    static final short VERSION = WITH_DICTIONARIES;
+    static final short VERSION = IN_PIECES;
 
     /**
      * The offset of the compressor's id, which repair reads if the footer is lost. In format

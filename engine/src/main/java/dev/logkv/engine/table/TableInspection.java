@@ -7,6 +7,7 @@ import dev.logkv.engine.entry.Loss;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.RangeDeletion;
 import dev.logkv.engine.entry.ValuePointer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -151,9 +152,9 @@ final class TableInspection {
     private void locatorPages(Locator locator) {
         boolean before = isWhole;
         isWhole = true;
-        for (long page = 0; page < LocatorLayout.pages(footer.locatorLines()); page++) {
-            long line = page * LocatorLayout.PAGE_LINES;
-            attempt(() -> locator.lineOffset(line));
+        for (int page = 0; page < LocatorLayout.pages(footer.locatorLines()); page++) {
+            int number = page;
+            attempt(() -> locator.verifyPage(number));
         }
         locatorIsIntact = isWhole;
         isWhole &= before;
@@ -179,8 +180,8 @@ final class TableInspection {
                     expectedOffset,
                     "data block %s does not start at the expected offset".formatted(block));
         }
-        BlockCursor entries = new BlockCursor(contents);
-        entries.enter(block);
+        BlockCursor entries = new BlockCursor().enter(contents.readWhole(block));
+        long[] places = piecesOfEntries(contents, block);
         BucketKey separator = index.separator(block);
         if (last != null && last.compareTo(separator) > 0) {
             throw corruption(
@@ -189,7 +190,13 @@ final class TableInspection {
         }
         long before = 0;
         for (int i = 0; entries.next(); i++) {
-            entry(contents, block, entries);
+            entry(
+                    contents,
+                    block,
+                    entries,
+                    contents.locator() instanceof BlockLocator old
+                            ? old.placeOf(block, entries.offset())
+                            : places[i]);
             if (i == 0 && last != null && separator.compareTo(last) > 0) {
                 throw corruption(
                         index.offset(block), "the block's separator sorts after its first key");
@@ -200,11 +207,34 @@ final class TableInspection {
         entriesAfter += index.entries(block) - before;
     }
 
+    /**
+     * Verifies the pieces of a block of version 4, and returns the offset of each entry's piece.
+     */
+    private long[] piecesOfEntries(TableContents contents, int block) {
+        Pieces pieces = contents.pieces();
+        BlockIndex index = contents.index();
+        long[] places = new long[index.entries(block)];
+        long offset = index.offset(block);
+        long end = offset + index.storedBytes(block);
+        for (int entry = 0; pieces != null && offset < end; ) {
+            Piece piece = pieces.verify(offset);
+            Arrays.fill(places, entry, entry + piece.entries(), offset);
+            entry += piece.entries();
+            offset += piece.end();
+            if (piece.isLast() != (offset == end)) {
+                throw corruption(
+                        index.offset(block),
+                        "data block %s does not end with its last piece".formatted(block));
+            }
+        }
+        return places;
+    }
+
     private boolean isCutOff(Operation entry) {
         return cutFrom != null && cutFrom.compareTo(entry) > 0;
     }
 
-    private void entry(TableContents contents, int block, BlockCursor entries) {
+    private void entry(TableContents contents, int block, BlockCursor entries, long expectedPlace) {
         long sequence = entries.sequence();
         Operation operation = entries.operation();
         BucketKey place = BucketKey.of(operation);
@@ -216,8 +246,7 @@ final class TableInspection {
         }
         if (order < 0) {
             keys++;
-            if (locatorIsIntact
-                    && !leadsTo(contents, place, LocatorLayout.place(block, entries.offset()))) {
+            if (locatorIsIntact && !leadsTo(contents, place, expectedPlace)) {
                 throw corruption(footer.locatorOffset(), "the locator does not point to " + place);
             }
         }
@@ -236,10 +265,8 @@ final class TableInspection {
     }
 
     /** Returns whether the locator leads to a key's newest version before any later entry. */
-    private boolean leadsTo(TableContents contents, BucketKey key, long place) {
+    private boolean leadsTo(TableContents contents, BucketKey key, long expected) {
         long hash = KeyHash.of(footer.hashSeed(), key.bucket(), key.key());
-        LocatorLayout layout = contents.locator().layout();
-        long expected = layout.placeOf(layout.slot(hash, place));
         long found = contents.locator().probe(hash, 0);
         for (int passed = 1; found >= 0 && found < expected; passed++) {
             found = contents.locator().probe(hash, passed);
@@ -249,7 +276,7 @@ final class TableInspection {
 
     /** Checks that the locator has exactly one slot per key. Their targets were checked earlier. */
     private void slots(Locator locator) {
-        long slots = locator.slots().count();
+        long slots = locator.allLines().map(locator::usedSlots).sum();
         if (slots != keys) {
             throw corruption(
                     footer.locatorOffset(),

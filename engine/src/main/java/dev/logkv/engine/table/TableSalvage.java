@@ -66,6 +66,7 @@ public final class TableSalvage implements EntryCursor {
     private TableSalvage(
             MemorySegment bytes,
             String name,
+            long number,
             SalvagedIndex found,
             @Nullable BucketKey from,
             Consumer<Loss> losses) {
@@ -87,8 +88,13 @@ public final class TableSalvage implements EntryCursor {
         BlockCompressor compressor = Compressors.forReading(footer.compression(), name);
         this.contents =
                 new TableContents(
-                        new CachedFile(null, name, bytes), footer, index, compressor, false);
-        this.entries = new BlockCursor(contents);
+                        new CachedFile(null, name, bytes),
+                        number,
+                        footer,
+                        index,
+                        compressor,
+                        false);
+        this.entries = new BlockCursor();
         this.deletions = wholeDeletions();
         if (indexIsIntact) {
             TableSums.checkDictionaries(
@@ -123,7 +129,7 @@ public final class TableSalvage implements EntryCursor {
             boolean isHeaderIntact = checkHeader(bytes, name, number, storeId, losses);
             SalvagedIndex index =
                     SalvagedIndex.of(bytes, name, storeId, number, known, isHeaderIntact, losses);
-            return new TableSalvage(bytes, name, index, from, losses);
+            return new TableSalvage(bytes, name, number, index, from, losses);
         } catch (LogKVException.Corruption problem) {
             losses.accept(all(name, problem.offset(), problem.problem(), known));
         } catch (IOException | InternalError e) {
@@ -222,8 +228,7 @@ public final class TableSalvage implements EntryCursor {
 
     /** Returns what the table with this number records about its compression. */
     public StoredCompression.Found compression(long number) {
-        return new StoredCompression.Found(
-                number, fileBytes(), footer.version(), footer.compression());
+        return new StoredCompression.Found(number, footer.version(), footer.compression());
     }
 
     /** Returns the length of the file, in bytes. */
@@ -273,8 +278,7 @@ public final class TableSalvage implements EntryCursor {
 
     /** Checks the bytes of a block, and the order of its entries. */
     private void check(int number) {
-        BlockCursor cursor = new BlockCursor(contents);
-        cursor.enter(number);
+        BlockCursor cursor = new BlockCursor().enter(contents.readWhole(number));
         BucketKey place = last;
         long sequence = lastSequence;
         while (cursor.next()) {
@@ -310,7 +314,7 @@ public final class TableSalvage implements EntryCursor {
                 entered = false;
                 return false;
             }
-            entries.enter(block);
+            entries.enter(contents.blocks().read(block));
             if (from != null) {
                 entries.startAt(from);
             }

@@ -60,13 +60,13 @@ public final class TableSampler {
     private int blocksRead;
 
     private TableSampler(Table table) {
-        table.contents().verifyIndex();
+
         this.footer = table.footer();
         this.index = table.contents().index();
         // Read through a separate TableContents, so that sampling does not count as a block's first
         // access, at which other readers verify the block.
-        this.contents = table.contents().separate();
-        this.cursor = new BlockCursor(contents);
+        this.contents = table.contents();
+        this.cursor = new BlockCursor();
         this.random = new SplittableRandom(table.hashSeed() ^ table.number());
     }
 
@@ -101,66 +101,34 @@ public final class TableSampler {
         Strata offsets = new Strata(storedBytes / count, random);
         List<SampledEntry> sample = new ArrayList<>();
         while (offsets.next() < storedBytes) {
-            int block = blockAt(start + (long) offsets.next());
+            int block = index.blockAt(start + (long) offsets.next());
             double end = block == last ? storedBytes : index.offset(block + 1) - start;
             addFromBlock(block, offsets.takeBefore(end), weight, sample);
         }
         return sample;
     }
 
-    private void load(int block) {
-        contents.loadForSample(block);
+    private EntryBlock read(int block) {
         blocksRead++;
-    }
-
-    private int blockAt(long offset) {
-        int low = 0;
-        int high = index.blocks() - 1;
-        while (low < high) {
-            int middle = (low + high + 1) >>> 1;
-            if (index.offset(middle) <= offset) {
-                low = middle;
-            } else {
-                high = middle - 1;
-            }
-        }
-        return low;
+        return contents.readAlone(block);
     }
 
     private void addFromBlock(int block, int count, long weight, List<SampledEntry> sample) {
-        load(block);
-        cursor.enter(block);
-        int entries = index.entries(block);
-        double total = index.entriesEnd(block) + (double) entries * OVERHEAD_BYTES;
-        Strata points = new Strata(total / count, random);
-        while (points.next() < total) {
-            int number = entryAt(points.next(), entries);
-            int hits = points.takeBefore(number + 1 == entries ? total : position(number + 1));
-            cursor.moveToEntry(number);
-            sample.add(SampledEntry.inline(cursor.operation(), cursor.sequence(), hits * weight));
+        EntryBlock read = read(block);
+        long total = 0;
+        for (cursor.enter(read); cursor.next(); ) {
+            total += cursor.entryBytes() + OVERHEAD_BYTES;
         }
-    }
-
-    /**
-     * Returns the index of the entry that covers a byte position in the current block, counting the
-     * overhead of each entry. Decodes no entries.
-     */
-    private int entryAt(double position, int entries) {
-        int low = 0;
-        int high = entries - 1;
-        while (low < high) {
-            int middle = (low + high + 1) >>> 1;
-            if (position(middle) <= position) {
-                low = middle;
-            } else {
-                high = middle - 1;
+        Strata points = new Strata((double) total / count, random);
+        long position = 0;
+        for (cursor.enter(read); cursor.next(); ) {
+            position += cursor.entryBytes() + OVERHEAD_BYTES;
+            int hits = points.takeBefore((double) position);
+            if (hits > 0) {
+                sample.add(
+                        SampledEntry.inline(cursor.operation(), cursor.sequence(), hits * weight));
             }
         }
-        return low;
-    }
-
-    private int position(int number) {
-        return cursor.offset(number) + number * OVERHEAD_BYTES;
     }
 
     /**
@@ -196,8 +164,7 @@ public final class TableSampler {
         while (places.next() < index.blocks()) {
             int block = (int) places.next();
             double weight = factor * places.takeBefore(block + 1);
-            load(block);
-            for (cursor.enter(block); cursor.next(); ) {
+            for (cursor.enter(read(block)); cursor.next(); ) {
                 Operation operation = cursor.operation();
                 if (operation.isSeparated()) {
                     found += weight * operation.inlineBytes();

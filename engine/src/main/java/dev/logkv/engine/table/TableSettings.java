@@ -1,7 +1,7 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
-import dev.logkv.DictionaryCompressor;
+import dev.logkv.engine.table.lz4.Lz4;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -13,18 +13,21 @@ import org.jspecify.annotations.Nullable;
  * @param storeId id of the store that the tables belong to
  * @param hashSeed the seed for {@link dev.logkv.engine.codec.KeyHash}, the same for all tables of a
  *     store
- * @param blockBytes target size of a data block, 256 to 32,768 bytes; a larger entry gets a larger
- *     block to itself. Reduced if there is a compressor
+ * @param blockBytes the largest size of a data block, 256 to 32,768 bytes, of which at most 8,192
+ *     are used; a larger entry gets a larger block to itself
  * @param compressor the block compressor, or null for no compression
+ * @param version the format version: 4, or 3 with a compressor other than the built-in one, or 1 or
+ *     2 {@linkplain #forOldReaders for old readers}
  * @param isCold whether the tables will not fit into memory
  * @param helpers runs an action on another thread if a core is idle, and otherwise drops it
- * @param mayTrain whether a table may get dictionaries, if the compressor supports them
+ * @param mayTrain whether a table of version 3 may get dictionaries
  */
 public record TableSettings(
         UUID storeId,
         long hashSeed,
         int blockBytes,
         @Nullable BlockCompressor compressor,
+        short version,
         boolean isCold,
         Executor helpers,
         boolean mayTrain) {
@@ -34,21 +37,15 @@ public record TableSettings(
 
     /**
      * The default block size: large enough to keep the index small, and small enough to verify a
-     * block during a read.
+     * block during a seek.
      */
-    public static final int BLOCK_BYTES = 16 << 10;
+    public static final int BLOCK_BYTES = 8 << 10;
+
+    /** The block size for data that is not compressed, which a seek copies and verifies in full. */
+    static final int UNCOMPRESSED_BLOCK_BYTES = 4 << 10;
 
     /** The block size for stores in which a get usually reads its block from disk. */
-    private static final int COLD_BLOCK_BYTES = 4 << 10;
-
-    /**
-     * The largest block size with compression. A get decompresses its block, so its time grows with
-     * this size, while the index and each block's first entry take more space in smaller blocks.
-     */
-    private static final int COMPRESSED_BLOCK_BYTES = 4608;
-
-    /** The same limit for a {@link DictionaryCompressor}, whose blocks are smaller on disk. */
-    private static final int DICTIONARY_BLOCK_BYTES = 8 << 10;
+    private static final int COLD_BLOCK_BYTES = 4608;
 
     /** See {@link #entryWeight}. */
     private static final int ENTRY_WEIGHT_PART = 64;
@@ -63,19 +60,24 @@ public record TableSettings(
                             BLOCK_BYTES_MIN,
                             BLOCK_BYTES_MAX));
         }
-        if (compressor != null) {
-            boolean hasDictionaries = compressor instanceof DictionaryCompressor;
-            blockBytes =
-                    Math.min(
-                            blockBytes,
-                            hasDictionaries ? DICTIONARY_BLOCK_BYTES : COMPRESSED_BLOCK_BYTES);
-        }
+        blockBytes =
+                Math.min(blockBytes, compressor == null ? UNCOMPRESSED_BLOCK_BYTES : BLOCK_BYTES);
     }
 
     /** Creates the settings for tables that fit into memory. */
     public TableSettings(
             UUID storeId, long hashSeed, int blockBytes, @Nullable BlockCompressor compressor) {
-        this(storeId, hashSeed, blockBytes, compressor, false, ignored -> {}, true);
+        this(
+                storeId,
+                hashSeed,
+                blockBytes,
+                compressor,
+                compressor == null || compressor instanceof Lz4
+                        ? TableHeader.IN_PIECES
+                        : TableHeader.WITH_DICTIONARIES,
+                false,
+                ignored -> {},
+                true);
     }
 
     /**
@@ -83,31 +85,53 @@ public record TableSettings(
      * few gets find them cached.
      */
     public TableSettings forColdTables() {
-        int bytes =
-                Math.min(
-                        blockBytes, compressor == null ? COLD_BLOCK_BYTES : COMPRESSED_BLOCK_BYTES);
-        return new TableSettings(storeId, hashSeed, bytes, compressor, true, helpers, mayTrain);
+        int bytes = Math.min(blockBytes, COLD_BLOCK_BYTES);
+        return new TableSettings(
+                storeId, hashSeed, bytes, compressor, version, true, helpers, mayTrain);
+    }
+
+    /**
+     * Returns the settings for tables that release 0.8.0 can read. They have no pieces, so their
+     * blocks are small.
+     */
+    public TableSettings forOldReaders() {
+        return hasPieces()
+                ? new TableSettings(
+                        storeId,
+                        hashSeed,
+                        Math.min(blockBytes, COLD_BLOCK_BYTES),
+                        compressor,
+                        compressor == null ? TableHeader.PLAIN : TableHeader.PACKED,
+                        isCold,
+                        helpers,
+                        mayTrain)
+                : this;
     }
 
     /** Returns a copy of these settings with an executor that helps to compress blocks. */
     public TableSettings helpedBy(Executor others) {
         return new TableSettings(
-                storeId, hashSeed, blockBytes, compressor, isCold, others, mayTrain);
+                storeId, hashSeed, blockBytes, compressor, version, isCold, others, mayTrain);
     }
 
     /**
      * Returns the settings for tables that are too short-lived to repay a dictionary's training.
      */
     public TableSettings withoutTraining() {
-        return new TableSettings(storeId, hashSeed, blockBytes, compressor, isCold, helpers, false);
+        return new TableSettings(
+                storeId, hashSeed, blockBytes, compressor, version, isCold, helpers, false);
     }
 
-    /** Returns the format version of the tables. */
-    short version() {
-        if (compressor instanceof DictionaryCompressor) {
-            return TableHeader.WITH_DICTIONARIES;
-        }
-        return compressor == null ? TableHeader.PLAIN : TableHeader.PACKED;
+    /**
+     * Returns whether rewriting an {@linkplain Table#isOutdated outdated} table brings it up to
+     * date.
+     */
+    public boolean isCurrent() {
+        return version >= TableHeader.WITH_DICTIONARIES;
+    }
+
+    boolean hasPieces() {
+        return version == TableHeader.IN_PIECES;
     }
 
     /**
@@ -116,7 +140,7 @@ public record TableSettings(
      * entries.
      */
     int entryWeight() {
-        return version() < TableHeader.WITH_DICTIONARIES ? 0 : blockBytes / ENTRY_WEIGHT_PART;
+        return version == TableHeader.WITH_DICTIONARIES ? blockBytes / ENTRY_WEIGHT_PART : 0;
     }
 
     /** Returns the id of the compressor, or 0 if there is none. */

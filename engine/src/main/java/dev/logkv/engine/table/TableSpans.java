@@ -31,9 +31,10 @@ final class TableSpans {
         try {
             long hash = KeyHash.of(table.hashSeed(), to.bucket(), to.key());
             // The first match suffices, because further matches never point to earlier blocks.
-            long place = table.lookup(true).firstPlace(hash);
+            long place = table.lookup().firstPlace(hash);
             boolean mayContain =
-                    place != PointLookup.NOWHERE && LocatorLayout.block(place) <= lastBlock;
+                    place != PointLookup.NOWHERE
+                            && table.contents().locator().blockOf(place) <= lastBlock;
             return mayContain ? KeySpan.closed(from, to) : new KeySpan(from, to);
         } catch (LogKVException.Corruption ignored) {
             return KeySpan.closed(from, to);

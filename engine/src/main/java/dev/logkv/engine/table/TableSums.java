@@ -24,8 +24,8 @@ final class TableSums {
         for (int block = 0; block < index.blocks(); block++) {
             contents.blocks().checkStored(block);
         }
-        for (long page = 0; page < LocatorLayout.pages(table.footer().locatorLines()); page++) {
-            contents.locator().lineOffset(page * LocatorLayout.PAGE_LINES);
+        for (int page = 0; page < LocatorLayout.pages(table.footer().locatorLines()); page++) {
+            contents.locator().verifyPage(page);
         }
         checkMetadata(table, index);
     }

@@ -15,7 +15,7 @@ record TableSweep(Table table) implements FileSweep {
 
     @Override
     public long verify(StoreFile file, long from, long to) throws IOException {
-        BlockIndex index = table.contents().verifying().index();
+        BlockIndex index = table.contents().index();
         TableFooter footer = table.footer();
         FileChecksums checksums = new FileChecksums(file);
         for (int block = 0; block < index.blocks(); block++) {

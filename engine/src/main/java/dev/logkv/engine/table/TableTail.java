@@ -1,5 +1,6 @@
 package dev.logkv.engine.table;
 
+import dev.logkv.engine.codec.StoredChecksum;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.RangeDeletion;
 import dev.logkv.engine.entry.ValueReference;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,15 +42,23 @@ final class TableTail {
             List<RangeDeletion> deletions)
             throws IOException {
         boolean isUncompressed =
-                settings.version() >= TableHeader.WITH_DICTIONARIES && !index.hasCompressedBlock();
+                settings.version() == TableHeader.WITH_DICTIONARIES && !index.hasCompressedBlock();
         LocatorLayout layout =
                 isUncompressed
                         ? LocatorLayout.WIDE
                         : LocatorLayout.of(settings.version(), index.blocks());
         output.pad(LocatorLayout.LINE_BYTES);
         long locatorOffset = output.position();
+        long lines =
+                settings.hasPieces()
+                        ? PieceLines.lines(locator.keys())
+                        : layout.lines(locator.keys());
+        Consumer<MemorySegment> builder =
+                settings.hasPieces()
+                        ? target -> PieceLines.of(number, locatorOffset).build(target, locator)
+                        : target -> locator.build(target, layout);
         try (GrowingMemory pageChecksums = new GrowingMemory(1 << 10)) {
-            locator(layout, pageChecksums);
+            locator(lines * LocatorLayout.LINE_BYTES, builder, pageChecksums);
             output.startSection();
             index.writeTo(output, pageChecksums);
         }
@@ -90,7 +100,7 @@ final class TableTail {
                         settings.compression(),
                         isUncompressed,
                         locatorOffset,
-                        layout.lines(locator.keys()),
+                        lines,
                         indexBytes,
                         indexChecksum,
                         deletionsBytes,
@@ -101,16 +111,14 @@ final class TableTail {
         return properties;
     }
 
-    private void locator(LocatorLayout layout, GrowingMemory pageChecksums) throws IOException {
+    private void locator(long bytes, Consumer<MemorySegment> builder, GrowingMemory pageChecksums)
+            throws IOException {
         try (Arena arena = Arena.ofConfined()) {
-            long bytes = locator.bytes(layout);
             MemorySegment lines = arena.allocate(bytes, LocatorLayout.LINE_BYTES);
-            locator.build(lines, layout);
+            builder.accept(lines);
             for (long page = 0; page < bytes; page += LocatorLayout.PAGE_BYTES) {
                 long length = Math.min(LocatorLayout.PAGE_BYTES, bytes - page);
-                pageChecksums
-                        .append(Integer.BYTES)
-                        .putInt(ScratchArrays.checksum(lines, page, length));
+                pageChecksums.append(Integer.BYTES).putInt(StoredChecksum.of(lines, page, length));
             }
             output.append(lines, 0, bytes);
         }

@@ -32,6 +32,9 @@ public final class TableWriter implements AutoCloseable {
 
     private static final long NO_SEQUENCE = -1;
 
+    /** About what a key takes in the locator. */
+    private static final long KEY_BYTES = 6;
+
     /**
      * Minimum bytes that each key counts for in {@link #bytes}. This ends a table of very short
      * entries early, so that writing it never needs more memory than the table's size limit.
@@ -56,15 +59,15 @@ public final class TableWriter implements AutoCloseable {
      * A layout used only to estimate the locator's size. It is created for zero blocks, because
      * that size does not depend on the block count.
      */
-    private final LocatorLayout locatorLayout;
-
     private final LocatorBuilder locator = new LocatorBuilder();
+
     private final PropertiesTally tally = new PropertiesTally();
     private final List<RangeDeletion> deletions = new ArrayList<>();
     private final LastKey lastKey = new LastKey();
 
     private @Nullable BucketKey first;
     private long lastSequence = NO_SEQUENCE;
+    private long keys;
     private boolean finished;
 
     private TableWriter(Directory directory, long number, TableSettings settings, StoreFile file) {
@@ -74,8 +77,7 @@ public final class TableWriter implements AutoCloseable {
         this.file = file;
         this.output = new FileOutput(file);
         this.index = new IndexBuilder(IndexLayout.of(settings.version(), settings.compression()));
-        this.block = new BlockBuilder(output, index, settings);
-        this.locatorLayout = LocatorLayout.of(settings.version(), 0);
+        this.block = new BlockBuilder(output, index, locator, number, settings);
     }
 
     /** Creates the file of a table. No file with that number may exist. */
@@ -185,9 +187,8 @@ public final class TableWriter implements AutoCloseable {
         int offset = block.startEntry(sequence, headerBytes, operation.keyBytes(), entryBytes);
         if (order != 0) {
             lastKey.advance();
-            locator.add(
-                    lastKey.hash(settings.hashSeed()),
-                    LocatorLayout.place(index.blocks() - 1, offset));
+            block.locate(lastKey.hash(settings.hashSeed()), offset);
+            keys++;
         }
         lastSequence = sequence;
         tally.add(kind, operation, sequence, entryBytes, order == 0);
@@ -213,17 +214,7 @@ public final class TableWriter implements AutoCloseable {
             first = BucketKey.of(operation);
         }
         block.start(
-                index.startBlock(operation.bucket(), lastKey.separator()),
-                entryBytes,
-                operation.keyBytes());
-    }
-
-    /**
-     * Announces that the next operations probably equal those of a compressed input block. They are
-     * put in a block of their own. If they do match, the input's compressed bytes are reused.
-     */
-    public void expect(StoredBlock original) {
-        block.expect(original);
+                index.startBlock(operation.bucket(), lastKey.separator()), entryBytes, operation);
     }
 
     /** Adds a range deletion. Range deletions may arrive in any order. */
@@ -240,12 +231,11 @@ public final class TableWriter implements AutoCloseable {
         long fileBytes =
                 output.position()
                         + block.pendingBytes()
-                        + locator.bytes(locatorLayout)
+                        + keys * KEY_BYTES
                         + index.bytes()
                         + TableFooter.BYTES;
         return Math.max(
-                fileBytes,
-                Math.max(locator.keys() * KEY_WEIGHT_BYTES, tally.dataBytes() / RATIO_MAX));
+                fileBytes, Math.max(keys * KEY_WEIGHT_BYTES, tally.dataBytes() / RATIO_MAX));
     }
 
     /** Writes the rest of the file and syncs it. The table must not be empty. */

@@ -61,7 +61,7 @@ final class TrainingWindow {
         weight += Math.max(block.dataBytes(), blockBytes);
         if (weight - weightAtProbe >= Math.min(weight / 4, (long) PROBE_SPACING * blockBytes)) {
             byte[] stored = packer.stored(block, null);
-            block.stored = stored;
+            BlockPacker.publish(block, stored);
             probes.add(block);
             probedDataBytes += block.dataBytes();
             probedStoredBytes += stored.length;

@@ -2,12 +2,13 @@
  * Tables (SSTables): immutable, memory-mapped files of operations in key order. A table consists of
  * data blocks, a <i>locator</i> (a hash index that also acts as the filter for point reads), a
  * block index for scans, range tombstones and a footer. {@code TableWriter} writes a table and
- * {@code Table} reads it, verifying each part's checksum on first use; {@code CorruptTable} and
- * {@code TableSalvage} recover what they can from a corrupt one. An open table is thread-safe;
- * writers and cursors are not. Format: docs/format/table.md.
+ * {@code Table} reads it, verifying the bytes that each read uses; {@code CorruptTable} and {@code
+ * TableSalvage} recover what they can from a corrupt one. An open table is thread-safe; writers and
+ * cursors are not. Format: docs/format/table.md.
  *
- * <p>In identifiers, a {@code long} <i>place</i> is the address of an entry (block number and
- * offset), and a {@code BucketKey} <i>place</i> is a position in the key space.
+ * <p>In identifiers, a {@code long} <i>place</i> is the address of an entry (the offset of its
+ * {@code Piece}, or in older versions a block number and an offset), and a {@code BucketKey}
+ * <i>place</i> is a position in the key space.
  */
 @NullMarked
 package dev.logkv.engine.table;

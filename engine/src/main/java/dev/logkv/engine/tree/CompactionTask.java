@@ -332,6 +332,16 @@ public final class CompactionTask implements Task {
                 return AT_ONCE;
             }
         }
+        if (plan instanceof Plan.Nothing && mayUpdateFormat(step)) {
+            plan =
+                    picker.toUpdateFormat(
+                            version,
+                            input,
+                            number ->
+                                    context.tables()
+                                            .table(number)
+                                            .isOutdated(step.tools().settings()));
+        }
         if (plan.isStep()) {
             long pause = run == null && flushAtClose == null ? readers.pauseMillis() : 0;
             if (pause > 0 && picker.canWait(version, input)) {
@@ -555,5 +565,12 @@ public final class CompactionTask implements Task {
     /** Returns the total bytes of tables and value segments that compactions have written. */
     public long writtenBytes() {
         return writtenBytes.get();
+    }
+
+    private boolean mayUpdateFormat(StepContext step) {
+        return step.tools().settings().isCurrent()
+                && manual == null
+                && flushAtClose == null
+                && !containment.hasCorruptFiles();
     }
 }

@@ -17,6 +17,7 @@ import dev.logkv.engine.version.SegmentMeta;
 import dev.logkv.engine.version.Version;
 import dev.logkv.engine.write.SegmentSupply;
 import java.io.IOException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +65,7 @@ public final class DiskBudget implements SegmentSupply.Space {
     private final Options options;
     private final TableSet tables;
     private final ReadState state;
-    private final TreeTools tools;
+    private final Supplier<TreeTools> tools;
     private final FinishedSegments finished;
     private volatile @Nullable Sizes sizes;
     private volatile @Nullable Reserve reserve;
@@ -84,7 +85,7 @@ public final class DiskBudget implements SegmentSupply.Space {
             Options options,
             TableSet tables,
             ReadState state,
-            TreeTools tools,
+            Supplier<TreeTools> tools,
             FinishedSegments finished) {
         this.directory = directory;
         this.options = options;
@@ -96,7 +97,7 @@ public final class DiskBudget implements SegmentSupply.Space {
 
     /** Returns the tools with table settings that fit the current disk space and memory. */
     public TreeTools tools() throws IOException {
-        TreeTools fitting = tools.within(bytes());
+        TreeTools fitting = tools.get().within(bytes());
         return tables.isMemoryScarce() ? fitting.forColdTables() : fitting;
     }
 

@@ -1,5 +1,6 @@
 package dev.logkv.engine.tree;
 
+import dev.logkv.Compression;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.cache.Residency;
 import dev.logkv.engine.compaction.OpenFiles;
@@ -18,6 +19,7 @@ import dev.logkv.engine.read.SkipHints;
 import dev.logkv.engine.read.TableRun;
 import dev.logkv.engine.read.View;
 import dev.logkv.engine.table.CorruptTable;
+import dev.logkv.engine.table.StoredCompression;
 import dev.logkv.engine.table.Table;
 import dev.logkv.engine.table.TableCursor;
 import dev.logkv.engine.table.TableFiles;
@@ -506,5 +508,14 @@ public final class TableSet implements OpenFiles {
         cleanup.run(residency::close);
         cleanup.finish();
         open.clear();
+    }
+
+    /** Returns what {@link Compression#AUTO} means for this store. */
+    public Compression compression() {
+        return StoredCompression.of(
+                version().runs().stream()
+                        .flatMap(run -> run.tables().stream())
+                        .map(meta -> table(meta.number()).compression())
+                        .toList());
     }
 }

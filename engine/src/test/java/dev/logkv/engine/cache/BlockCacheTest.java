@@ -21,17 +21,18 @@ class BlockCacheTest {
     private final BlockCache cache = new BlockCache(CAPACITY, hits);
 
     @Test
-    void isNominatedAgain_oneOfManyKeys_isRareButOneOfFewIsNot() {
-        var nominating = new BlockCache(8 << 20, new LongAdder());
+    void isHot_oneOfManyLargeValues_isRare_butOneOfFewIsSoon() {
+        var counting = new BlockCache(8 << 20, new LongAdder());
+        counting.limit(8 << 20);
         var keys = new SplittableRandom(1);
-        IntToLongFunction repeatsAmong =
+        IntToLongFunction hotAmong =
                 count ->
-                        keys.ints(1_000, 0, count)
-                                .filter(key -> nominating.isNominatedAgain(1, key))
+                        keys.ints(4_000, 0, count)
+                                .filter(key -> counting.isHot(count, key, 30_000))
                                 .count();
 
-        assertThat(repeatsAmong.applyAsLong(300)).isLessThan(40);
-        assertThat(repeatsAmong.applyAsLong(5)).isGreaterThan(300);
+        assertThat(hotAmong.applyAsLong(3_000)).isLessThan(5);
+        assertThat(hotAmong.applyAsLong(50)).isGreaterThan(700);
     }
 
     @Test

@@ -16,11 +16,11 @@ class CompressorsTest {
     }
 
     @Test
-    void lz4_withoutItsModule_isRefusedWithWhatToDo() {
-        assertThatThrownBy(() -> Compressors.of(Compression.LZ4))
+    void zstd_withoutItsModule_isRefusedWithWhatToDo() {
+        assertThatThrownBy(() -> Compressors.of(Compression.ZSTD))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessage(
-                        "the options ask for LZ4 compression: add dev.logkv:logkv-lz4 to the"
+                        "the options ask for ZSTD compression: add dev.logkv:logkv-zstd to the"
                                 + " class path or module path. If a fat jar contains it, merge the"
                                 + " modules' files META-INF/services/dev.logkv.BlockCompressor");
     }

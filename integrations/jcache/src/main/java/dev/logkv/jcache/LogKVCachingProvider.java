@@ -36,8 +36,8 @@ public final class LogKVCachingProvider implements CachingProvider {
     public static final String MEMORY_BYTES = "logkv.memory.bytes";
 
     /**
-     * Setting: table compression, {@code none} (the default), {@code lz4} or {@code zstd}. The last
-     * two need {@code logkv-lz4} or {@code logkv-zstd}.
+     * Setting: table compression, {@code auto} (the default), {@code lz4}, {@code none} or {@code
+     * zstd}. The last needs {@code logkv-zstd}.
      */
     public static final String COMPRESSION = "logkv.compression";
 

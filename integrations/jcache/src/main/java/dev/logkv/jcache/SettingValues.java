@@ -87,7 +87,7 @@ final class SettingValues {
         try {
             return Compression.valueOf(text.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("must be none, lz4 or zstd", e);
+            throw new IllegalArgumentException("must be auto, none, lz4 or zstd", e);
         }
     }
 

@@ -257,7 +257,7 @@ class PersistenceTest {
                 .hasMessageContaining("memoryBudget is 1,000 bytes");
         assertThatThrownBy(() -> manager("logkv.compression", "gzip"))
                 .isInstanceOf(CacheException.class)
-                .hasMessageContaining("logkv.compression is gzip: must be none, lz4 or zstd");
+                .hasMessageContaining("logkv.compression is gzip: must be auto, none, lz4 or zstd");
         assertThatThrownBy(() -> manager("logkv.compression", "Zstd"))
                 .isInstanceOf(CacheException.class)
                 .hasMessageContaining("add dev.logkv:logkv-zstd");

@@ -2,6 +2,7 @@ package dev.logkv.server.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.Compression;
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
@@ -61,6 +62,7 @@ public final class TestServer implements BeforeEachCallback, AfterEachCallback {
                 LogKV.inMemory(
                         Options.builder()
                                 .verifyReads(verifiesReads)
+                                .compression(verifiesReads ? Compression.AUTO : Compression.NONE)
                                 .expiryClock(() -> Instant.EPOCH)
                                 .build());
         start();

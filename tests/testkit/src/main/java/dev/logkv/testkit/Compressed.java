@@ -63,4 +63,12 @@ public final class Compressed {
         }
         return value;
     }
+
+    /**
+     * Returns options without compression, for tests that fill a store with zeros and check its
+     * sizes.
+     */
+    public static Options.Builder never() {
+        return Options.builder().compression(Compression.NONE);
+    }
 }

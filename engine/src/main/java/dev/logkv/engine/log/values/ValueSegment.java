@@ -4,6 +4,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.cache.CachedFile;
 import dev.logkv.engine.cache.ColdPages;
 import dev.logkv.engine.cache.Residency;
+import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.codec.StoredChecksum;
 import dev.logkv.engine.entry.Operation;
@@ -229,6 +230,19 @@ public final class ValueSegment {
     /** Like {@link #offsetOf(Operation, boolean)}, but always verifies the value. */
     long verifiedOffsetOf(Operation operation, boolean alone) {
         return offsetOf(operation, alone, Check.ALWAYS);
+    }
+
+    /** Returns a copy of a value. It verifies the copy, which saves reading the value twice. */
+    byte[] verifiedCopy(Operation operation, boolean alone) {
+        long offset = offsetOf(operation, alone, Check.ONCE);
+        byte[] copy = Bytes.copy(bytes, offset, operation.valueBytes());
+        int expected = ValuePointer.checksum(operation.bytes(), operation.valueOffset());
+        int actual = StoredChecksum.of(copy);
+        if (actual != expected) {
+            MappedReads.settle(); // otherwise a read error would look like corruption
+            throw StoredChecksum.mismatch(name, offset, "value", expected, actual);
+        }
+        return copy;
     }
 
     /** When a value is verified. */

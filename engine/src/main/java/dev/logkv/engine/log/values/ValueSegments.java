@@ -195,10 +195,7 @@ public final class ValueSegments {
                 if (cached != null) {
                     return cached;
                 }
-                return Bytes.copy(
-                        segment.bytes(),
-                        offsetIn(segment, operation, alone),
-                        operation.valueBytes());
+                return segment.verifiedCopy(operation, alone);
             } finally {
                 checkNotRecycled(segment);
             }

@@ -30,8 +30,8 @@ public final class LogKVDslStoreSuppliers implements DslStoreSuppliers {
     public static final String MEMORY_BYTES_CONFIG = "logkv.memory.bytes";
 
     /**
-     * Setting: table compression, {@code none} (the default), {@code lz4} or {@code zstd}. The last
-     * two need logkv-lz4 or logkv-zstd.
+     * Setting: table compression, {@code auto} (the default), {@code lz4}, {@code none} or {@code
+     * zstd}. The last needs logkv-zstd.
      */
     public static final String COMPRESSION_CONFIG = "logkv.compression";
 

@@ -108,7 +108,7 @@ final class Settings {
 
     private static Compression available(
             Compression compression, Iterable<BlockCompressor> compressors) {
-        if (compression == Compression.NONE) {
+        if (compression != Compression.ZSTD) {
             return compression;
         }
         for (BlockCompressor compressor : compressors) {

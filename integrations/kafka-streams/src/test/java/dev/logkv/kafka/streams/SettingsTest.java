@@ -26,18 +26,18 @@ class SettingsTest {
     }
 
     @Test
-    void lz4_withoutItsArtifact_isRefused(@TempDir Path instance) {
-        TaskFixture task = new TaskFixture(instance, "0_0", "logkv.compression", "lz4");
+    void zstd_withoutItsArtifact_isRefused(@TempDir Path instance) {
+        TaskFixture task = new TaskFixture(instance, "0_0", "logkv.compression", "zstd");
 
         assertThatThrownBy(
                         () ->
                                 new LogKVDslStoreSuppliers()
-                                        .configure(Map.of("logkv.compression", "lz4")))
+                                        .configure(Map.of("logkv.compression", "zstd")))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("logkv.compression is lz4: add dev.logkv:logkv-lz4");
+                .hasMessageContaining("logkv.compression is zstd: add dev.logkv:logkv-zstd");
         assertThatThrownBy(() -> task.open(LogKVStores.keyValueStore("store").get()))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("dev.logkv:logkv-lz4");
+                .hasMessageContaining("dev.logkv:logkv-zstd");
     }
 
     @Test

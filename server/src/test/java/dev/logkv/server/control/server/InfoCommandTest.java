@@ -86,7 +86,7 @@ class InfoCommandTest {
         server.store().flush();
 
         double ratio = server.store().stats().tree().compressionRatio();
-        assertThat(ratio).isBetween(0.1, 1.0);
+        assertThat(ratio).isGreaterThan(1);
         assertThat(server.run("INFO").lines())
                 .contains(String.format(Locale.ROOT, "store_compression_ratio:%.2f", ratio));
     }

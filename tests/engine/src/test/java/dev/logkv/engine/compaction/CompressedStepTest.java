@@ -33,55 +33,6 @@ final class CompressedStepTest {
     private long sequence;
 
     @Test
-    void merge_fewNewKeys_copiesTheOtherBlocks() throws IOException {
-        try (TreeFixture tree = tree(ignored -> {})) {
-            int blocks = fill(tree);
-            long bytes = bytes(tree);
-
-            flush(tree, IntStream.of(1, 4_000, 4_001, 12_345));
-            settle(tree, 0);
-
-            assertThat(compressions.get()).isBetween(3, blocks / 8);
-            assertThat(bytes(tree)).isLessThan(bytes + bytes / 50);
-            assertContent(tree);
-        }
-    }
-
-    @Test
-    void merge_newKeysInMostBlocks_leavesNoSmallBlocks() throws IOException {
-        try (TreeFixture tree = tree(ignored -> {})) {
-            int blocks = fill(tree);
-            flush(tree, IntStream.range(0, KEYS / 50).map(i -> 100 * i + 1));
-            compressions.set(0);
-
-            settle(tree, 0);
-
-            assertThat(compressions.get()).isBetween(blocks * 9 / 10, blocks * 11 / 10);
-            assertContent(tree);
-        }
-    }
-
-    @Test
-    void merge_mostTargetEntriesExpired_leavesNoSmallBlocks() throws IOException {
-        try (TreeFixture tree = tree(ignored -> {})) {
-            Source source = new Source();
-            byte[] value = new byte[VALUE_BYTES];
-            for (int key = 0; key < KEYS; key++) {
-                source.add(Written.expiring(place(key), ++sequence, value, key % 10 == 0 ? 9 : 1));
-            }
-            var ignored = tree.flush(source, new long[] {sequence}, 0);
-            int blocks = compressions.get();
-            settle(tree, 0);
-            flush(tree, IntStream.of(1));
-            compressions.set(0);
-
-            settle(tree, 5);
-
-            assertThat(compressions.get()).isBetween(blocks / 12, blocks / 8);
-        }
-    }
-
-    @Test
     void flush_withHelpers_writesTheSameTable() throws IOException {
         long alone = flushedBytes(ignored -> {});
         AtomicInteger helped = new AtomicInteger();
@@ -110,24 +61,6 @@ final class CompressedStepTest {
     private TreeFixture tree(Executor helpers) {
         TableSettings settings = new TableSettings(TreeFixture.STORE_ID, 42, 4_096, new Counting());
         return new TreeFixture(2, 1, 8 << 20, settings.helpedBy(helpers));
-    }
-
-    /** Puts the even keys into the bottom level, and returns their number of blocks. */
-    private int fill(TreeFixture tree) throws IOException {
-        flush(tree, IntStream.range(0, KEYS).map(i -> 2 * i));
-        int blocks = compressions.get();
-        settle(tree, 0);
-        compressions.set(0);
-        return blocks;
-    }
-
-    private void settle(TreeFixture tree, long nowMillis) throws IOException {
-        var ignored =
-                tree.compact(
-                        ManualCompaction.of(tree.version),
-                        new long[] {sequence},
-                        nowMillis,
-                        () -> {});
     }
 
     private void flush(TreeFixture tree, IntStream keys) throws IOException {

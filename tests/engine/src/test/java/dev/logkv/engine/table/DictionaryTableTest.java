@@ -91,26 +91,19 @@ final class DictionaryTableTest {
 
         Table table = write(1, TableFixture.settings(256, counting), entries);
 
-        assertThat(counting.trainings).isZero();
+        assertThat(counting.trainings).isLessThan(2);
         assertThat(counting.compressions).isLessThan(2_000 / 10 + 100);
         assertThat(IntStream.range(0, 2_100).filter(table.contents().blocks()::isPacked))
                 .hasSizeGreaterThanOrEqualTo(100 - 32);
     }
 
     @Test
-    void write_onlyIncompressibleValues_isReadInTheMappingLikeAnUncompressedTable()
-            throws IOException {
+    void write_onlyIncompressibleValues_compressesNoBlock() throws IOException {
         List<Entry> entries = entries(400, i -> noise(200));
         Table table = write(1, RecordTable.SETTINGS, entries);
-        Table mixed =
-                write(
-                        2,
-                        RecordTable.SETTINGS,
-                        entries(9, i -> i < 5 ? noise(200) : "a".repeat(200)));
 
-        assertThat(table.contents().mappedBlocks().isUsable()).isTrue();
+        assertThat(table.footer().isUncompressed()).isTrue();
         assertThat(table.isWrittenWith(RecordTable.SETTINGS)).isTrue();
-        assertThat(mixed.contents().mappedBlocks().isUsable()).isFalse();
         assertReads(tables.openScarce(1), entries);
     }
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("text")
 class GoldenTableTest {
 
-    private static final TableSettings SETTINGS = TableFixture.settings(256, null);
+    private static final TableSettings SETTINGS = TableFixture.settings(256, null).forOldReaders();
 
     private final TableFixture tables = new TableFixture();
 
@@ -39,12 +39,11 @@ class GoldenTableTest {
 
     /** Not with LZ4, whose encoder is free to choose other matches. */
     @Test
-    void write_theSameEntriesCompressed_givesTheSameBytes() throws IOException {
-        TableSettings settings = TableFixture.settings(256, new ZeroRuns());
+    void write_theSameEntriesInPieces_givesTheSameBytes() throws IOException {
+        TableSettings settings = TableFixture.settings(256, null);
         tables.write(SmallTable.NUMBER, settings, SmallTable.entries(), SmallTable.deletions());
 
-        assertThat(hex(tables.read(SmallTable.NUMBER)))
-                .isEqualTo(hex(SampleTable.V2_ZERO_RUNS.bytes()));
+        assertThat(hex(tables.read(SmallTable.NUMBER))).isEqualTo(hex(SampleTable.V4.bytes()));
     }
 
     @ParameterizedTest

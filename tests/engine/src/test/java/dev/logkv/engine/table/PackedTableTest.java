@@ -3,7 +3,6 @@ package dev.logkv.engine.table;
 import static dev.logkv.build.Utf8.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.Compression;
 import dev.logkv.LogKV;
 import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.entry.BucketKey;
@@ -20,8 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the edge cases of table format version 2. */
 class PackedTableTest {
-    private static final TableSettings SETTINGS =
-            TableFixture.settings(256, Compressors.of(Compression.LZ4));
+    private static final TableSettings SETTINGS = TableFixture.settings(256, new ZeroRuns());
 
     /** The keys have one tag in any table with at least this many blocks. */
     private static final int BLOCKS = 64;

@@ -3,6 +3,7 @@ package dev.logkv.engine.table;
 import static dev.logkv.build.Utf8.bytes;
 
 import dev.logkv.Compression;
+import dev.logkv.engine.table.lz4.Lz4;
 import dev.logkv.testkit.Change;
 import dev.logkv.testkit.Compressed;
 import java.io.IOException;
@@ -32,10 +33,34 @@ final class RecordTable {
             tables.write(NUMBER, SETTINGS, SmallTable.entries(), SmallTable.deletions());
             Files.write(Path.of(args[0], "table-v3.table"), tables.read(NUMBER));
         }
+        try (TableFixture tables = new TableFixture()) {
+            tables.write(
+                    NUMBER,
+                    TableFixture.settings(256, Lz4.PLAIN),
+                    SmallTable.entries(),
+                    SmallTable.deletions());
+            Files.write(Path.of(args[0], "table-v4-lz4.table"), tables.read(NUMBER));
+        }
+        try (TableFixture tables = new TableFixture()) {
+            tables.write(
+                    NUMBER,
+                    TableFixture.settings(256, null),
+                    SmallTable.entries(),
+                    SmallTable.deletions());
+            Files.write(Path.of(args[0], "table-v4.table"), tables.read(NUMBER));
+        }
+        try (TableFixture tables = new TableFixture()) {
+            tables.write(NUMBER, TableFixture.settings(1024, Lz4.PLAIN), entries(1_000), List.of());
+            Files.write(Path.of(args[0], "table-v4-dictionary.table"), tables.read(NUMBER));
+        }
     }
 
     static List<Entry> entries() {
-        return IntStream.range(0, 200).mapToObj(i -> entry(i, Compressed.record(i))).toList();
+        return entries(200);
+    }
+
+    static List<Entry> entries(int count) {
+        return IntStream.range(0, count).mapToObj(i -> entry(i, Compressed.record(i))).toList();
     }
 
     static Entry entry(int number, String value) {

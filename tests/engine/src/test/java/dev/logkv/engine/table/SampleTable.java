@@ -17,6 +17,10 @@ enum SampleTable {
 
     V3_ZSTD("table-v3.table"),
 
+    V4("table-v4.table"),
+
+    V4_LZ4("table-v4-lz4.table"),
+
     /** Shows the packed bytes, most of which {@link ZeroRuns} leaves as they are. */
     V2_ZERO_RUNS("table-v2-zero-runs.table");
 

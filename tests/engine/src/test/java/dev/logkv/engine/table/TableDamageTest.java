@@ -57,7 +57,7 @@ class TableDamageTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"V1", "V1_LZ4", "V2_LZ4", "V3_ZSTD"})
+    @EnumSource(names = {"V1", "V1_LZ4", "V2_LZ4", "V3_ZSTD", "V4", "V4_LZ4"})
     void anyByte_changed_isAnErrorAndNeverAWrongAnswer(SampleTable sample) {
         MemorySegment file = file(sample);
         for (long at = 0; at < file.byteSize(); at += Effort.of(5, 1)) {

@@ -93,7 +93,7 @@ final class TableFixture implements AutoCloseable {
 
     static Optional<Entry> findVerified(Table table, BucketKey place, long sequenceMax) {
         Operation view = new Operation();
-        PointLookup lookup = table.lookup(true);
+        PointLookup lookup = table.lookup();
         long first = lookup.firstPlace(hash(place));
         return entry(
                 view,
@@ -104,7 +104,7 @@ final class TableFixture implements AutoCloseable {
         Operation view = new Operation();
         return entry(
                 view,
-                table.lookup(false)
+                table.lookup()
                         .findLast(hash(place), place.bucket(), place.key(), sequenceMax, view));
     }
 

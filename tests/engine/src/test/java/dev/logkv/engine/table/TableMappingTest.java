@@ -7,10 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.LogKVException.Corruption;
 import dev.logkv.build.Needs;
-import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.DiskFileSystem;
 import java.io.IOException;
@@ -77,47 +75,42 @@ class TableMappingTest {
     }
 
     @Test
-    void locatorPage_damaged_isCorruptionForItsKeysOnly() throws IOException {
+    void locatorLine_damaged_isCorruptionForItsKeysOnly() throws IOException {
         try (Arena arena = Arena.ofShared()) {
-            TableFooter footer = open(arena).footer();
-            long pages = LocatorLayout.pages(footer.locatorLines());
-            assertThat(pages).isGreaterThan(4);
-            long damagedAt = footer.locatorOffset() + 3 * LocatorLayout.PAGE_BYTES + 100;
-            flip(damagedAt);
+            long line = open(arena).footer().locatorOffset() + 3 * LocatorLayout.LINE_BYTES;
+            flip(line + 20);
             Table table = open(arena);
-            int errors = 0;
-            for (Entry entry : entries) {
-                try {
-                    assertThat(TableFixture.find(table, entry.place(), 1)).contains(entry);
-                } catch (Corruption e) {
-                    assertThat(e).hasMessageContaining("locator page 3");
-                    assertThat(e.offset()).isEqualTo(damagedAt - 100);
-                    errors++;
-                }
-            }
-            assertThat(errors).isBetween(KEYS / 10, KEYS / 3);
+
+            assertThat(errors(table)).hasSizeBetween(1, 40).allMatch(e -> e.offset() == line);
             assertThat(TableFixture.all(table.cursor(null, null, false))).isEqualTo(entries);
             assertThatThrownBy(table::verify).isInstanceOf(Corruption.class);
         }
     }
 
     @Test
-    void block_isVerifiedOnceAndLaterOnesWhenTheyAreTouched() throws IOException {
+    void piece_damagedAfterItsFirstRead_isCorruptionForItsKeysOnly() throws IOException {
         try (Arena arena = Arena.ofShared()) {
             Table table = open(arena);
-            BucketKey place = entries.getFirst().place();
-            assertThat(TableFixture.find(table, place, 1)).isPresent();
-            BlockIndex index = table.contents().index();
-            flip(index.offset(0) + index.storedBytes(0) - 1);
-            flip(index.offset(5));
-            assertThat(TableFixture.find(table, place, 1)).isPresent();
-            Operation view = new Operation();
-            byte[] key = index.separator(5).key();
-            long hash = KeyHash.of(TableFixture.HASH_SEED, 1, key);
-            assertThatThrownBy(() -> table.find(hash, 1, key, 1, view))
-                    .isInstanceOf(Corruption.class)
-                    .hasMessageContaining("data block 5");
+            assertThat(errors(table)).isEmpty();
+            long piece = table.contents().index().offset(5);
+
+            flip(piece + 30);
+
+            assertThat(errors(table)).hasSizeBetween(1, 10).allMatch(e -> e.offset() == piece);
         }
+    }
+
+    /** Gets every key, and returns the failures. */
+    private List<Corruption> errors(Table table) {
+        List<Corruption> errors = new ArrayList<>();
+        for (Entry entry : entries) {
+            try {
+                assertThat(TableFixture.find(table, entry.place(), 1)).contains(entry);
+            } catch (Corruption e) {
+                errors.add(e);
+            }
+        }
+        return errors;
     }
 
     private Table open(Arena arena) throws IOException {

@@ -48,7 +48,7 @@ class TableModelTest {
         @Nullable BlockCompressor compressor =
                 switch (random.nextInt(4)) {
                     case 0 -> new ZeroRuns();
-                    case 1 -> Compressors.of(Compression.LZ4);
+                    case 1, 3 -> Compressors.of(Compression.LZ4);
                     case 2 -> random.nextBoolean() ? Compressors.of(Compression.ZSTD) : null;
                     default -> null;
                 };
@@ -178,7 +178,7 @@ class TableModelTest {
         boolean reversed = random.nextBoolean();
         TableCursor cursor =
                 from != null && to != null
-                        ? table.scan(from, to, reversed, true)
+                        ? table.scan(from, to, reversed)
                         : table.cursor(from, to, reversed);
         List<Entry> left = within(from, to, reversed);
         boolean more = true;
@@ -197,9 +197,7 @@ class TableModelTest {
             if (more) {
                 Operation found = cursor.operation();
                 Operation stored =
-                        DeferredValue.isIn(found)
-                                ? DeferredValue.read(table, found, true, true)
-                                : found;
+                        DeferredValue.isIn(found) ? DeferredValue.read(table, found, true) : found;
                 assertThat(Entry.of(stored, cursor.sequence())).isEqualTo(left.get(next));
                 left = left.subList(next + 1, left.size());
             }

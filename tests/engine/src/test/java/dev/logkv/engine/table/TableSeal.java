@@ -82,6 +82,7 @@ public final class TableSeal {
             long offset = layout.offset(bytes, descriptor);
             int stored = layout.storedBytes(bytes, descriptor);
             if (offset >= 0 && stored >= 0 && offset <= base && stored <= base - offset) {
+                pieces(offset, stored);
                 bytes.set(
                         Layouts.U32,
                         descriptor + layout.checksumOffset(),
@@ -97,6 +98,10 @@ public final class TableSeal {
     }
 
     private void pages(long checksums, long locator, long lines) {
+        for (long line = 0; hasPieces() && line < lines; line++) {
+            PieceLines.of(Envelope.fileNumber(bytes), locator)
+                    .seal(bytes, locator + line * LocatorLayout.LINE_BYTES, line);
+        }
         for (long page = 0; page < LocatorLayout.pages(lines); page++) {
             long from = page * LocatorLayout.PAGE_BYTES;
             long length =
@@ -105,6 +110,28 @@ public final class TableSeal {
                     Layouts.U32,
                     checksums + page * Integer.BYTES,
                     StoredChecksum.of(bytes, locator + from, length));
+        }
+    }
+
+    private boolean hasPieces() {
+        return Envelope.version(footer) == TableHeader.IN_PIECES;
+    }
+
+    private void pieces(long offset, int stored) {
+        byte[] block = bytes.asSlice(offset, stored).toArray(Layouts.U8);
+        try {
+            for (int at = 0; hasPieces() && at < stored; ) {
+                Piece piece = new Piece(block, at);
+                PackedBlock.require(piece.end() <= stored);
+                bytes.set(
+                        Layouts.U32,
+                        offset + piece.payloadEnd,
+                        Piece.crc(block, at, piece.payloadEnd)
+                                ^ Piece.salt(Envelope.fileNumber(bytes), offset + at));
+                at = piece.end();
+            }
+        } catch (PackedBlock.Malformed ignored) {
+            // The rest of the block stays as it is.
         }
     }
 }

@@ -9,6 +9,7 @@ import dev.logkv.Stats;
 import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.testkit.Change;
+import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
@@ -34,7 +35,7 @@ final class StoreCompactTest {
     private static final TreeShape SHAPE = new TreeShape(4 << 10, 2, 2, 512);
 
     private static final Options OPTIONS =
-            Options.builder()
+            Compressed.never()
                     .segmentBytes(Options.SEGMENT_BYTES_MIN)
                     .syncInterval(Duration.ZERO)
                     .freeSpaceFloor(0)

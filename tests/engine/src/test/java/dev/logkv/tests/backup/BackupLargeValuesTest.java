@@ -11,6 +11,7 @@ import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedScheduler;
 import dev.logkv.testkit.SimulatedStore;
@@ -56,7 +57,7 @@ class BackupLargeValuesTest {
 
     private SimulatedStore open(Path path, long segmentBytes) {
         Options options =
-                Options.builder()
+                Compressed.never()
                         .segmentBytes(segmentBytes)
                         .syncInterval(Duration.ZERO)
                         .freeSpaceFloor(0)

@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.logkv.Backup;
 import dev.logkv.BackupStorage;
+import dev.logkv.Compression;
 import dev.logkv.LogKV;
 import dev.logkv.build.LeadingReplica;
 import dev.logkv.engine.backup.BackupRepository;
@@ -14,6 +15,7 @@ import dev.logkv.engine.backup.continuous.BackgroundBackup;
 import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.serving.Leader;
+import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedScheduler;
 import dev.logkv.testkit.SimulatedStore;
@@ -59,7 +61,7 @@ public final class BackupSite {
         return SimulatedStore.open(
                         fs,
                         path,
-                        SmallTrees.OPTIONS,
+                        Compressed.with(SmallTrees.OPTIONS, Compression.NONE),
                         BackupFixture.SHAPE,
                         BackupFixture.SEED,
                         clock,

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.EnumSource.Mode;
 
 /**
  * Tests that this build reads the expected contents from stores that releases wrote, and that the
@@ -37,9 +36,8 @@ class GoldenStoreTest {
 
     @TempDir Path root;
 
-    /** The LZ4 store is tested in the compressor's module. */
     @ParameterizedTest
-    @EnumSource(mode = Mode.EXCLUDE, names = "LZ4")
+    @EnumSource
     void open_storeOfARelease_holdsEverythingForAllItsLife(GoldenKind kind) throws IOException {
         List<Path> archives = Releases.tested(GoldenStore.archives(kind));
         assertThat(archives).isNotEmpty();
@@ -50,7 +48,7 @@ class GoldenStoreTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"CLOSED, LZ4, 2", "LZ4, LZ4, 2", "LZ4, NONE, 1", "LZ4, ZSTD, 3", "ZSTD, NONE, 1"})
+    @CsvSource({"CLOSED, LZ4, 4", "LZ4, LZ4, 4", "LZ4, NONE, 4", "LZ4, ZSTD, 3", "ZSTD, NONE, 4"})
     void compact_storeOfARelease_convertsEveryTable(
             GoldenKind kind, Compression compression, byte version) throws IOException {
         for (Path archive : Releases.tested(GoldenStore.archives(kind))) {

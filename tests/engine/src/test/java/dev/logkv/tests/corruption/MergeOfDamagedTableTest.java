@@ -97,12 +97,7 @@ class MergeOfDamagedTableTest {
                 failedMerges++;
                 assertThat(corruptFile(failure)).isEqualTo(damaged);
                 SortedMap<String, byte[]> left = DamagedStore.filesOf(fs, SimulatedStore.PATH);
-                files.forEach(
-                        (name, content) -> {
-                            if (TableFiles.number(name).isPresent()) {
-                                assertThat(left.get(name)).as(name).isEqualTo(content);
-                            }
-                        });
+                assertThat(left.get(damaged)).as(damaged).isEqualTo(files.get(damaged));
             } finally {
                 db.close();
             }

@@ -229,14 +229,12 @@ class RepairOfTablesTest {
                 ByteBuffer bytes = ByteBuffer.wrap(damaged).order(ByteOrder.LITTLE_ENDIAN);
                 int blocks = bytes.getInt(parts.footer() + 188);
                 int descriptors = parts.index() + 16 * blocks;
-                boolean isCompressed = bytes.get(descriptors + 30) != 0;
-                int offsetsBytes =
-                        isCompressed ? 0 : Short.BYTES * bytes.getShort(descriptors + 28);
-                int entriesEnd = HEADER_BYTES + bytes.getInt(descriptors + 16) - offsetsBytes;
-                damaged[entriesEnd - 1] ^= 1; // in a value, so lengths stay valid
+                // The last value of the first block ends before its piece's checksum.
+                int payloadEnd = HEADER_BYTES + bytes.getInt(descriptors + 12) - Integer.BYTES;
+                damaged[payloadEnd - 1] ^= 1;
                 Repaired uncut = store.repair(store.with(name, damaged));
                 for (int described = 1; described < blocks; described++) {
-                    byte[] cut = Arrays.copyOf(damaged, descriptors + 32 * described + 7);
+                    byte[] cut = Arrays.copyOf(damaged, descriptors + 20 * described + 7);
                     Repaired repaired = store.repair(store.with(name, cut));
                     assertThat(repaired.content())
                             .as("%s, %s of %s blocks", name, described, blocks)

@@ -81,7 +81,8 @@ public final class SmallTrees {
         script.add(new StoreAction.Compact());
         script.putAll(6, BUFFERED, 600, 800);
         script.add(new StoreAction.Flush());
-        return DamagedStore.withTables(4, OPTIONS, shape, script.actions());
+        return DamagedStore.withTables(
+                4, Compressed.with(OPTIONS, Compression.NONE), shape, script.actions());
     }
 
     /** Returns a store with compressed tables, which have large values and a value pointer. */

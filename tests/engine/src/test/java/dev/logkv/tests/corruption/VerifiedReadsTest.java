@@ -96,7 +96,7 @@ final class VerifiedReadsTest {
     /** A reverse scan meets a key's old versions first, and verifies a block in parts. */
     @Test
     void reverseScan_newestVersionFlipped_neverReturnsAnOlderOne() throws IOException {
-        try (FlippableStore store = new FlippableStore(Options.builder())) {
+        try (FlippableStore store = new FlippableStore(Compressed.never())) {
             LogKV db = store.db();
             List<Snapshot> snapshots = new ArrayList<>();
             for (int version = 0; version < 3; version++) {
@@ -175,13 +175,15 @@ final class VerifiedReadsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void readModifyWrite_withoutTheOption_verifies(boolean flushed) throws IOException {
-        try (FlippableStore store = new FlippableStore(Options.builder().verifyReads(false))) {
+        try (FlippableStore store =
+                new FlippableStore(
+                        Options.builder().verifyReads(false).compression(Compression.NONE))) {
             LogKV db = store.db();
             putCounter(store, flushed);
             assertThat(db.add(key(2), 0)).isZero();
             assertThat(db.get(KEY)).isEqualTo(COUNTER);
             store.flipIn(COUNTER);
-            byte[] corrupt = db.get(KEY);
+            byte[] corrupt = flushed ? COUNTER : db.get(KEY); // a table is always verified
             Expiry later = Expiry.after(Duration.ofDays(1));
 
             List<Runnable> updates =

@@ -10,6 +10,7 @@ import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.build.Costs;
 import dev.logkv.engine.compaction.TreeShape;
+import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class CheckpointCostTest {
 
     private static final int SEGMENT_BYTES = 1 << 20;
-    private static final Options OPTIONS = Options.builder().segmentBytes(SEGMENT_BYTES).build();
+    private static final Options OPTIONS = Compressed.never().segmentBytes(SEGMENT_BYTES).build();
     private static final Path COPY = Path.of("/copy");
 
     /** The bytes of a key and its value. */

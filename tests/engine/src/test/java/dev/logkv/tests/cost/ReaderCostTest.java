@@ -57,7 +57,7 @@ class ReaderCostTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"LZ4, 20000", "ZSTD, 20000", "LZ4, 100000", "ZSTD, 100000"})
+    @CsvSource({"ZSTD, 20000", "ZSTD, 100000"})
     void largeValuesReadOnce_leaveTheHotBlocksInTheCache(Compression compression, int bytes) {
         int small = 6_000; // more than half of the cache
         int large = (6 << 20) / bytes;

@@ -16,6 +16,7 @@ import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.FileSystem;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreOpener;
+import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedScheduler;
 import dev.logkv.testkit.SimulatedStore;
@@ -43,7 +44,7 @@ class UnlockedReaderTest {
 
     private static final int KEYS = 6;
     private static final Options OPTIONS =
-            Options.builder()
+            Compressed.never()
                     .segmentBytes(8 << 10)
                     .syncInterval(Duration.ZERO)
                     .freeSpaceFloor(0)

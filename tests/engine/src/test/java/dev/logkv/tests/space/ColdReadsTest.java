@@ -287,10 +287,10 @@ class ColdReadsTest {
     }
 
     @Test
-    void get_compressedTableThatFits_isDecompressedOnceWithinTheBudget() {
+    void get_zstandardTableThatFits_isDecompressedOnceWithinTheBudget() {
         disk.memory(Long.MAX_VALUE);
         Resources small = Resources.own(2 << 20);
-        Options options = Options.builder().compression(Compression.LZ4).resources(small).build();
+        Options options = Options.builder().compression(Compression.ZSTD).resources(small).build();
         try (LogKV db = fill(disk.open(directory, options), KEYS, SMALL)) {
             db.get(key(1));
             db.get(key(2));

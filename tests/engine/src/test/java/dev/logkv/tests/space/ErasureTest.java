@@ -10,6 +10,7 @@ import dev.logkv.Snapshot;
 import dev.logkv.build.Budget;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
@@ -80,7 +81,7 @@ class ErasureTest {
             this.random = new SplittableRandom(seed);
             this.largePercent = new int[] {0, 5, 60}[(int) (seed % 3)];
             this.options =
-                    Options.builder()
+                    Compressed.never()
                             .segmentBytes(seed % 4 == 0 ? 1 << 20 : 16 << 10)
                             .tableBytes(8 << 10)
                             .build();

@@ -11,6 +11,7 @@ import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Stats;
 import dev.logkv.build.Effort;
+import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedLocation;
 import dev.logkv.testkit.SimulatedStore;
@@ -59,7 +60,7 @@ class HeadroomTest {
     @Test
     void headroomBytes_diskWithoutSize_isUnlimited() {
         fs.limit(Long.MAX_VALUE);
-        open(Options.builder());
+        open(Compressed.never());
         db.put(key(0), new byte[100]);
         assertThat(db.headroomBytes()).isEqualTo(Long.MAX_VALUE);
     }
@@ -80,7 +81,7 @@ class HeadroomTest {
         db =
                 SimulatedStore.openReadOnly(
                                 new SimulatedLocation(fs),
-                                Options.defaults(),
+                                Compressed.never().build(),
                                 SEED,
                                 new VirtualClock())
                         .db();
@@ -195,7 +196,7 @@ class HeadroomTest {
     @ValueSource(ints = {200, Options.VALUE_SEPARATION_BYTES_MIN})
     void headroomBytes_fullOfLiveData_pollingWritesNothing(int valueBytes) {
         fs.limit(DISK_BYTES);
-        open(Options.builder().valueSeparationBytes(Options.VALUE_SEPARATION_BYTES_MIN));
+        open(Compressed.never().valueSeparationBytes(Options.VALUE_SEPARATION_BYTES_MIN));
         fill(valueBytes);
         Stats.TreeStats before = db.stats().tree();
         assertThat(awaitHeadroom(DISK_BYTES)).isFalse();
@@ -243,7 +244,7 @@ class HeadroomTest {
     @Tag("long")
     void useDeletionReserve_deletesWithACounter_emptyAFullStore(int valueBytes, boolean noFloor) {
         fs.limit(DISK_BYTES / Effort.of(4, 1));
-        open(noFloor ? Options.builder().freeSpaceFloor(0) : Options.builder());
+        open(noFloor ? Compressed.never().freeSpaceFloor(0) : Compressed.never());
         long empty = db.headroomBytes();
         int count = putUntilRefused(0, valueBytes);
         assertThat(db.headroomBytes()).isLessThan(valueBytes);
@@ -298,7 +299,7 @@ class HeadroomTest {
 
     private void openSmall() {
         fs.limit(DISK_BYTES);
-        open(Options.builder());
+        open(Compressed.never());
     }
 
     private void open(Options.Builder options) {

@@ -9,6 +9,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Stats;
+import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
@@ -34,7 +35,7 @@ class IdleStoreTest {
 
     private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
     private final SimulatedStore store =
-            SimulatedStore.open(fs, Options.defaults(), SEED, new VirtualClock());
+            SimulatedStore.open(fs, Compressed.never().build(), SEED, new VirtualClock());
 
     @AfterEach
     void close() {
@@ -105,7 +106,7 @@ class IdleStoreTest {
 
     @Test
     void rest_withoutBackgroundSync_keepsNoMore() {
-        Options options = Options.builder().syncInterval(Duration.ZERO).build();
+        Options options = Compressed.never().syncInterval(Duration.ZERO).build();
         try (SimulatedFileSystem other = SimulatedFileSystem.inMemory()) {
             SimulatedStore unsynced = SimulatedStore.open(other, options, SEED, new VirtualClock());
             checkRest(unsynced);
@@ -188,7 +189,8 @@ class IdleStoreTest {
         }
         store.db().close();
 
-        try (LogKV db = SimulatedStore.open(fs, Options.defaults(), SEED, store.clock()).db()) {
+        try (LogKV db =
+                SimulatedStore.open(fs, Compressed.never().build(), SEED, store.clock()).db()) {
             Set<Long> sizes = new LinkedHashSet<>();
             for (int i = 0; i < 15; i++) {
                 db.put(key(i), new byte[100_000]);

@@ -11,6 +11,7 @@ import dev.logkv.ProgressListener;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.Stats;
+import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
@@ -31,7 +32,7 @@ class ManualCompactionTest {
 
     private static final int BUCKET_BYTES = 300_000;
     private static final Options OPTIONS =
-            Options.builder().segmentBytes(1 << 20).tableBytes(16 << 10).build();
+            Compressed.never().segmentBytes(1 << 20).tableBytes(16 << 10).build();
 
     private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
     private SimulatedStore store = SimulatedStore.open(fs, OPTIONS, 1, new VirtualClock());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.build.Effort;
+import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
@@ -26,7 +27,7 @@ class PeakSpaceTest {
     @Test
     void put_sustainedOverwrites_areCompactedWhenTheyDoubleTheTables() {
         Options options =
-                Options.builder()
+                Compressed.never()
                         .segmentBytes(SEGMENT_BYTES)
                         .tableBytes(SEGMENT_BYTES / 2)
                         .syncInterval(Duration.ZERO)

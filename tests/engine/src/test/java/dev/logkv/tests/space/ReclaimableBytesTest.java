@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import dev.logkv.LogKV;
-import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
+import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedLocation;
 import dev.logkv.testkit.SimulatedStore;
@@ -109,7 +109,8 @@ class ReclaimableBytesTest {
             assertThat(measure()).isZero();
             StoreLocation location = new SimulatedLocation(fs);
             try (LogKV reader =
-                    SimulatedStore.openReadOnly(location, Options.defaults(), 1, store.clock())
+                    SimulatedStore.openReadOnly(
+                                    location, Compressed.never().build(), 1, store.clock())
                             .db()) {
                 assertThat(reader.stats().reclaimableBytes()).isBetween(250_000L, 290_000L);
             }
@@ -123,7 +124,7 @@ class ReclaimableBytesTest {
     }
 
     private SimulatedStore open(VirtualClock clock) {
-        return SimulatedStore.open(fs, Options.defaults(), 1, clock);
+        return SimulatedStore.open(fs, Compressed.never().build(), 1, clock);
     }
 
     private static byte[] key(int i) {

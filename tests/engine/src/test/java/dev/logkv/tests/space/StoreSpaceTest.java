@@ -21,6 +21,7 @@ import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.log.retention.Holds;
 import dev.logkv.engine.store.StoreAccess;
 import dev.logkv.testkit.Change;
+import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.CrashOptions;
 import dev.logkv.testkit.Faults;
 import dev.logkv.testkit.SimulatedFileSystem;
@@ -56,7 +57,7 @@ class StoreSpaceTest {
     private static final TreeShape SHAPE = new TreeShape(4 << 10, 2, 2, 512);
 
     private static final Options OPTIONS =
-            Options.builder()
+            Compressed.never()
                     .segmentBytes(Options.SEGMENT_BYTES_MIN)
                     .syncInterval(Duration.ZERO)
                     .freeSpaceFloor(0)
@@ -236,7 +237,7 @@ class StoreSpaceTest {
     void put_storeHasFilledTheDeviceWithOldVersions_goesOn() {
         long floor = 512 << 10;
         Options options =
-                Options.builder().syncInterval(Duration.ZERO).freeSpaceFloor(floor).build();
+                Compressed.never().syncInterval(Duration.ZERO).freeSpaceFloor(floor).build();
         fs.limit(4 * floor);
         SimulatedStore store = SimulatedStore.open(fs, options, SEED, clock);
         fs.limit(4 * floor - fs.freeBytes() + 3 * floor / 2); // leaves little space
@@ -288,7 +289,7 @@ class StoreSpaceTest {
     void flush_storeHasFilledTheDevice_makesRoom() {
         long segmentBytes = 256 << 10;
         Options options =
-                Options.builder()
+                Compressed.never()
                         .segmentBytes(segmentBytes)
                         .syncInterval(Duration.ZERO)
                         .freeSpaceFloor(2 * segmentBytes)
@@ -319,7 +320,7 @@ class StoreSpaceTest {
     void largeValues_whenNobodyWrites_takeHalfMoreThanWhatIsAliveAtMost() {
         long segmentBytes = 64 << 10;
         Options options =
-                Options.builder().segmentBytes(segmentBytes).syncInterval(Duration.ZERO).build();
+                Compressed.never().segmentBytes(segmentBytes).syncInterval(Duration.ZERO).build();
         TreeShape shape = TreeShape.of(64 << 10);
         SimulatedStore store = SimulatedStore.open(fs, options, shape, SEED, clock);
         LogKV db = store.db();
@@ -364,7 +365,7 @@ class StoreSpaceTest {
     void largeValues_fewOverwrittenAndNobodyWrites_areKnownToBeDead() {
         int keys = 1_000;
         Options options =
-                Options.builder().segmentBytes(256 << 10).syncInterval(Duration.ZERO).build();
+                Compressed.never().segmentBytes(256 << 10).syncInterval(Duration.ZERO).build();
         SimulatedStore store = SimulatedStore.open(fs, options, TreeShape.of(1 << 20), SEED, clock);
         LogKV db = store.db();
         byte[] value = new byte[4_000];
@@ -396,7 +397,7 @@ class StoreSpaceTest {
         int keys = 150;
         int segmentBytes = 64 << 10;
         Options options =
-                Options.builder()
+                Compressed.never()
                         .segmentBytes(segmentBytes)
                         .syncInterval(Duration.ZERO)
                         .freeSpaceFloor(0)

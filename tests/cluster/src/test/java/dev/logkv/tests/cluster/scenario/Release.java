@@ -83,17 +83,6 @@ final class Release {
         }
     }
 
-    /** Returns whether this release can read tables with Zstandard. */
-    boolean hasZstd() {
-        return Files.isDirectory(launcher.resolveSibling("zstd"));
-    }
-
-    /** Returns whether this release can store JSON documents. */
-    boolean hasJson() {
-        return Files.isDirectory(
-                launcher.resolveSibling("server/src/main/java/dev/logkv/server/type/json"));
-    }
-
     /** Returns whether a node's process runs the current build rather than the release. */
     static boolean isUpgraded(TestNode node) {
         try {

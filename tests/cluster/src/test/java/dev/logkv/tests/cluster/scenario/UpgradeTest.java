@@ -2,7 +2,6 @@ package dev.logkv.tests.cluster.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.logkv.Compression;
 import dev.logkv.LogKV;
@@ -17,6 +16,12 @@ import dev.logkv.tests.cluster.history.HistoryChecker;
 import dev.logkv.tests.cluster.history.Operation;
 import dev.logkv.tests.cluster.workload.Workload;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -54,44 +59,28 @@ class UpgradeTest {
     void oneShard_upgradedAndTakenBack_keepsEveryWrite() throws IOException {
         Budget budget = Budget.start(1);
         List<TestNode> nodes = found(1);
-        boolean releaseHasDatabases = !lacksDatabases(nodes.get(0));
-        if (releaseHasDatabases) {
-            assertThat(inDatabase1("SET old v")).isEqualTo("+OK");
+        for (int round = 0; budget.allows(round); round++) {
+            upgrade(nodes.get(0));
+            failOverTo(true);
+            assertThat(compactedVersions(nodes.get(0))).containsOnly(2);
+            failOverTo(false);
+            downgrade(nodes.get(0));
+            check("one node upgraded and taken back");
         }
-        upgrade(nodes.get(0));
-        failOverTo(true);
-        failOverTo(false);
-        downgrade(nodes.get(0));
-        check("one node upgraded and taken back");
 
         upgrade(nodes.get(0));
         upgrade(nodes.get(1));
         failOverTo(false);
         failOverTo(true);
-        assertDatabase1(releaseHasDatabases, "old");
         upgrade(nodes.get(2));
-        Await.until(() -> assertThat(inDatabase1("SET k v")).isEqualTo("+OK"));
-        setPeers(); // for the next upgrade
+        setPeers();
+        Await.until(() -> assertThat(compactedVersions(nodes.get(2))).containsOnly(4));
         check("all nodes upgraded");
 
-        if (!releaseHasDatabases) {
-            TestNode late = cluster.newNode();
-            assertThatThrownBy(() -> release.start(late, "--join " + address(nodes.get(0))))
-                    .hasMessageContaining("admits no node of an earlier release");
-            cluster.discard(late);
-        }
-
-        for (int round = 0; budget.allows(round); round++) {
-            for (TestNode node : nodes) {
-                downgrade(node);
-            }
-            assertDatabase1(releaseHasDatabases, "k");
-            check("all nodes taken back");
-
-            nodes.forEach(this::upgrade);
-            assertDatabase1(true, "k");
-            check("all nodes upgraded again");
-        }
+        TestNode late = cluster.newNode();
+        assertThatThrownBy(() -> release.start(late, "--join " + address(nodes.get(0))))
+                .hasMessageContaining("admits no node of an earlier release");
+        cluster.discard(late);
     }
 
     @Test
@@ -106,6 +95,7 @@ class UpgradeTest {
 
         upgrade(nodes.get(0));
         awaitLeadersOfBothReleases();
+        nodes.subList(0, 2).forEach(UpgradeTest::compactedVersions);
         nodes.get(2).wipe();
         release.start(nodes.get(2), "--join " + address(nodes.get(0)));
         awaitService();
@@ -121,12 +111,11 @@ class UpgradeTest {
     }
 
     @Test
-    void zstd_enabledDuringTheUpgrade_reachesNoNodeThatCannotReadIt() throws IOException {
+    void zstd_enabledDuringTheUpgrade_isCopiedByAnOldNode() throws IOException {
         List<TestNode> nodes = found(1);
         for (TestNode node : nodes.subList(0, 2)) {
             upgrade(node.set("compression", Compression.ZSTD));
-            assertThat(node.call("KV.COMPACT", "START").isError()).isFalse();
-            Await.until(() -> assertThat(node.run("KV.COMPACT STATUS")).contains("done"));
+            assertThat(compactedVersions(node)).contains(3);
             assertThat(LogKV.compressionOf(node.store(0))).isEqualTo(Compression.ZSTD);
         }
         awaitService();
@@ -135,50 +124,10 @@ class UpgradeTest {
         TestNode last = nodes.get(2);
         last.wipe();
         release.start(last, "--join " + address(nodes.get(0)));
-        if (!release.hasZstd()) {
-            Await.until(() -> assertThat(last.log()).contains("upgrade this node"));
-            assertThat(last.store(0)).doesNotExist();
-            awaitWrites();
-        }
+        awaitService();
         upgrade(last);
         assertThat(LogKV.compressionOf(last.store(0))).isEqualTo(Compression.ZSTD);
         check("the upgraded node has copied tables with Zstandard");
-    }
-
-    @Test
-    void jsonType_enabledDuringTheUpgrade_bindsTheClusterOnlyWithItsFirstDocument()
-            throws IOException {
-        assumeFalse(release.hasJson());
-        List<TestNode> nodes = found(1);
-        nodes.forEach(node -> node.set("jsonType", true));
-        nodes.subList(0, 2).forEach(this::upgrade);
-        failOverTo(true);
-        assertThat(cluster.leader(0).run("JSON.SET document $ [1]"))
-                .contains("only while all nodes are upgraded");
-
-        upgrade(nodes.get(2));
-        assertThat(cluster.leader(0).run("HSETEX layout2 EX 9000 FIELDS 1 a 1")).isEqualTo(":1");
-        nodes.get(2).wipe();
-        release.start(nodes.get(2), "--join " + address(nodes.get(0)));
-        awaitService();
-        check("an old node has joined nodes with the JSON type, but without documents");
-
-        upgrade(nodes.get(2));
-        assertThat(cluster.leader(0).run("JSON.SET document $ [1]")).isEqualTo("+OK");
-        TestNode late = cluster.newNode();
-        assertThatThrownBy(() -> release.start(late, "--join " + address(nodes.get(0))))
-                .hasMessageContaining("admits no node of an earlier release");
-        cluster.discard(late);
-        check("the first document has been stored");
-
-        TestNode follower = cluster.followers(0).getFirst();
-        follower.terminate();
-        try (RespClient connection = release.start(follower, "").connect()) {
-            connection.run("READONLY");
-            Await.until(() -> assertThat(connection.run("TYPE document")).contains("version 3"));
-        }
-        upgrade(follower);
-        assertThat(cluster.leader(0).run("JSON.GET document")).isEqualTo("[1]");
     }
 
     private List<TestNode> found(int shardCount) throws IOException {
@@ -259,10 +208,7 @@ class UpgradeTest {
     private void awaitService() {
         cluster.awaitSettled();
         for (TestNode node : cluster.nodes()) {
-            if (!lacksDatabases(node)) {
-                Await.until(
-                        () -> assertThat(node.status().text()).contains("health=healthy ready=1"));
-            }
+            Await.until(() -> assertThat(node.status().text()).contains("health=healthy ready=1"));
         }
         awaitWrites();
         workload.quietly(() -> workload.awaitFollowers(UpgradeTest::canBeCurrent));
@@ -330,27 +276,29 @@ class UpgradeTest {
         workload.start();
     }
 
-    private void assertDatabase1(boolean isServed, String key) {
-        if (isServed) {
-            assertThat(inDatabase1("GET " + key)).isEqualTo("v");
-        } else {
-            assertThat(cluster.leader(0).run("SELECT 1")).contains("not allowed");
-        }
-    }
-
-    private String inDatabase1(String command) {
-        try (RespClient connection = cluster.leader(0).connect()) {
-            assertThat(connection.run("SELECT 1")).isEqualTo("+OK");
-            return connection.run(command);
-        }
-    }
-
-    /** Returns whether a node runs 0.2.0, which has neither databases nor a readiness flag. */
-    private static boolean lacksDatabases(TestNode node) {
-        return !node.status().cluster().fields().containsKey("ready");
-    }
-
     private static String address(TestNode node) {
         return node.host().address() + ":" + node.host().port();
+    }
+
+    /** Compacts a node, and returns the format versions of the tables of its shard 0. */
+    private static List<Integer> compactedVersions(TestNode node) {
+        assertThat(node.call("KV.COMPACT", "START").isError()).isFalse();
+        Await.until(() -> assertThat(node.run("KV.COMPACT STATUS")).contains("done"));
+        var versions = new ArrayList<Integer>();
+        try (var tables = Files.newDirectoryStream(node.store(0), "*.table")) {
+            for (Path table : tables) {
+                try (InputStream in = Files.newInputStream(table)) {
+                    byte[] header = in.readNBytes(11);
+                    if (header.length == 11) { // or the table is being written
+                        versions.add((int) header[10]);
+                    }
+                } catch (NoSuchFileException _) {
+                    // A compaction has replaced it.
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return versions;
     }
 }

@@ -20,6 +20,7 @@ import dev.logkv.engine.log.SegmentImage;
 import dev.logkv.engine.log.retention.Holds;
 import dev.logkv.engine.log.retention.LogGap;
 import dev.logkv.engine.store.StoreAccess;
+import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
@@ -150,7 +151,7 @@ class BatchReaderTest {
     /** The writer stalls mid-record, then resumes while the reader searches for later records. */
     @Test
     void next_recordHalfWrittenTwice_isNoDamage() throws IOException {
-        Options options = Options.builder().segmentBytes(4L * SegmentImage.PIECE_BYTES).build();
+        Options options = Compressed.never().segmentBytes(4L * SegmentImage.PIECE_BYTES).build();
         try (LogKV db = SimulatedStore.open(fs, options, 1, new VirtualClock()).db()) {
             byte[] value = new byte[200 << 10];
             Arrays.fill(value, (byte) 1);
