@@ -76,6 +76,7 @@
         <commons-io.version>2.22.0</commons-io.version>
         <jackson.version>3.3.0</jackson.version>
         <hash4j.version>0.31.0</hash4j.version>
+        <lucene.version>10.6.0</lucene.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <jmh.version>1.37</jmh.version>
         <lz4.version>1.14.1</lz4.version>

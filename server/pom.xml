@@ -83,7 +83,18 @@
             <groupId>tools.jackson.core</groupId>
             <artifactId>jackson-core</artifactId>
         </dependency>
-        <!-- XXH3, for DIGEST. -->
+        <!-- Vector arithmetic and stemmers, for search. -->
+        <dependency>
+            <groupId>org.apache.lucene</groupId>
+            <artifactId>lucene-core</artifactId>
+            <version>${lucene.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>org.apache.lucene</groupId>
+            <artifactId>lucene-analysis-common</artifactId>
+            <version>${lucene.version}</version>
+        </dependency>
+        <!-- XXH3, for DIGEST and search. -->
         <dependency>
             <groupId>com.dynatrace.hash4j</groupId>
             <artifactId>hash4j</artifactId>

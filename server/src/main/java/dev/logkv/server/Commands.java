@@ -33,6 +33,7 @@ import dev.logkv.server.script.FunctionCommands;
 import dev.logkv.server.script.Functions;
 import dev.logkv.server.script.ScriptCommands;
 import dev.logkv.server.script.Scripts;
+import dev.logkv.server.search.IndexCommands;
 import dev.logkv.server.type.bucket.BucketCommands;
 import dev.logkv.server.type.generic.DumpCommands;
 import dev.logkv.server.type.generic.KeyCommands;
@@ -184,6 +185,7 @@ final class Commands {
         GeoCommands.declare(table);
         StreamCommands.declare(table, nodeLimits);
         JsonCommands.declare(table);
+        IndexCommands.declare(table);
 
         TransactionCommands.declare(table);
         ScriptCommands.declare(

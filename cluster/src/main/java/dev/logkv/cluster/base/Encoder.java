@@ -20,7 +20,9 @@ public final class Encoder {
     /** The format that a node reports if it reads tables of version 4. */
     public static final int TABLES_FORMAT = 4;
 
-    /** The format of a new or upgraded cluster. Only a JSON document raises it further. */
+    /**
+     * The format of a new or upgraded cluster. A JSON document or a search index raises it further.
+     */
     public static final int DEFAULT_FORMAT = 2;
 
     private ByteBuffer buffer = ByteBuffer.allocate(256);

@@ -212,11 +212,11 @@ final class ClusterNode implements Cluster, ReplicaListener {
     }
 
     @Override
-    public CompletableFuture<@Nullable Void> allowJson() {
+    public CompletableFuture<@Nullable Void> raiseFormat(int format) {
         // Callers share one attempt, which can occupy the chore thread for seconds.
         synchronized (formatLock) {
             if (formatChange.isDone()) {
-                formatChange = administer(() -> administration.raiseFormat(Topology.JSON_FORMAT));
+                formatChange = administer(() -> administration.raiseFormat(format));
             }
             return formatChange;
         }

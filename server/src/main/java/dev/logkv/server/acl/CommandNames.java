@@ -56,15 +56,7 @@ public final class CommandNames {
 
     /** ACL categories of newer Redis and Valkey versions and modules that are empty here. */
     private static final Set<String> EMPTY_CATEGORIES =
-            Set.of(
-                    "@array",
-                    "@bloom",
-                    "@cms",
-                    "@cuckoo",
-                    "@search",
-                    "@tdigest",
-                    "@timeseries",
-                    "@topk");
+            Set.of("@array", "@bloom", "@cms", "@cuckoo", "@tdigest", "@timeseries", "@topk");
 
     private final Set<String> all;
     private final Set<String> containers;

@@ -37,9 +37,24 @@ final class Patterns {
         onAll = Permission.ANY;
     }
 
-    /** Returns whether the pattern {@code *} is present and grants the needed permission. */
-    boolean grantsOnAll(Permission needed) {
-        return onAll != Permission.ANY && onAll.includes(needed);
+    /**
+     * Returns whether one pattern grants a permission on all names with a prefix: it matches the
+     * prefix, and ends with a wildcard.
+     */
+    boolean grantsUnder(byte[] prefix, Permission needed) {
+        return byPattern.values().stream()
+                .anyMatch(
+                        grant ->
+                                grant.permission().includes(needed)
+                                        && isOpenEnded(grant.pattern())
+                                        && (grant.pattern().equals(ALL)
+                                                || Glob.matches(grant.glob(), prefix)));
+    }
+
+    /** Returns whether a pattern ends with a star that is neither escaped nor inside brackets. */
+    private static boolean isOpenEnded(String pattern) {
+        String unescaped = pattern.replaceAll("\\\\.", "_");
+        return unescaped.endsWith(ALL) && unescaped.lastIndexOf('[') <= unescaped.lastIndexOf(']');
     }
 
     boolean grantsAll() {

@@ -113,11 +113,12 @@ public final class User {
         return reported;
     }
 
-    /** Returns whether a request may read keys that it does not name. */
-    public boolean mayReadAllKeys(Command command, byte[][] request, int database) {
+    /** Returns whether a request may use all keys that begin with a prefix, which may be empty. */
+    public boolean mayUseKeys(
+            Command command, byte[][] request, int database, byte[] prefix, Permission needed) {
         return any(
                 selector ->
-                        selector.keys().grantsOnAll(Permission.READ)
+                        selector.keys().grantsUnder(prefix, needed)
                                 && selector.check(command, request, database) == null);
     }
 

@@ -12,8 +12,8 @@ public interface Caller {
     /** Returns the slot with which {@code SCAN} continues after the current shard; 0 if none. */
     int nextScanSlot();
 
-    /** Returns whether a request may read keys that it does not name. */
-    boolean mayReadAllKeys(Command command, byte[][] request);
+    /** Returns whether a request may use all keys that begin with a prefix, which may be empty. */
+    boolean mayUseKeys(Command command, byte[][] request, byte[] prefix, Permission needed);
 
     /** Returns whether the client's user has any permission on a bucket. */
     boolean maySeeBucket(byte[] name);

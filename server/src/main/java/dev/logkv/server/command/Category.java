@@ -29,6 +29,7 @@ public enum Category {
     TRANSACTION,
     SCRIPTING,
     JSON,
+    SEARCH,
     BUCKET;
 
     /** Returns the category with the given name, ignoring case, or null. */
@@ -60,6 +61,7 @@ public enum Category {
             case GEO -> Set.of(GEO);
             case STREAM -> Set.of(STREAM);
             case JSON -> Set.of(JSON);
+            case SEARCH -> Set.of(SEARCH);
             case TRANSACTIONS -> Set.of(TRANSACTION);
             case SCRIPTING -> Set.of(SCRIPTING);
             case PUBSUB -> Set.of(PUBSUB);

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Declares every command. Dispatch, introspection and the manual derive from it. It is filled at
- * startup and read-only afterwards, except that the JSON commands stay hidden until {@link
- * #enableJson}.
+ * startup and read-only afterwards, except that the JSON and search commands stay hidden until
+ * {@link #enableJson}.
  */
 public final class CommandTable {
     /** The end of an error that the JSON commands would have prevented. */
@@ -35,7 +35,7 @@ public final class CommandTable {
         return new Rows(this, group, Category.of(group), List.of(sharedFlags));
     }
 
-    /** Makes the JSON commands exist for clients. Any thread may call this. */
+    /** Makes the JSON and search commands exist for clients. Any thread may call this. */
     public void enableJson() {
         hasJson = true;
     }
@@ -57,7 +57,11 @@ public final class CommandTable {
     /** Returns the ACL categories that clients see. */
     public List<Category> categories() {
         return Stream.of(Category.values())
-                .filter(category -> category != Category.JSON || hasJson)
+                .filter(
+                        category ->
+                                hasJson
+                                        || (category != Category.JSON
+                                                && category != Category.SEARCH))
                 .toList();
     }
 
@@ -123,7 +127,7 @@ public final class CommandTable {
     }
 
     private boolean isHidden(Command command) {
-        return command.group() == Group.JSON && !hasJson;
+        return !hasJson && (command.group() == Group.JSON || command.group() == Group.SEARCH);
     }
 
     private static String lowerCase(byte[] name) {

@@ -15,6 +15,7 @@ public enum Group {
     GEO,
     STREAM,
     JSON,
+    SEARCH,
     TRANSACTIONS,
     SCRIPTING,
     PUBSUB,

@@ -3,6 +3,7 @@ package dev.logkv.server.connection;
 import dev.logkv.server.acl.User;
 import dev.logkv.server.command.Caller;
 import dev.logkv.server.command.Command;
+import dev.logkv.server.command.Permission;
 
 /** The {@link Caller} of a command that a connection has sent. */
 public interface ClientCaller extends Caller {
@@ -18,9 +19,10 @@ public interface ClientCaller extends Caller {
     }
 
     @Override
-    default boolean mayReadAllKeys(Command command, byte[][] request) {
+    default boolean mayUseKeys(
+            Command command, byte[][] request, byte[] prefix, Permission needed) {
         User user = session().user();
-        return user != null && user.mayReadAllKeys(command, request, database());
+        return user != null && user.mayUseKeys(command, request, database(), prefix, needed);
     }
 
     @Override

@@ -23,7 +23,13 @@ public final class Retry {
         LOOP
     }
 
+    /** How long a request waits before it checks again whether its search index is built. */
+    public static final long INDEX_WAIT_MILLIS = 20;
+
+    private static final long INDEX_WAITS_MAX = 60_000 / INDEX_WAIT_MILLIS;
+
     private final long seed;
+    private int indexWaits;
     private int parks;
     private Place place = Place.ANY;
     private long undoneNanos;
@@ -79,5 +85,13 @@ public final class Retry {
 
     public boolean isGivenUp() {
         return isGivenUp;
+    }
+
+    public void countIndexWait() {
+        indexWaits++;
+    }
+
+    public boolean mayAwaitIndex() {
+        return indexWaits < INDEX_WAITS_MAX;
     }
 }

@@ -35,8 +35,8 @@ public final class TurnBounds {
     /** The end of the last turn whose remaining writes are refused. */
     private long refusedEnd;
 
-    /** The end of the last input that was too long for one turn. */
-    private long longEnd;
+    /** The position since which input has always been queued. */
+    private long burstStart;
 
     private boolean hasRead;
     private boolean isExtended;
@@ -68,10 +68,10 @@ public final class TurnBounds {
 
     /**
      * Returns whether the turn may be a whole pipeline, whose writes rely on what it has read so
-     * far.
+     * far. A long pipeline arrives in several reads, so all input counts that was queued with it.
      */
     public boolean hasReliedOnReads() {
-        return hasRead && end > longEnd;
+        return hasRead && received - burstStart < BYTES_MAX;
     }
 
     /** Lets the turn's replies take more memory. Returns false if they already may. */
@@ -108,6 +108,7 @@ public final class TurnBounds {
         if (received > lastTurnStart && received + bytes - lastTurnStart > BYTES_MAX) {
             cuts.add(received);
         }
+        burstStart = takenTo == received ? received : burstStart;
         received += bytes;
     }
 
@@ -128,7 +129,6 @@ public final class TurnBounds {
             dropCutsUpTo(start);
             long available = cuts.isEmpty() ? received : cuts.element();
             end = Math.min(start + BYTES_MAX, available);
-            longEnd = available - start >= BYTES_MAX ? available : longEnd;
             hasRead = false;
             isExtended = false;
         }

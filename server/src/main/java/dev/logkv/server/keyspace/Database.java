@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -198,7 +199,33 @@ public final class Database {
      * @return the cursor to continue with, or 0 at the end
      */
     public long scan(long cursor, long count, Predicate<byte[]> wanted, Consumer<Item> visitor) {
-        return scanEntries(cursor, count, entry -> visit(entry, wanted, visitor));
+        return scanWhile(cursor, read -> read < count, wanted, visitor);
+    }
+
+    /** Like {@link #scan}, but asks {@code proceeds} with the number of entries read so far. */
+    public long scanWhile(
+            long cursor, LongPredicate proceeds, Predicate<byte[]> wanted, Consumer<Item> visitor) {
+        return scanEntries(cursor, proceeds, entry -> visit(entry, wanted, visitor));
+    }
+
+    /**
+     * Visits the headers of the keys that have expired or have expired fields, and are still
+     * stored.
+     *
+     * @param wanted selects {@linkplain Names#stored stored names}
+     */
+    public void visitExpired(Predicate<byte[]> wanted, Consumer<Item> visitor) {
+        visitDue(
+                Bytes.EMPTY,
+                keyspace.now(),
+                due -> {
+                    byte[] entryKey = inPartition(Arrays.copyOfRange(due, Long.BYTES, due.length));
+                    entryKey[1] &= ~FIELDS_MARK;
+                    if (wanted.test(storedName(entryKey))) {
+                        visitor.accept(headerAt(entryKey));
+                    }
+                    return true;
+                });
     }
 
     /**
@@ -211,7 +238,7 @@ public final class Database {
         Consumer<Item> itemVisitor = item -> visitor.accept(item.name());
         return scanEntries(
                 cursor,
-                count,
+                read -> read < count,
                 entry -> {
                     byte[] name = mayExpire ? null : storedName(entry.key());
                     if (name == null || Names.isLong(name.length)) {
@@ -257,10 +284,14 @@ public final class Database {
         return Range.prefix(inPartition(Bytes.EMPTY));
     }
 
-    /** Deletes all keys, in a time that does not depend on their number. */
+    /** Deletes all keys and search indexes, in a time that does not depend on their number. */
     public void flush() {
+        boolean hasIndexes = keyspace.indexes().of(index) != null;
+        if (hasIndexes) {
+            keyspace.indexes().flush(index);
+        }
         // Also look for entries, because after a repair of the store, the count may be wrong.
-        if (counts().keys() != 0 || hasEntries()) {
+        if (hasIndexes || counts().keys() != 0 || hasEntries()) {
             for (String name : BUCKETS) {
                 bucket(name).deleteRange(partitionRange());
             }
@@ -470,7 +501,7 @@ public final class Database {
         return item;
     }
 
-    private long scanEntries(long cursor, long count, Consumer<Scan> visitor) {
+    private long scanEntries(long cursor, LongPredicate proceeds, Consumer<Scan> visitor) {
         if (!isCursor(cursor)) {
             return 0;
         }
@@ -478,7 +509,7 @@ public final class Database {
             long previous = cursor;
             for (long read = 0; scan.next(); read++) {
                 long position = positionOf(scan.key());
-                if (read >= count && position != previous) {
+                if (position != previous && !proceeds.test(read)) {
                     return position;
                 }
                 previous = position;

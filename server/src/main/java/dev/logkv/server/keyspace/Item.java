@@ -59,6 +59,7 @@ public final class Item {
     // The key's state when it was last read or saved. Saving compares against this state to update
     // the key counts and the expiry index.
     private boolean stored;
+    private boolean wasDocument;
     private long storedDeadline = NO_DEADLINE;
     private long storedFieldDeadline = NO_DEADLINE;
 
@@ -391,7 +392,7 @@ public final class Item {
         return fields == null ? NO_DEADLINE : fields.earliest();
     }
 
-    boolean hasExpired() {
+    public boolean hasExpired() {
         return isPastDeadline() || hasOnlyExpiredFields();
     }
 
@@ -462,8 +463,8 @@ public final class Item {
     }
 
     /**
-     * Updates the counts, the expiry index and the LRU state after a save or deletion, and reports
-     * the change.
+     * Updates the counts, the expiry index, the search indexes and the LRU state after a save or
+     * deletion, and reports the change.
      */
     private void modified(boolean nowStored) {
         database.reindex(cell.key(), Boolean.compare(nowStored, stored), storedDeadline, deadline);
@@ -480,8 +481,16 @@ public final class Item {
             touch();
             notify('n', "new");
         }
+        if (wasDocument || isDocument()) {
+            keyspace().indexes().update(database.index(), this);
+        }
         stored = nowStored;
+        wasDocument = isDocument();
         storedDeadline = deadline;
+    }
+
+    private boolean isDocument() {
+        return type == Type.HASH || type == Type.JSON;
     }
 
     private byte[] encode() {
@@ -532,6 +541,7 @@ public final class Item {
         fields = (flags & HAS_FIELD_DEADLINES) == 0 ? null : FieldDeadlines.Summary.read(entry);
         size = Varints.get(entry);
         stored = true;
+        wasDocument = isDocument();
         storedDeadline = deadline;
         storedFieldDeadline = earliestFieldDeadline();
         return entry.position();

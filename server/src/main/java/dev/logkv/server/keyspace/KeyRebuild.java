@@ -71,7 +71,7 @@ public record KeyRebuild(Keyspace old, Keyspace next) {
 
     /**
      * Deletes the elements of all ids below the result of {@link #begin}, including those that no
-     * key has.
+     * key has. The search indexes are then built again.
      */
     public void end(long firstSerial) {
         for (long partition = 0; partition < Keyspace.DATABASES; partition++) {
@@ -82,5 +82,6 @@ public record KeyRebuild(Keyspace old, Keyspace next) {
             next.overlay().bucket(Layout.ELEMENTS).deleteRange(ids);
             next.overlay().bucket(Layout.SCORES).deleteRange(ids);
         }
+        next.indexes().restartAll();
     }
 }

@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -48,6 +49,7 @@ public final class Keyspace {
     private final Overlay overlay;
     private final int shards;
     private final List<Database> databases = new ArrayList<>();
+    private final Indexes indexes = new Indexes(this);
     private RoundState round = RoundState.STANDALONE;
     private CommandTrace trace = new CommandTrace(ThreadLocalRandom.current().nextLong());
     private @Nullable SipHash hash;
@@ -88,6 +90,7 @@ public final class Keyspace {
         round = state;
         partitions = swapPending ? null : partitions;
         swapPending = false;
+        indexes.beginRound();
     }
 
     public RoundState round() {
@@ -103,9 +106,13 @@ public final class Keyspace {
         return previous;
     }
 
-    /** Discards the cached partition numbers, because another writer may have changed the store. */
+    /**
+     * Discards the cached partitions and indexes, because another writer may have changed the
+     * store.
+     */
     public void forgetStored() {
         partitions = null;
+        indexes.forgetStored();
     }
 
     /** Advances the time between two requests. A transaction or a script sees only one time. */
@@ -161,13 +168,19 @@ public final class Keyspace {
         byte[] knownPartitions = swapPending ? null : partitions;
         long time = now;
         RoundState state = round.with(ranks);
+        Consumer<Indexes> sharing = indexes.sharing();
         return other -> {
             var fork = new Keyspace(other, shards);
             fork.hash = knownHash;
+            sharing.accept(fork.indexes);
             fork.partitions = knownPartitions;
             fork.beginRound(time, state);
             return fork;
         };
+    }
+
+    public Indexes indexes() {
+        return indexes;
     }
 
     public Overlay overlay() {
@@ -214,15 +227,16 @@ public final class Keyspace {
     }
 
     /**
-     * Marks the store as using {@link Layout#JSON_VERSION}. Call this before writing a document.
+     * Marks the store as using a version of the {@link Layout} that a cluster allows only on
+     * request. Call this before writing data that needs it.
      *
      * @throws Postponed if the cluster's format must be raised first
      */
-    public void raiseLayoutForJson() {
-        if (round.layoutMax() < Layout.JSON_VERSION) {
-            throw new Postponed(Postponed.Reason.FORMAT);
+    public void raiseLayout(int version) {
+        if (round.layoutMax() < version) {
+            throw Postponed.forFormat(version);
         }
-        Layout.raise(overlay, Layout.JSON_VERSION);
+        Layout.raise(overlay, version);
     }
 
     /** Returns whether a bucket is reserved for the server or the cluster. */
@@ -302,6 +316,9 @@ public final class Keyspace {
 
     /** Returns why the keys cannot be divided among shards, or null. */
     public @Nullable String objectionToSplit() {
+        if (indexes.exist()) {
+            return "there are search indexes, which work only with one shard; delete them with FT.DROPINDEX";
+        }
         List<Integer> used =
                 databases.stream()
                         .skip(1)

@@ -36,8 +36,11 @@ public final class Layout {
     /** The version with field expiry, function libraries, undo records and the census. */
     public static final int SECOND_VERSION = 2;
 
-    /** The version with JSON documents, which is the newest. */
+    /** The version with JSON documents. */
     public static final int JSON_VERSION = 3;
+
+    /** The version with search indexes, which is the newest. */
+    public static final int SEARCH_VERSION = 4;
 
     private static final int SEED_BYTES = 16;
 
@@ -95,9 +98,9 @@ public final class Layout {
         }
         ByteBuffer fields = ByteBuffer.wrap(marker).position(MAGIC.length);
         int version = fields.getInt();
-        if (version < FIRST_VERSION || version > JSON_VERSION) {
+        if (version < FIRST_VERSION || version > SEARCH_VERSION) {
             throw new LogKVException.UnsupportedFormat(
-                    "the bucket " + STATE, version, JSON_VERSION);
+                    "the bucket " + STATE, version, SEARCH_VERSION);
         }
         fields.order(ByteOrder.LITTLE_ENDIAN);
         return new SipHash(fields.getLong(), fields.getLong());
@@ -113,10 +116,10 @@ public final class Layout {
                 : 0;
     }
 
-    /** Returns whether a store has ever held a JSON document. */
-    public static boolean allowsJson(Overlay overlay) {
+    /** Returns the version of a store's layout, or 0 if it has no marker. */
+    public static int version(Overlay overlay) {
         byte[] marker = overlay.bucket(STATE).get(MARKER_KEY);
-        return marker != null && isMarker(marker) && versionOf(marker) >= JSON_VERSION;
+        return marker != null && isMarker(marker) ? versionOf(marker) : 0;
     }
 
     /** Sets the marker's version, unless it is that high already. */

@@ -27,7 +27,7 @@ public record RoundState(
         return new RoundState(
                 slots,
                 topology == null || Keyspace.databasesOf(topology) > 1,
-                topology == null ? Layout.JSON_VERSION : topology.format(),
+                topology == null ? Layout.SEARCH_VERSION : topology.format(),
                 ranks);
     }
 

@@ -98,8 +98,8 @@ public interface Backend {
         return null;
     }
 
-    /** See {@link dev.logkv.server.spi.Cluster#allowJson}. Any thread may call this. */
-    default CompletableFuture<@Nullable Void> allowJson() {
+    /** See {@link dev.logkv.server.spi.Cluster#raiseFormat}. Any thread may call this. */
+    default CompletableFuture<@Nullable Void> raiseFormat(int format) {
         return CompletableFuture.completedFuture(null);
     }
 

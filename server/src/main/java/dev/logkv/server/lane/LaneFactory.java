@@ -7,6 +7,7 @@ import dev.logkv.server.keyspace.Layout;
 import dev.logkv.server.node.Node;
 import dev.logkv.server.rank.RankIndex;
 import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.search.index.Catalog;
 import dev.logkv.server.spi.Replica;
 import dev.logkv.server.spi.Splitting;
 import dev.logkv.server.storage.Overlay;
@@ -111,6 +112,7 @@ public final class LaneFactory {
             Overlay overlay,
             long roundBytesMax) {
         var keyspace = new Keyspace(overlay, backend.shardCount());
+        keyspace.indexes().parseWith(Catalog::new);
         var ranks = new RankIndex(node.ranks(), overlay);
         if (backend.committer() instanceof Replica replica) {
             ranks.follow(
@@ -178,6 +180,7 @@ public final class LaneFactory {
             chores.add(new Splitter(work, splitting));
         }
         chores.add(new ExpirySweep(work));
+        chores.add(new IndexBuilds(work));
         return chores;
     }
 

@@ -9,8 +9,10 @@ import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Scope;
 import dev.logkv.server.connection.ClientSession;
+import dev.logkv.server.connection.Retry;
 import dev.logkv.server.keyspace.CommandTrace;
 import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.keyspace.Layout;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.node.Acl;
 import dev.logkv.server.node.Tracking;
@@ -20,6 +22,7 @@ import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.spi.Postponed;
 import dev.logkv.server.spi.Postponed.Reason;
 import dev.logkv.server.storage.Overlay;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -217,18 +220,29 @@ final class Savepoints {
     }
 
     /**
-     * Replaces a wait for the cluster's format with an error, if the request cannot run again.
-     * Returns any other failure as it is.
+     * Replaces a wait for the cluster's format or for a search index with an error, if the request
+     * cannot run again. Returns any other failure as it is.
      */
     private Throwable refuseIfCannotWait(Execution execution, Throwable failure) {
-        if (!(failure instanceof Postponed postponed)
-                || postponed.reason() != Reason.FORMAT
-                || execution.mayPark()) {
+        if (!(failure instanceof Postponed postponed)) {
             return failure;
         }
-        var _ = work.backend().allowJson(); // for the client's next attempt
+        Retry retry = execution.request().retry();
+        // A transaction or script does not wait, because it may itself have created the index.
+        if (postponed.reason() == Reason.INDEX
+                && (execution.isNested() || (retry != null && !retry.mayAwaitIndex()))) {
+            return Objects.requireNonNull(postponed.getCause());
+        }
+        if (postponed.reason() != Reason.FORMAT || execution.mayPark()) {
+            return failure;
+        }
+        var _ = work.backend().raiseFormat(postponed.format()); // for the client's next attempt
         return CommandException.abort(
-                "ERR the cluster stores its first JSON document only while all nodes are upgraded and reachable; nothing was changed. If they are, try again");
+                "ERR the cluster stores its first "
+                        + (postponed.format() == Layout.JSON_VERSION
+                                ? "JSON document"
+                                : "search index")
+                        + " only while all nodes are upgraded and reachable; nothing was changed. If they are, try again");
     }
 
     /** Like {@link #attempt}, but a read of data on disk blocks the thread. */

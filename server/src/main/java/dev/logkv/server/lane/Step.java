@@ -5,6 +5,7 @@ import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Caller;
 import dev.logkv.server.command.Command;
 import dev.logkv.server.command.Group;
+import dev.logkv.server.command.Permission;
 import dev.logkv.server.connection.Client;
 import dev.logkv.server.keyspace.CommandTrace;
 import dev.logkv.server.keyspace.Key;
@@ -86,8 +87,8 @@ record Step(
     }
 
     @Override
-    public boolean mayReadAllKeys(Command asking, byte[][] request) {
-        return user != null && user.mayReadAllKeys(asking, request, database);
+    public boolean mayUseKeys(Command asking, byte[][] request, byte[] prefix, Permission needed) {
+        return user != null && user.mayUseKeys(asking, request, database, prefix, needed);
     }
 
     @Override

@@ -20,6 +20,7 @@ import dev.logkv.server.resp.Text;
 import dev.logkv.server.spi.Postponed;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +50,8 @@ record Waits(Workspace work) {
                             retry,
                             (Division.Pending) Objects.requireNonNull(why.getCause()));
             case LARGE_COMMAND -> parking.awaitWriter((EarlierState) work.backend(), client);
-            case FORMAT -> awaitFormat(client, retry);
+            case FORMAT -> awaitFormat(client, retry, why.format());
+            case INDEX -> awaitIndex(client, retry);
             case LATE_REPLY, REPLY_MEMORY -> limitReplies(client, next, why.reason());
             case FANOUT -> {
                 work.lane().interruptTurn(client);
@@ -119,12 +121,12 @@ record Waits(Workspace work) {
     /**
      * Makes a client wait while the cluster raises its format. After a refusal, the retry fails.
      */
-    private void awaitFormat(Client client, Retry retry) {
+    private void awaitFormat(Client client, Retry retry, int format) {
         retry.park(0);
         work.lane().interruptTurn(client);
         client.beginWait(new Waiting(Reason.RESULT, 0, () -> {}));
         Futures.await(
-                work.backend().allowJson(),
+                work.backend().raiseFormat(format),
                 work.loop(),
                 failure -> {
                     if (failure != null) {
@@ -132,6 +134,16 @@ record Waits(Workspace work) {
                     }
                     client.resume();
                 });
+    }
+
+    /** Makes a client try again shortly. Polling also works on a follower, which gets no events. */
+    private void awaitIndex(Client client, Retry retry) {
+        retry.countIndexWait();
+        work.lane().interruptTurn(client);
+        var timer =
+                work.loop()
+                        .schedule(client::resume, Retry.INDEX_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        client.beginWait(new Waiting(Reason.RESULT, 0, () -> timer.cancel(false)));
     }
 
     private void move(Client client, Run request, Place place) {

@@ -25,7 +25,7 @@
  *
  * <p>{@code Lane} schedules the rounds, {@code Round} has their stages, and {@code LaneFactory}
  * builds both. In a <i>sweep</i>, the first step runs the server's own {@code Chores} instead of
- * clients: eviction, splits and expiry.
+ * clients: eviction, splits, expiry and the builds of search indexes.
  *
  * <p>Commands are thus serial, and {@code INCR}, {@code EXEC} and scripts need no locks or retries.
  * Rounds do not overlap, because the next one would read writes whose commit could still fail. A
@@ -59,7 +59,8 @@
  * <tr><td>an operation on another thread, as {@code SAVE} does<td>{@code Execution}<td>no
  * <tr><td>the end of {@code CLIENT PAUSE}<td>{@code node.Pause}<td>no
  * <tr><td>a leader<td>{@code routing.Leaders}<td>no
- * <tr><td>the cluster's format, before its first JSON document<td>{@code Waits}<td>no
+ * <tr><td>the cluster's format, before its first JSON document or index<td>{@code Waits}<td>no
+ * <tr><td>the build of a search index<td>{@code Waits}<td>no
  * <tr><td>a follower to catch up<td>{@code routing.FollowerReads}<td>a follower has no turns
  * <tr><td>the end of a large command that it has overtaken<td>{@code EarlierState}<td>it is a single read
  * </table>

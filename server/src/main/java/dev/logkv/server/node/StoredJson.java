@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class StoredJson {
     private final CommandTable commands;
     private final @Nullable Cluster cluster;
-    private volatile boolean isInStore;
+    private volatile int storedVersion;
 
     /** Creates the instance of a node, or with null that of a standalone server. */
     public StoredJson(CommandTable commands, @Nullable Cluster cluster) {
@@ -25,8 +25,9 @@ public final class StoredJson {
 
     /** Checks the layout of a store that is about to be served. */
     public void inspect(LogKV store) {
-        if (Layout.allowsJson(new Overlay(store, Long.MAX_VALUE))) {
-            isInStore = true;
+        int version = Layout.version(new Overlay(store, Long.MAX_VALUE));
+        if (version >= Layout.JSON_VERSION) {
+            storedVersion = version;
             commands.enableJson();
         }
     }
@@ -39,8 +40,9 @@ public final class StoredJson {
     public void inspectFormat() {
         if (cluster != null && cluster.topology().format() >= Topology.JSON_FORMAT) {
             commands.enableJson();
-        } else if (cluster != null && isInStore) {
-            var _ = cluster.allowJson();
+        }
+        if (cluster != null && cluster.topology().format() < storedVersion) {
+            var _ = cluster.raiseFormat(storedVersion);
         }
     }
 }

@@ -533,4 +533,16 @@ public final class ReplyBuffer {
             bytes = Arrays.copyOf(bytes, Math.clamp(2L * bytes.length, (int) needed, (int) limit));
         }
     }
+
+    /**
+     * Tells the buffer that its command works for long. Throws {@link Deferral} if the reply may be
+     * deferred. In a deferred reply, it throws if the client has gone.
+     */
+    public void noteLongWork() {
+        if (pieces != null) {
+            pieces.poll();
+        } else if (overflowPosition != NEVER) {
+            throw new Deferral();
+        }
+    }
 }

@@ -93,6 +93,11 @@ public final class ReplyPieces {
         }
     }
 
+    /** Lets the sink cancel a handler that has written nothing for a while. */
+    void poll() {
+        sink.write(new byte[0], 0, 0);
+    }
+
     private void runAll(Consumer<ReplyBuffer> handler, boolean resp3) {
         run(handler, resp3);
         if (isCounting) {

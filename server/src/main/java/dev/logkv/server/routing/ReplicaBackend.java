@@ -49,8 +49,8 @@ final class ReplicaBackend implements Backend {
     }
 
     @Override
-    public CompletableFuture<@Nullable Void> allowJson() {
-        return cluster.allowJson();
+    public CompletableFuture<@Nullable Void> raiseFormat(int format) {
+        return cluster.raiseFormat(format);
     }
 
     @Override

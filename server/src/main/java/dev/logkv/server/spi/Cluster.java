@@ -31,10 +31,10 @@ public interface Cluster extends AutoCloseable {
     CompletableFuture<@Nullable Void> configure(String name, String value);
 
     /**
-     * Raises the format to {@link Topology#JSON_FORMAT}, after which no node of an earlier release
+     * Raises the {@linkplain Topology#format format}, after which no node of a release without it
      * can join. The result fails unless every member is reachable and supports that format.
      */
-    CompletableFuture<@Nullable Void> allowJson();
+    CompletableFuture<@Nullable Void> raiseFormat(int format);
 
     /**
      * Reassigns a member's replicas. They then move in the background, after which the member

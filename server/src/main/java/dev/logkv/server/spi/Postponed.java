@@ -20,8 +20,16 @@ public final class Postponed extends RuntimeException {
         RANK_TREE,
         /** It needs a rank tree that cannot be built until a large command has ended. */
         LARGE_COMMAND,
-        /** It stores the cluster's first JSON document, for which the format must be raised. */
+        /**
+         * It stores the cluster's first JSON document or index, for which the format must be
+         * raised.
+         */
         FORMAT,
+
+        /**
+         * Its search index is being built. The cause is the error for a request that cannot wait.
+         */
+        INDEX,
         /** Its reply exceeds the free output memory. */
         REPLY_MEMORY,
         /**
@@ -49,6 +57,7 @@ public final class Postponed extends RuntimeException {
     }
 
     private final Reason reason;
+    private final int format;
 
     /** Creates an exception with {@link Reason#LOOP}. */
     public Postponed() {
@@ -60,8 +69,23 @@ public final class Postponed extends RuntimeException {
     }
 
     public Postponed(Reason reason, @Nullable RuntimeException cause) {
+        this(reason, cause, 0);
+    }
+
+    private Postponed(Reason reason, @Nullable RuntimeException cause, int format) {
         super(null, cause, false, false);
         this.reason = reason;
+        this.format = format;
+    }
+
+    /** Returns an exception with {@link Reason#FORMAT}. */
+    public static Postponed forFormat(int format) {
+        return new Postponed(Reason.FORMAT, null, format);
+    }
+
+    /** Returns the format that the request needs, or 0. */
+    public int format() {
+        return format;
     }
 
     /** Returns whether a failure only means that its request will run again. */

@@ -2,6 +2,7 @@ package dev.logkv.server.storage;
 
 import dev.logkv.Range;
 import dev.logkv.server.spi.Write;
+import java.lang.foreign.MemorySegment;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Map;
@@ -92,6 +93,13 @@ public final class Scan implements AutoCloseable {
         return value != null
                 ? value
                 : overlay.budget().copy(Objects.requireNonNull(cursor).value());
+    }
+
+    /** Returns the current value without copying it. It is valid until the scan moves. */
+    public MemorySegment valueSegment() {
+        return value != null
+                ? MemorySegment.ofArray(value)
+                : Objects.requireNonNull(cursor).value();
     }
 
     /** Like {@link #value}, but may truncate the result to {@code length} bytes. */

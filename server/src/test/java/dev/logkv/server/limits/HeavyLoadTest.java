@@ -80,10 +80,11 @@ class HeavyLoadTest extends SmallHeapSuite {
         int replies = Effort.of(60, 400);
         RespClient slow = server.connect();
         slow.call("SET", "key", MEGABYTE);
-        for (int i = 0; i < replies; i++) {
-            slow.send("GET", "key").send("INCR", "progress").send("EXISTS", "k".repeat(400));
-        }
-        slow.flush();
+        // One write, because a first part that arrived alone would be a short pipeline.
+        slow.sendRaw(
+                        ("GET key\r\nINCR progress\r\nEXISTS " + "k".repeat(400) + "\r\n")
+                                .repeat(replies))
+                .flush();
         RespClient other = server.connect();
         other.runUntil("GET progress", progress -> !progress.equals("nil"));
         for (int i = 0; i < 2 * replies; i++) {

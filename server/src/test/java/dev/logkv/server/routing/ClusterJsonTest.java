@@ -64,7 +64,7 @@ class ClusterJsonTest {
     void commands_onANodeWithoutTheOption_existOnceTheFormatIsRaised() {
         node.restart(3, options -> options.jsonType(false));
         assertThat(node.run("JSON.GET a")).startsWith("-ERR unknown command");
-        node.cluster().allowJson().join();
+        node.cluster().raiseFormat(Topology.JSON_FORMAT).join();
         node.expect("JSON.SET a $ 1", "+OK");
     }
 }

@@ -3,6 +3,7 @@ package dev.logkv.server.testing;
 import dev.logkv.server.DecoratedServer;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
+import dev.logkv.server.keyspace.Layout;
 import dev.logkv.server.spi.BackupState;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.NodeAddress;
@@ -33,7 +34,7 @@ public class FakeCluster implements Cluster {
     private final Map<String, String> settings = new ConcurrentHashMap<>();
     private final List<Publication> published = new CopyOnWriteArrayList<>();
     private volatile Topology topology;
-    private int formatMax = Topology.JSON_FORMAT;
+    private int formatMax = Layout.SEARCH_VERSION;
     private volatile Observer observer;
     private volatile boolean closed;
 
@@ -110,10 +111,10 @@ public class FakeCluster implements Cluster {
     }
 
     @Override
-    public synchronized CompletableFuture<Void> allowJson() {
-        return formatMax < Topology.JSON_FORMAT
+    public synchronized CompletableFuture<Void> raiseFormat(int format) {
+        return formatMax < format
                 ? CompletableFuture.failedFuture(new IllegalStateException("not upgraded"))
-                : configure(Topology.FORMAT, Integer.toString(Topology.JSON_FORMAT));
+                : configure(Topology.FORMAT, Integer.toString(format));
     }
 
     @Override

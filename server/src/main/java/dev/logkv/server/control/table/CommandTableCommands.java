@@ -104,10 +104,7 @@ public final class CommandTableCommands {
         Category category = Category.named(text);
         byte[] pattern = Text.bytes(text);
         return switch (kind) {
-            case "MODULE" ->
-                    command ->
-                            command.group() == Group.JSON
-                                    && text.equalsIgnoreCase(Modules.JSON_NAME);
+            case "MODULE" -> command -> text.equalsIgnoreCase(Modules.nameOf(command.group()));
             case "ACLCAT" -> command -> command.categories().contains(category);
             case "PATTERN" -> command -> Glob.matches(pattern, Text.bytes(command.name()));
             default -> throw CommandException.syntax();

@@ -9,6 +9,7 @@ import dev.logkv.server.command.CommandTable;
 import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.KeyPositions;
+import dev.logkv.server.command.Permission;
 import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Type;
@@ -100,7 +101,8 @@ final class SortCommand {
      * refers to depend on the data.
      */
     private void checkAllKeys(String option) {
-        if (!call.caller().mayReadAllKeys(call.command(), call.request())) {
+        if (!call.caller()
+                .mayUseKeys(call.command(), call.request(), Bytes.EMPTY, Permission.READ)) {
             throw new CommandException(
                     "ERR "
                             + option

@@ -3,6 +3,7 @@ package dev.logkv.server.type.generic;
 import dev.logkv.server.keyspace.Elements;
 import dev.logkv.server.keyspace.FieldDeadlines;
 import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.keyspace.Layout;
 import dev.logkv.server.keyspace.Remains;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
@@ -31,7 +32,7 @@ public record ValueSalvage(Remains remains, Item target) {
     public @Nullable String run() {
         Item old = remains.item();
         if (old.type() == Type.JSON) {
-            target.keyspace().raiseLayoutForJson();
+            target.keyspace().raiseLayout(Layout.JSON_VERSION);
         }
         if (old.isInline()) {
             copyEntry();

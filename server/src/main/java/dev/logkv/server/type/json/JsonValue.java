@@ -2,6 +2,7 @@ package dev.logkv.server.type.json;
 
 import dev.logkv.server.keyspace.Elements;
 import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.keyspace.Layout;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.keyspace.Varints;
 import dev.logkv.server.resp.CommandException;
@@ -31,7 +32,7 @@ public final class JsonValue {
     static void set(Item item, byte[] compact, Work work) {
         checkLength(compact.length);
         if (item.type() != Type.JSON) {
-            item.keyspace().raiseLayoutForJson();
+            item.keyspace().raiseLayout(Layout.JSON_VERSION);
         }
         long deadline = item.deadline();
         StringValue.set(item, Type.JSON, compact);

@@ -1,0 +1,75 @@
+package dev.logkv.server.search.index;
+
+import dev.logkv.server.keyspace.Names;
+import dev.logkv.server.resp.Text;
+import dev.logkv.server.storage.Bytes;
+import java.nio.ByteBuffer;
+
+/**
+ * Encodes <i>heads</i>. The key of an index's posting is a head, which names a field and a value,
+ * followed by the number of a document. On disk: never change.
+ */
+public final class Heads {
+    // The first byte of a key. 0 is for the keys' names; see IndexStore.
+    private static final char WORD = 1;
+    private static final char STEM = 2;
+    private static final char NUMBER = 3;
+    private static final char MISSING = 4;
+    private static final char VECTOR = 5;
+
+    /** The length of the kind and the field's number. */
+    private static final int START_CHARS = 3;
+
+    private Heads() {}
+
+    /** Returns the head of a tag, or of a word of a text. */
+    public static String word(Field field, String word) {
+        return wordsFrom(field, word) + '\0';
+    }
+
+    /** Returns the start of the heads of all tags or words with a prefix. */
+    public static String wordsFrom(Field field, String prefix) {
+        return start(WORD, field) + escape(prefix);
+    }
+
+    /** Returns the head of the words that have a stem and differ from it. */
+    public static String stem(Field field, String stem) {
+        return start(STEM, field) + escape(stem) + '\0';
+    }
+
+    /** Returns the head of a number. These heads sort like their numbers. */
+    public static String number(Field field, double number) {
+        long bits = Double.doubleToLongBits(number + 0.0); // the addition turns -0 into 0
+        return start(NUMBER, field)
+                + Text.of(Bytes.ofLong(bits < 0 ? ~bits : bits ^ Long.MIN_VALUE));
+    }
+
+    /** Returns the number of a head, or NaN if it is of another kind. */
+    public static double numberOf(String head) {
+        if (head.charAt(0) != NUMBER) {
+            return Double.NaN;
+        }
+        long bits = ByteBuffer.wrap(Text.bytes(head)).getLong(START_CHARS);
+        return Double.longBitsToDouble(bits < 0 ? bits ^ Long.MIN_VALUE : ~bits);
+    }
+
+    public static String missing(Field field) {
+        return start(MISSING, field);
+    }
+
+    public static String vector(Field field) {
+        return start(VECTOR, field);
+    }
+
+    private static String start(char kind, Field field) {
+        return new String(
+                new char[] {kind, (char) (field.number() >> 8), (char) (field.number() & 0xff)});
+    }
+
+    /** Shortens a long word, and replaces the byte that ends a head. */
+    private static String escape(String word) {
+        String stored =
+                Names.isLong(word.length()) ? Text.of(Names.stored(Text.bytes(word))) : word;
+        return stored.replace("\1", "\1\2").replace("\0", "\1\1");
+    }
+}

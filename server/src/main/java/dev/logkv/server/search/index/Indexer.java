@@ -1,0 +1,158 @@
+package dev.logkv.server.search.index;
+
+import com.dynatrace.hash4j.hashing.Hashing;
+import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.Text;
+import dev.logkv.server.type.hash.HashValue;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the entries of one index agree with one key. It writes only the fields that differ. */
+final class Indexer {
+    /** A field's new postings. */
+    private record Change(Field field, long digest, Postings postings) {}
+
+    private final Schema schema;
+    private final Item item;
+    private final IndexStore store;
+
+    /** The number of the key's document, or 0 if it has none. */
+    private long number;
+
+    private final List<Document.Slot> slots = new ArrayList<>();
+    private @Nullable Totals changedTotals;
+
+    Indexer(Index index, Item item) {
+        schema = index.schema();
+        this.item = item;
+        store = new IndexStore(item.keyspace(), index);
+    }
+
+    void run() {
+        number = store.numberOf(item.name());
+        if (number != 0) {
+            slots.addAll(store.document(number).slots());
+        }
+        List<Change> changes = item.type() == schema.type() ? findChanges() : null;
+        if (changes == null && number != 0) {
+            remove();
+        } else if (changes != null && !changes.isEmpty()) {
+            apply(changes);
+        }
+        if (changedTotals != null) {
+            store.put(changedTotals);
+        }
+    }
+
+    /** Returns the fields that differ, or records a failure and returns null. */
+    private @Nullable List<Change> findChanges() {
+        var changes = new ArrayList<Change>();
+        for (Field field : schema.fields()) {
+            try {
+                List<byte[]> values = values(field);
+                long digest = 0;
+                for (byte[] value : values) {
+                    digest = Hashing.xxh3_64(digest + 1).hashBytesToLong(value);
+                }
+                if (field.number() >= slots.size()
+                        || slots.get(field.number()).digest() != digest) {
+                    changes.add(
+                            new Change(
+                                    field,
+                                    digest,
+                                    new Postings(item.keyspace(), schema, field, values)));
+                }
+            } catch (CommandException e) {
+                if (e.abortsTransaction()) {
+                    throw e;
+                }
+                totals().addFailure();
+                store.put(
+                        new IndexStore.Failure(
+                                Text.excerpt(item.name()),
+                                field.name() + ": " + e.reply().replaceFirst("^ERR ", "")));
+                return null;
+            }
+        }
+        return changes;
+    }
+
+    private List<byte[]> values(Field field) {
+        if (field.path() != null) {
+            return field.path().matches(item, Integer.MAX_VALUE);
+        }
+        byte[] value = new HashValue(item).get(Text.bytes(field.identifier()));
+        return value == null ? List.of() : List.of(value);
+    }
+
+    private void apply(List<Change> changes) {
+        if (number == 0) {
+            number = totals().addDocument();
+            store.putNumber(item.name(), number);
+        }
+        for (Change change : changes) {
+            Field field = change.field();
+            Postings postings = change.postings();
+            replace(field, postings.byHead(), postings.words());
+            List<String> heads =
+                    field.kind() == Field.Kind.TEXT
+                            ? List.of()
+                            : List.copyOf(postings.byHead().keySet());
+            var slot = new Document.Slot(change.digest(), postings.words(), heads);
+            if (field.number() < slots.size()) {
+                slots.set(field.number(), slot);
+            } else {
+                slots.add(slot);
+            }
+        }
+        store.put(number, new Document(item.name(), slots));
+    }
+
+    private void remove() {
+        for (Field field : schema.fields().subList(0, slots.size())) {
+            replace(field, Map.of(), 0);
+        }
+        store.delete(item.name(), number);
+        totals().removeDocument();
+    }
+
+    /** Replaces the postings of a field, and its length. */
+    private void replace(Field field, Map<String, byte[]> postings, int words) {
+        Document.Slot old = field.number() < slots.size() ? slots.get(field.number()) : null;
+        boolean isText = field.kind() == Field.Kind.TEXT;
+        List<String> oldHeads =
+                old == null ? List.of() : isText ? store.textHeads(number, field) : old.heads();
+        var kept = new HashSet<String>();
+        for (String head : oldHeads) {
+            if (postings.containsKey(head)) {
+                kept.add(head);
+            } else {
+                store.deletePosting(head, number);
+            }
+        }
+        postings.forEach(
+                (head, value) -> {
+                    if (value.length > 0 || !kept.contains(head)) {
+                        store.putPosting(head, number, value);
+                    }
+                });
+        if (isText && (kept.size() != oldHeads.size() || kept.size() != postings.size())) {
+            store.setTextHeads(number, field, postings.keySet());
+        }
+        int moreWords = words - (old == null ? 0 : old.words());
+        if (moreWords != 0) {
+            totals().addWords(field, moreWords);
+        }
+    }
+
+    private Totals totals() {
+        if (changedTotals == null) {
+            changedTotals = store.totals();
+        }
+        return changedTotals;
+    }
+}

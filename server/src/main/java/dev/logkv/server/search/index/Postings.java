@@ -1,0 +1,229 @@
+package dev.logkv.server.search.index;
+
+import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.Numbers;
+import dev.logkv.server.resp.Text;
+import dev.logkv.server.storage.Bytes;
+import dev.logkv.server.type.json.JsonPath;
+import java.io.ByteArrayOutputStream;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import tools.jackson.core.io.NumberInput;
+
+/**
+ * Turns the values of one field of one key into the entries that the index needs for them.
+ *
+ * <p>A value is a hash's bytes, or JSON text. A JSON array stands for its elements, and null for
+ * nothing. Objects have no tags or words.
+ */
+final class Postings {
+    /** The most postings of a field, so that one key's changes fit into a commit. */
+    private static final int COUNT_MAX = 50_000;
+
+    /** The distance between the words of two values, which no phrase spans. */
+    private static final int VALUE_GAP = 2;
+
+    /** The estimated heap size of a posting, without its head. */
+    private static final int POSTING_BYTES = 128;
+
+    private final Keyspace keyspace;
+    private final Schema schema;
+    private final Field field;
+    private final Map<String, byte[]> byHead = new LinkedHashMap<>();
+    private final Map<String, Positions> byWord = new HashMap<>();
+    private int words;
+    private int position;
+    private boolean hasValue;
+
+    /**
+     * Computes the postings.
+     *
+     * @throws CommandException if a value does not fit the field
+     */
+    Postings(Keyspace keyspace, Schema schema, Field field, List<byte[]> values) {
+        this.keyspace = keyspace;
+        this.schema = schema;
+        this.field = field;
+        if (field.has(Field.Option.NOINDEX)) {
+            return;
+        }
+        if (field.space() != null) {
+            addVectors(field.space(), values);
+        } else {
+            values.forEach(field.path() == null ? this::addScalar : this::addJson);
+            addWords();
+        }
+        if (!hasValue && field.has(Field.Option.INDEXMISSING)) {
+            put(Heads.missing(field), Bytes.EMPTY);
+        }
+    }
+
+    /** Returns the postings' values by their heads. */
+    Map<String, byte[]> byHead() {
+        return byHead;
+    }
+
+    /** Returns the length of a text, without its stop words. */
+    int words() {
+        return words;
+    }
+
+    private void addJson(byte[] json) {
+        switch (json[0]) {
+            case 'n' -> {}
+            case '[' -> {
+                hasValue = true;
+                JsonPath.forEachElement(keyspace, json, this::addJson);
+            }
+            case '"' ->
+                    addScalar(field.kind() == Field.Kind.NUMERIC ? json : JsonPath.unquote(json));
+            default -> {
+                hasValue = true;
+                if (json[0] != '{' || field.kind() == Field.Kind.NUMERIC) {
+                    addScalar(json);
+                }
+            }
+        }
+    }
+
+    private void addScalar(byte[] value) {
+        hasValue = true;
+        if (field.kind() == Field.Kind.NUMERIC) {
+            put(
+                    Heads.number(
+                            field, Numbers.parseDouble(value, "ERR the value is not a number")),
+                    Bytes.EMPTY);
+        } else if (field.kind() == Field.Kind.TAG) {
+            addTags(Text.of(value));
+        } else if (value.length == 0 && field.has(Field.Option.INDEXEMPTY)) {
+            addWord("");
+        } else {
+            keyspace.overlay().budget().reserve(2L * value.length); // its copy and the positions
+            Words.forEach(Text.of(value), this::addWord);
+            position += VALUE_GAP;
+        }
+    }
+
+    private void addTags(String tags) {
+        for (int from = 0; from <= tags.length(); ) {
+            int separator =
+                    field.separator().isEmpty() ? -1 : tags.indexOf(field.separator(), from);
+            int to = separator < 0 ? tags.length() : separator;
+            String tag = field.normalize(tags.substring(from, to));
+            if (!tag.isEmpty() || field.has(Field.Option.INDEXEMPTY)) {
+                put(Heads.word(field, tag), Bytes.EMPTY);
+            }
+            from = to + 1;
+        }
+    }
+
+    private void addWord(String word) {
+        if (!schema.stopWords().contains(word)) {
+            byWord.computeIfAbsent(word, _ -> new Positions()).add(position++);
+            words++;
+            checkCount(byWord.size());
+        }
+    }
+
+    private void addWords() {
+        var stemmer = new Stemmer(schema.language());
+        var byStem = new HashMap<String, int[]>();
+        byWord.forEach(
+                (word, list) -> {
+                    int[] positions = list.toArray();
+                    put(Heads.word(field, word), new Occurrences(words, positions).encode());
+                    String stem = field.has(Field.Option.NOSTEM) ? word : stemmer.stem(word);
+                    if (!stem.equals(word)) {
+                        byStem.merge(
+                                stem,
+                                positions,
+                                (first, second) ->
+                                        IntStream.concat(IntStream.of(first), IntStream.of(second))
+                                                .sorted()
+                                                .toArray());
+                    }
+                });
+        byStem.forEach(
+                (stem, positions) ->
+                        put(Heads.stem(field, stem), new Occurrences(words, positions).encode()));
+    }
+
+    private void addVectors(VectorSpace space, List<byte[]> values) {
+        var stored = new ByteArrayOutputStream(space.bytes());
+        for (byte[] value : values) {
+            if (field.path() == null) {
+                stored.writeBytes(space.fromBinary(value));
+            } else if (value[0] != 'n') {
+                keyspace.overlay().budget().reserve(2L * space.bytes());
+                stored.writeBytes(space.fromNumbers(parseVector(value, space.dimensions())));
+            }
+        }
+        hasValue = stored.size() > 0;
+        if (hasValue) {
+            put(Heads.vector(field), stored.toByteArray());
+        }
+    }
+
+    private double[] parseVector(byte[] json, int dimensions) {
+        double[] numbers = new double[dimensions];
+        int[] count = {0};
+        if (json[0] == '[') {
+            JsonPath.forEachElement(
+                    keyspace,
+                    json,
+                    element -> {
+                        if (count[0] == dimensions
+                                || (element[0] != '-' && !Character.isDigit(element[0]))) {
+                            throw notVector(dimensions);
+                        }
+                        numbers[count[0]++] = NumberInput.parseDouble(Text.of(element), true);
+                    });
+        }
+        if (count[0] != dimensions) {
+            throw notVector(dimensions);
+        }
+        return numbers;
+    }
+
+    private static CommandException notVector(int dimensions) {
+        return new CommandException("ERR the value is not an array of " + dimensions + " numbers");
+    }
+
+    private void put(String head, byte[] value) {
+        if (byHead.put(head, value) == null) {
+            checkCount(byHead.size());
+            keyspace.overlay().budget().reserve((long) POSTING_BYTES + head.length());
+        }
+    }
+
+    private static void checkCount(int count) {
+        if (count > COUNT_MAX) {
+            throw new CommandException(
+                    "ERR it has more than "
+                            + COUNT_MAX
+                            + " different tags, numbers, words and stems");
+        }
+    }
+
+    /** A growing list of a word's positions. */
+    private static final class Positions {
+        private int[] all = new int[2];
+        private int count;
+
+        void add(int position) {
+            if (count == all.length) {
+                all = Arrays.copyOf(all, 2 * count);
+            }
+            all[count++] = position;
+        }
+
+        int[] toArray() {
+            return Arrays.copyOf(all, count);
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package dev.logkv.server.search.match;
+
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.ReplyBuffer;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Counts the work of a search, in steps of about the time that reading one posting takes. After
+ * about a millisecond, the search leaves the event loop, and starts again on a snapshot.
+ */
+public final class Effort {
+    /** The steps that reading an entry by its key counts. */
+    public static final int GET = 8;
+
+    /** The steps that opening a scan counts. */
+    static final int SEEK = 32;
+
+    private static final int STEPS_PER_CHECK = 8192;
+    private static final int BYTES_PER_STEP = 256;
+
+    private final ReplyBuffer reply;
+    private final long timeoutNanos;
+    private final long startNanos = System.nanoTime();
+    private long stepsLeft = STEPS_PER_CHECK;
+
+    /** Starts counting. A timeout of 0 means none. */
+    public Effort(ReplyBuffer reply, long timeoutMillis) {
+        this.reply = reply;
+        timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+    }
+
+    /** Returns the steps that reading so many bytes counts. */
+    public static long ofBytes(long bytes) {
+        return bytes / BYTES_PER_STEP;
+    }
+
+    /** Counts work that is done or about to be done. */
+    public void spend(long steps) {
+        stepsLeft -= steps;
+        if (stepsLeft < 0) {
+            stepsLeft = STEPS_PER_CHECK;
+            reply.noteLongWork();
+            if (timeoutNanos > 0 && System.nanoTime() - startNanos > timeoutNanos) {
+                throw new CommandException("ERR Timeout limit was reached");
+            }
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package dev.logkv.server.type.json;
+
+import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.keyspace.Keyspace;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** A parsed path, with which a search index reads documents. Immutable. */
+public final class JsonPath {
+    private final Path path;
+
+    private JsonPath(Path path) {
+        this.path = path;
+    }
+
+    /**
+     * Parses a path.
+     *
+     * @throws CommandException if it is not valid
+     */
+    public static JsonPath parse(Keyspace keyspace, byte[] source) {
+        var work = new Work(keyspace);
+        Path[] parsed = {Path.OMITTED};
+        work.briefly(() -> parsed[0] = PathParser.parse(source, work));
+        return new JsonPath(parsed[0]);
+    }
+
+    /** Returns the content of a JSON string. */
+    public static byte[] unquote(byte[] string) {
+        return Strings.unquote(string);
+    }
+
+    /** Passes the elements of a compact JSON array to a visitor, each as JSON text. */
+    public static void forEachElement(Keyspace keyspace, byte[] array, Consumer<byte[]> visitor) {
+        var work = new Work(keyspace);
+        work.open(array.length);
+        var text = new JsonText(array, work);
+        for (Place child = text.first(Place.ROOT); child != null; child = text.next(child)) {
+            visitor.accept(text.bytes(child));
+        }
+    }
+
+    /** Returns the JSON text of the first matches in a document, and reserves their memory. */
+    public List<byte[]> matches(Item document, int countMax) {
+        var work = new Work(document.keyspace());
+        JsonText text = JsonValue.open(document, work);
+        var matches = new ArrayList<byte[]>(1);
+        var _ =
+                new Search(text, path.rootOperands())
+                        .anyMatch(
+                                path.steps(),
+                                Place.ROOT,
+                                match -> {
+                                    work.reserve(
+                                            (long) Place.BYTES + text.end(match) - match.value());
+                                    matches.add(text.bytes(match));
+                                    return matches.size() >= countMax;
+                                });
+        return matches;
+    }
+}

@@ -1,0 +1,340 @@
+package dev.logkv.server.search;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.offset;
+
+import dev.logkv.server.resp.Text;
+import dev.logkv.server.testing.TestServer;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the search commands one by one. */
+class SearchTest {
+    @RegisterExtension final TestServer server = new TestServer();
+
+    @BeforeEach
+    void createIndex() {
+        server.expect(
+                "FT.CREATE i PREFIX 1 k SCHEMA title TEXT WEIGHT 5 body TEXT t TAG n NUMERIC v VECTOR HNSW 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC COSINE",
+                "+OK");
+        call(
+                "HSET",
+                "k1",
+                "title",
+                "Running dogs",
+                "body",
+                "The cat, it sleeps",
+                "t",
+                "A, b",
+                "n",
+                1);
+        call("HSET", "k2", "title", "A cat", "body", "runs after dogs_2", "t", "b", "n", 2);
+        call("HSET", "k3", "body", Text.utf8("ÉCOLE e\\-mail"), "t", "c-d", "n", "-inf");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            2; cat;                      k2 k1
+            2; run;                      k1 k2
+            2; "runs";                   k2
+            2; "cat sleeps";             k1
+            2; "sleeps cat";             ``
+            2; the;                      ``
+            2; the sleeping;             k1
+            2; dog*;                     k1 k2
+            2; école;                    k3
+            2; e\\-mail;                 k3
+            2; @title|body:cat;          k2 k1
+            2; @t:{a} ~runs;             k1
+            2; @t:{"C-D" | a};           k1 k3
+            2; @n:[-inf (1];             k3
+            2; @n:[(-inf +inf];          k1 k2
+            2; @n>=2;                    k2
+            2; @n!=2;                    k1 k3
+            2; @title:cat after;         k2
+            1; @title:cat after;         ``
+            2; -sleeps cat;              k2
+            1; -sleeps cat;              k2 k3
+            2; @t:{a} | @t:{b} @n:[2 2]; k1 k2
+            1; @t:{a} | @t:{b} @n:[2 2]; k2
+            """)
+    void search_query_matchesInOrder(int dialect, String query, String keys) {
+        assertThat(
+                        server
+                                .client()
+                                .list(
+                                        "FT.SEARCH",
+                                        "i",
+                                        Text.utf8(query),
+                                        "NOCONTENT",
+                                        "DIALECT",
+                                        dialect)
+                                .stream()
+                                .skip(1)
+                                .collect(Collectors.joining(" ")))
+                .isEqualTo(keys);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            FT.SEARCH x *;                                x: no such index
+            FT.DROPINDEX x;                               Unknown Index name
+            FT.CREATE i SCHEMA a TAG;                     Index already exists
+            FT.CREATE x SCHEMA a GEO;                     'GEO' is not supported
+            FT.CREATE x SKIPINITIALSCAN SCHEMA a TAG;     'SKIPINITIALSCAN' is not supported
+            FT.CREATE x SCHEMA a TAG a TEXT;              Duplicate field
+            FT.CREATE x ON JSON SCHEMA $[ TAG;            ERR
+            FT.CREATE x PREFIX 9 a SCHEMA a TAG;          PREFIX must be
+            FT.ALTER i SCHEMA ADD SORTABLE z TAG;         needs a field
+            FT.SEARCH i (cat;                             Syntax error at offset 4
+            FT.SEARCH i %cat%;                            fuzzy
+            FT.SEARCH i *at;                              suffix
+            FT.SEARCH i @nope:{a};                        Unknown field
+            FT.SEARCH i @n:{a};                           Expected a TAG field
+            FT.SEARCH i @n:[nan,1];                       is not a number
+            FT.SEARCH i ismissing(@t);                    INDEXMISSING
+            FT.SEARCH i $p;                               No such parameter
+            FT.SEARCH i * HIGHLIGHT;                      'HIGHLIGHT' is not supported
+            FT.SEARCH i * DIALECT 3;                      DIALECT 3 is not supported
+            FT.SEARCH i * LIMIT 0 1000001;                LIMIT must be
+            FT.SEARCH i * SORTBY nope;                    not loaded nor in schema
+            FT.AGGREGATE i * APPLY 1 AS x;                'APPLY' is not supported
+            FT.AGGREGATE i * FILTER upper(@t);            'upper' is not supported
+            FT.AGGREGATE i * GROUPBY 1 @t FILTER @n>1;    not loaded nor in schema
+            """)
+    void command_thatIsNotValid_failsAndChangesNothing(String command, String error) {
+        long entries = server.elements();
+
+        assertThat(server.run(command)).startsWith("-").contains(error);
+        server.expect("FT._LIST", "[i]");
+        assertThat(server.elements()).isEqualTo(entries);
+    }
+
+    @Test
+    void search_pastALimit_fails() {
+        call(
+                "HSET",
+                "k4",
+                "body",
+                IntStream.range(0, 1001).mapToObj(i -> "ab" + i).collect(Collectors.joining(" ")));
+
+        assertThat(call("FT.SEARCH", "i", "ab*")).contains("more than 1000 words");
+        assertThat(call("FT.SEARCH", "i", "(".repeat(100_000))).contains("nested at most");
+        assertThat(call("FT.SEARCH", "i", "x ".repeat(20_001))).contains("at most 20000 terms");
+        assertThat(nearest(SearchModelTest.vector(1, 2, 3))).contains("has 12 bytes");
+        assertThat(nearest(SearchModelTest.vector(Float.NaN))).contains("NaN");
+    }
+
+    @Test
+    void search_withOptions_shapesTheReplyInBothProtocols() {
+        server.expect(
+                "FT.SEARCH i @t:{b} SORTBY n DESC LIMIT 1 5 RETURN 4 t AS tags absent",
+                "[:2, k1, [tags, A, b]]");
+        server.expect("FT.SEARCH i run VERBATIM", "[:0]");
+        server.run("HELLO 3");
+        server.expect(
+                "FT.SEARCH i @n:[2] RETURN 1 n",
+                "%[+attributes, [], +format, +STRING, +results, [%[+id, k2, +extra_attributes, %[n, 2], +values, []]], +total_results, :1, +warning, []]");
+    }
+
+    @Test
+    void search_withScores_givesBm25() {
+        // One of three documents has the word once, in a title of 2 words. The mean is 1.
+        double expected = 5 * Math.log(1 + 2.5 / 1.5) * 2.2 / (1 + 1.2 * (0.25 + 0.75 * 2));
+
+        assertThat(
+                        Double.parseDouble(
+                                server.client()
+                                        .list("FT.SEARCH", "i", "dogs", "VERBATIM", "WITHSCORES")
+                                        .get(2)))
+                .isCloseTo(expected, offset(1e-9));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "FLOAT32,COSINE,1",
+        "FLOAT32,IP,1",
+        "FLOAT32,L2,25",
+        "FLOAT64,L2,25",
+        "FLOAT64,IP,1"
+    })
+    void search_amongSeveralVectorsOfADocument_usesTheNearest(
+            String type, String metric, String distance) {
+        server.expect(
+                "FT.CREATE j ON JSON SCHEMA $.v[*] AS v VECTOR FLAT 6 TYPE "
+                        + type
+                        + " DIM 2 DISTANCE_METRIC "
+                        + metric,
+                "+OK");
+        server.run("JSON.SET j1 $ {\"v\":[[-9,0],[0,4]]}");
+        byte[] query =
+                type.equals("FLOAT32")
+                        ? SearchModelTest.vector(3, 0)
+                        : ByteBuffer.allocate(16)
+                                .order(ByteOrder.LITTLE_ENDIAN)
+                                .putDouble(3)
+                                .array();
+
+        assertThat(
+                        call(
+                                "FT.SEARCH",
+                                "j",
+                                "*=>[KNN 1 @v $q AS d]",
+                                "RETURN",
+                                1,
+                                "d",
+                                "PARAMS",
+                                2,
+                                "q",
+                                query))
+                .isEqualTo("[:1, j1, [d, " + distance + "]]");
+    }
+
+    @Test
+    void aggregate_withSteps_runsThemInOrder() {
+        server.run("HSET k4 t b n 10");
+
+        server.expect(
+                "FT.AGGREGATE i @n:[0,99] GROUPBY 1 @t REDUCE SUM 1 @n AS s REDUCE AVG 1 @n AS a REDUCE MIN 1 @n AS l REDUCE MAX 1 @n AS h REDUCE TOLIST 1 @n AS all REDUCE COUNT_DISTINCT 1 @t SORTBY 2 @s DESC MAX 1",
+                "[:2, [t, b, s, 12, a, 6, l, 2, h, 10, all, [2, 10], __generated_aliascount_distinctt, 1]]");
+        server.expect(
+                "FT.AGGREGATE i * LOAD 1 @__key FILTER @n>1&&!(@t!='b')||@n<0 SORTBY 1 @n LIMIT 1 1",
+                "[:3, [__key, k2, n, 2, t, b]]");
+    }
+
+    @Test
+    void write_withAValueThatDoesNotFit_isStoredButNotIndexed() {
+        server.expect("HSET k1 n many", ":0");
+
+        server.expect("FT.SEARCH i * NOCONTENT", "[:2, k2, k3]");
+        assertThat(server.run("FT.INFO i"))
+                .contains(
+                        "num_docs, :2",
+                        "hash_indexing_failures, :1",
+                        "n: the value is not a number, last indexing error key, k1");
+    }
+
+    @Test
+    void write_toOneField_changesOnlyItsEntries() {
+        long before = server.store().stats().sequence();
+        server.run("HSET k1 unindexed 1");
+        long unindexed = server.store().stats().sequence() - before;
+        server.run("HSET k1 n 7");
+
+        assertThat(unindexed).isEqualTo(1);
+        // The key, its record, and the old and the new posting.
+        assertThat(server.store().stats().sequence() - before - unindexed).isEqualTo(4);
+    }
+
+    @Test
+    void index_followsKeysThatAreCopiedRestoredAndMoved() {
+        server.run("COPY k1 k4");
+        server.client().call("RESTORE", "k5", 0, server.run("DUMP k1"));
+        server.run("MOVE k1 1");
+
+        server.expect("FT.SEARCH i @t:{a} NOCONTENT", "[:2, k4, k5]");
+    }
+
+    @Test
+    void transaction_seesItsWritesAndUndoesAFailedDefinition() {
+        List.of(
+                        "MULTI",
+                        "DEL k1",
+                        "FT.CREATE j SCHEMA t TAG",
+                        "HSET k9 t b",
+                        "FT.SEARCH j @t:{b} NOCONTENT",
+                        "FT.ALTER j SCHEMA ADD t TAG")
+                .forEach(server::run);
+
+        assertThat(server.run("EXEC")).startsWith("[:1, +OK, :1, [:2, k2, k9], -ERR Duplicate");
+    }
+
+    @Test
+    void index_belongsToItsDatabase() {
+        server.run("SWAPDB 0 1");
+        server.expect("FT._LIST", "[]");
+        server.run("SELECT 1");
+        server.expect("FT.SEARCH i @t:{a} NOCONTENT", "[:1, k1]");
+
+        server.run("FLUSHDB");
+
+        server.expect("FT._LIST", "[]");
+        assertThat(server.elements()).isZero();
+    }
+
+    @Test
+    void build_ofManyKeys_survivesARestartAndIsAwaited() {
+        IntStream.range(0, 3000).forEach(i -> server.client().send("HSET", "k" + i, "late", i));
+        server.client().read(3000);
+        List.of(
+                        "MULTI",
+                        "FT.ALTER i SCHEMA ADD late NUMERIC",
+                        "FT.SEARCH i *",
+                        "CLIENT PAUSE 600000 WRITE")
+                .forEach(server::run);
+        assertThat(server.run("EXEC")).contains("still being built");
+        assertThat(server.run("FT.INFO i")).contains("indexing, :1");
+
+        server.restart();
+
+        server.expect("FT.SEARCH i @late:[0,inf] LIMIT 0 0", "[:3000]");
+        server.expect("FT.DROPINDEX i DD", "+OK");
+        server.expect("DBSIZE", ":0");
+        assertThat(server.elements()).isZero();
+    }
+
+    @Test
+    void search_whileExpiredDataCannotBeDeleted_hidesIt() {
+        server.run("PEXPIRE k1 5");
+        server.run("HPEXPIRE k2 5 FIELDS 1 t");
+        server.run("CLIENT PAUSE 600000 WRITE");
+        server.advance(10);
+
+        server.expect("FT.SEARCH i @t:{b}", "[:0]");
+        server.expect("FT.SEARCH i cat NOCONTENT", "[:1, k2]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "~*,true",
+        "%R~k*,true",
+        "~k1*,false",
+        "~k,false",
+        "~k?,false",
+        "%W~k*,false",
+        "~[k*,false"
+    })
+    void search_needsToReadAllKeysOfThePrefix(String keys, boolean isAllowed) {
+        server.expect("ACL SETUSER u on nopass +@search " + keys, "+OK");
+        server.run("AUTH u any");
+
+        assertThat(server.run("FT.SEARCH i * LIMIT 0 0"))
+                .startsWith(isAllowed ? "[:3]" : "-NOPERM");
+        assertThat(server.run("FT.DROPINDEX i DD"))
+                .startsWith(keys.equals("~*") ? "+OK" : "-NOPERM");
+    }
+
+    private String nearest(byte[] vector) {
+        return call("FT.SEARCH", "i", "*=>[KNN 1 @v $q]", "PARAMS", 2, "q", vector);
+    }
+
+    private String call(Object... arguments) {
+        return server.client().call(arguments);
+    }
+}
