@@ -248,6 +248,17 @@ Strings of 4 to 200 KB, and replies with 20 to 500 elements of a collection. The
                             and checks every reply. The CPU time includes the background work
                             after each run. Neither server syncs before a reply."""),
                     new Part(
+                            "server-search",
+                            "Server: search",
+                            300,
+                            List.of(LAUNCHER, KVROCKS),
+                            "server search",
+                            "--documents 5000 --vectors 1000 --seconds 0.1",
+                            """
+                            A conversation has 50 messages of 1 KB, with three tags and a number.
+                            The vectors are random, which does not matter to an exact search.
+                            The CPU time includes the background work after each run."""),
+                    new Part(
                             "server-latency",
                             "Server: latency",
                             200,

@@ -24,6 +24,11 @@ public final class ServerCommand {
                 "pages",
                 Rates.pages(),
                 "Larger values and pages of collections, beside Valkey.");
+        add(
+                server,
+                "search",
+                new Searches(),
+                "Searches by tag and vector, and indexed writes, beside Kvrocks.");
         add(server, "json", new Documents(), "JSON documents of 1 KB and 1 MB, beside Kvrocks.");
         add(server, "latency", new ServerLatency(), "Latency at a fixed rate, from the start on.");
         add(server, "synced", Rates.synced(), "SET with an fsync before each reply.");

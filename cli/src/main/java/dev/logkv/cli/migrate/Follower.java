@@ -41,6 +41,7 @@ final class Follower {
     private final CutoverRequest request;
     private final Destination target;
     private final Libraries libraries;
+    private final SearchIndexes indexes;
     private final Cutover cutover;
     private final RefusedCommands refused;
     private final MissingCommands missing;
@@ -60,6 +61,7 @@ final class Follower {
                         List.of());
         target = migration.destination(source);
         libraries = new Libraries(target, migration.replaces);
+        indexes = new SearchIndexes(source, target, migration.replaces);
         cutover = new Cutover(source, target, options, migration.timeout);
         refused = new RefusedCommands(source, target);
         missing = new MissingCommands(source, migration);
@@ -130,7 +132,10 @@ final class Follower {
                             refused.checkScripts();
                             missing.check();
                         },
-                        () -> libraries.copy(progress.retry(() -> Libraries.of(source))));
+                        () -> {
+                            libraries.copy(progress.retry(() -> Libraries.of(source)));
+                            indexes.copy();
+                        });
         Supplier<String> status =
                 () ->
                         "following: lag %s and %s; %s to verify%s%s"
@@ -175,6 +180,8 @@ final class Follower {
             migration.beginWriting(isOccupied, List.of());
             isOccupied = true;
             TargetWatch watch = progress.retry(() -> new TargetWatch(target));
+            indexes.copy();
+            snapshot.ignoreSearchModule();
             snapshot.copyTo(target, libraries);
             return watch;
         }

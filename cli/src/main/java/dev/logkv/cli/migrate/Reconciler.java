@@ -21,7 +21,7 @@ final class Reconciler {
     private final SourceProbe probe;
     private final Replayer replayer;
     private final Runnable checkTarget;
-    private final Runnable copyLibraries;
+    private final Runnable copyDefinitions;
     private long recopiedCount;
     private long lengthCheckedCount;
 
@@ -31,13 +31,13 @@ final class Reconciler {
             SourceProbe probe,
             Replayer replayer,
             Runnable checkTarget,
-            Runnable copyLibraries) {
+            Runnable copyDefinitions) {
         this.checkTarget = checkTarget;
         this.target = target;
         this.changed = changed;
         this.probe = probe;
         this.replayer = replayer;
-        this.copyLibraries = copyLibraries;
+        this.copyDefinitions = copyDefinitions;
     }
 
     /** Applies all that the source has written so far. */
@@ -50,8 +50,8 @@ final class Reconciler {
         long startNanos = Pace.REAL.nanos();
         lengthCheckedCount = 0;
         catchUp();
-        if (replayer.takeLibraryChange()) {
-            copyLibraries.run();
+        if (replayer.takeDefinitionChange()) {
+            copyDefinitions.run();
         }
         changed.drain(
                 batch ->

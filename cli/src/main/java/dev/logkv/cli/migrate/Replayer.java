@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Replayer {
     private static final Set<String> EXPIRY_COMMANDS = Set.of("DEL", "UNLINK", "HDEL");
+
+    private static final Pattern INDEX_COMMAND = Pattern.compile("_?FT\\._?(CREATE|ALTER|DROP)");
 
     /** A queued request, with the command name to report if the target refuses it. */
     private record Queued(String name, Request request) {}
@@ -48,7 +51,7 @@ final class Replayer {
     private int database;
     private long changeCount;
     private long deletionCount;
-    private boolean hasChangedLibraries;
+    private boolean hasChangedDefinitions;
     private long currentNanos;
 
     /**
@@ -110,10 +113,10 @@ final class Replayer {
         return changeCount - (withDeletions ? 0 : deletionCount);
     }
 
-    /** Returns whether a function library has changed since the last call. */
-    boolean takeLibraryChange() {
-        boolean hasChanged = hasChangedLibraries;
-        hasChangedLibraries = false;
+    /** Returns whether a function library or a search index has changed since the last call. */
+    boolean takeDefinitionChange() {
+        boolean hasChanged = hasChangedDefinitions;
+        hasChangedDefinitions = false;
         return hasChanged;
     }
 
@@ -157,12 +160,16 @@ final class Replayer {
 
     private void change(Replicated command) {
         switch (command.name()) {
-            case "FUNCTION" -> hasChangedLibraries = true;
+            case "FUNCTION" -> hasChangedDefinitions = true;
+            case String name when INDEX_COMMAND.matcher(name).lookingAt() ->
+                    hasChangedDefinitions = true;
             case "FLUSHALL" -> {
+                hasChangedDefinitions = true;
                 flush();
                 watch.flush(() -> target.databases.empty(target.deployment));
             }
             case "FLUSHDB" -> {
+                hasChangedDefinitions = true;
                 flush();
                 if (target.select(database)) {
                     watch.flush(() -> target.deployment.flush("FLUSHDB"));

@@ -77,9 +77,7 @@ final class ScanCopy {
         Destination copy = migration.destination(source);
         copy.checkJson(() -> hasDocuments(null));
         List<byte[]> libraries = libraries();
-        if (!from.isLogKV() && databases.includes(0)) {
-            reportIndexes();
-        }
+
         if (hasBuckets && from.mayHideBuckets()) {
             report.add(
                     Kind.NOT_COPIED,
@@ -88,6 +86,7 @@ final class ScanCopy {
         }
         migration.beginWriting(isOccupied, replaced);
         new Libraries(copy, migration.replaces).copy(libraries);
+        new SearchIndexes(source, copy, migration.replaces).copy();
 
         progress.begin("copying", keyCount);
         report.copiedKeys =
@@ -173,13 +172,6 @@ final class ScanCopy {
             }
             return List.of();
         }
-    }
-
-    private void reportIndexes() {
-        from.optional("FT._LIST").stream()
-                .map(index -> "the search index " + Subject.quote(index.bytes()))
-                .distinct()
-                .forEach(index -> report.add(Kind.NOT_COPIED, Subject.SOURCE, index));
     }
 
     /** Returns whether a selected database of the source has a document whose name matches. */

@@ -75,6 +75,13 @@ final class Snapshot {
         return filledDatabases;
     }
 
+    /**
+     * Stops reporting the search module's state, because its indexes are copied from the server.
+     */
+    void ignoreSearchModule() {
+        modules.removeIf(module -> module.type().startsWith("ft_index"));
+    }
+
     /** Copies everything to a target without keys, and verifies it. */
     void copyTo(Destination target, Libraries targetLibraries) {
         Report report = target.report;

@@ -71,6 +71,28 @@ class RepairPassTest {
     }
 
     @Test
+    void server_afterLossesInAnIndex_buildsItAgain() {
+        try (LogKV db = LogKV.open(temp.resolve("damaged"))) {
+            serve(
+                    db,
+                    client -> {
+                        client.run("FT.CREATE i SCHEMA t TAG");
+                        IntStream.range(0, 10).forEach(i -> client.run("HSET k" + i + " t a"));
+                    });
+            db.bucket(Layout.KEYS).delete(db.bucket(Layout.KEYS).first().key());
+            db.bucket(Layout.SCORES).deleteRange(Range.all());
+        }
+
+        try (LogKV db = repair()) {
+            serve(
+                    db,
+                    client ->
+                            assertThat(client.run("FT.SEARCH i @t:{a} LIMIT 0 0"))
+                                    .isEqualTo("[:9]"));
+        }
+    }
+
+    @Test
     void pass_withoutLosses_changesNothing() {
         var dumps = new ArrayList<List<String>>();
         try (LogKV db = LogKV.open(temp.resolve("damaged"))) {

@@ -48,6 +48,10 @@ public final class Project {
         return withNpmPackages("node-redis");
     }
 
+    static Path search() {
+        return withNpmPackages("search");
+    }
+
     public static Path phpRedis() {
         Program.require("php-redis", "php", "--ri", "redis");
         return directory("phpredis");

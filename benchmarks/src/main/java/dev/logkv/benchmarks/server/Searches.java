@@ -1,0 +1,314 @@
+package dev.logkv.benchmarks.server;
+
+import dev.logkv.benchmarks.suite.Figures;
+import dev.logkv.benchmarks.suite.Markdown;
+import dev.logkv.benchmarks.workload.Samples;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+import picocli.CommandLine.Option;
+
+/**
+ * Measures the server's CPU time for searches and indexed writes. Each data set has a new server.
+ */
+final class Searches extends ServerPart {
+    private static final Duration SETTLE_LIMIT = Duration.ofSeconds(60);
+    private static final int PIPELINE = 16;
+    private static final int MESSAGES = 50;
+    private static final int DIMENSIONS = 768;
+    private static final String CHATS =
+            "FT.CREATE chats ON JSON PREFIX 1 chat: SCHEMA $.chat AS chat TAG $.role AS role TAG $.tenant AS tenant TAG $.time AS time NUMERIC";
+
+    @Option(names = "--servers", paramLabel = "A,B", description = ServerKind.CHOICES)
+    private String servers = "logkv,kvrocks";
+
+    @Option(
+            names = "--documents",
+            paramLabel = "N",
+            description = "Documents of 1 KB in the large index.")
+    private int documents = 1_000_000;
+
+    @Option(names = "--vectors", paramLabel = "N", description = "Vectors of 768 dimensions.")
+    private int vectors = 100_000;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "SECONDS",
+            description = "Duration of each of two discarded and three measured runs.")
+    private double seconds = 2;
+
+    @Option(
+            names = "--memory-limit",
+            paramLabel = "MIB",
+            description = "Limits the server's memory, with the page cache.")
+    private int memoryLimit;
+
+    private final Map<String, List<String>> rows = new LinkedHashMap<>();
+
+    @Override
+    void validate() {
+        ServerKind.parse(servers);
+        requireRange("--documents", documents, 100 * MESSAGES, 100_000_000);
+        requireRange("--vectors", vectors, 1_000, 10_000_000);
+        requireRange("--seconds", seconds, 0, 60);
+        requireRange("--memory-limit", memoryLimit, 0, 1 << 20);
+    }
+
+    @Override
+    void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
+        var header = new ArrayList<>(List.of("work"));
+        for (ServerKind kind : available(sandbox, ServerKind.parse(servers))) {
+            header.add(kind.title() + ", CPU us/request");
+            chats(start(sandbox, kind), documents / 100);
+            chats(start(sandbox, kind), documents);
+            if (kind == ServerKind.LOGKV) {
+                vectors(start(sandbox, kind));
+            }
+        }
+        var table = new ArrayList<List<String>>(List.of(header));
+        rows.values()
+                .forEach(
+                        row -> {
+                            while (row.size() < header.size()) {
+                                row.add("");
+                            }
+                            table.add(row);
+                        });
+        page.table(table);
+    }
+
+    private Server start(Sandbox sandbox, ServerKind kind)
+            throws IOException, InterruptedException {
+        Server server =
+                server(
+                        sandbox,
+                        kind,
+                        false,
+                        memoryLimit == 0 ? List.of() : sandbox.limitMemory(memoryLimit).prefix());
+        server.start();
+        return server;
+    }
+
+    private void chats(Server server, int count) throws IOException, InterruptedException {
+        int chats = count / MESSAGES;
+        String among = " among " + Figures.number(count);
+        try (Connection connection = server.connect()) {
+            connection.expect("OK", CHATS.split(" "));
+            load(
+                    server,
+                    connection,
+                    "JSON.SET, loading " + Figures.number(count),
+                    count,
+                    i -> message("chat:", i, i % chats),
+                    "OK");
+            var random = new SplittableRandom(1);
+            repeat(
+                    server,
+                    connection,
+                    "newest 10 of a conversation" + among,
+                    PIPELINE,
+                    _ ->
+                            ("FT.SEARCH chats @chat:{c"
+                                            + random.nextInt(chats)
+                                            + "} SORTBY time DESC LIMIT 0 10")
+                                    .split(" "),
+                    server.kind() == ServerKind.LOGKV ? MESSAGES + " " : "10 ");
+            if (count < documents) {
+                int[] next = {count};
+                for (String prefix : List.of("plain:", "chat:")) {
+                    repeat(
+                            server,
+                            connection,
+                            prefix.equals("chat:")
+                                    ? "JSON.SET of a new key, indexed"
+                                    : "JSON.SET of a new key, not indexed",
+                            PIPELINE,
+                            _ -> message(prefix, ++next[0], next[0] % chats),
+                            "OK");
+                }
+            }
+        }
+        server.kill();
+    }
+
+    private void vectors(Server server) throws IOException, InterruptedException {
+        try (Connection connection = server.connect()) {
+            load(
+                    server,
+                    connection,
+                    "HSET of a vector, not indexed",
+                    vectors,
+                    i -> new String[] {"HSET", "v:" + i, "tag", "t" + i % 100, "v", vector(i)},
+                    "2");
+            long began = System.nanoTime();
+            double before = server.cpuSeconds();
+            connection.expect(
+                    "OK",
+                    ("FT.CREATE v SCHEMA tag TAG v VECTOR FLAT 6 TYPE FLOAT32 DISTANCE_METRIC COSINE DIM "
+                                    + DIMENSIONS)
+                            .split(" "));
+            while (!connection.call("FT.INFO", "v").contains(" indexing 0 ")) {
+                Thread.sleep(100);
+            }
+            finish(server, "building the index, per vector", vectors, before, began);
+            for (String filter : List.of("*", "@tag:{t7}")) {
+                repeat(
+                        server,
+                        connection,
+                        "10 nearest of "
+                                + Figures.number(vectors)
+                                + (filter.equals("*") ? "" : ", with a tag that 1% have"),
+                        1,
+                        _ ->
+                                new String[] {
+                                    "FT.SEARCH",
+                                    "v",
+                                    filter + "=>[KNN 10 @v $v]",
+                                    "NOCONTENT",
+                                    "PARAMS",
+                                    "2",
+                                    "v",
+                                    vector(107),
+                                    "DIALECT",
+                                    "2"
+                                },
+                        "10 v:107 ");
+            }
+        }
+        server.kill();
+    }
+
+    private void load(
+            Server server,
+            Connection connection,
+            String name,
+            int count,
+            IntFunction<String[]> request,
+            String reply)
+            throws IOException, InterruptedException {
+        long began = System.nanoTime();
+        double before = server.cpuSeconds();
+        finish(
+                server,
+                name,
+                send(connection, PIPELINE, sent -> sent < count, request, reply),
+                before,
+                began);
+    }
+
+    private void finish(Server server, String name, int count, double cpuBefore, long began)
+            throws IOException, InterruptedException {
+        note(
+                server.kind().title()
+                        + ", "
+                        + name
+                        + ": "
+                        + Figures.number(count / secondsSince(began))
+                        + " per second");
+        server.settle(SETTLE_LIMIT);
+        add(server, name, List.of((server.cpuSeconds() - cpuBefore) * 1e6 / count));
+    }
+
+    private void repeat(
+            Server server,
+            Connection connection,
+            String name,
+            int pipeline,
+            IntFunction<String[]> request,
+            String replyStart)
+            throws IOException, InterruptedException {
+        var micros = new ArrayList<Double>();
+        for (int round = 0; round < 5; round++) {
+            double before = server.cpuSeconds();
+            long began = System.nanoTime();
+            int count =
+                    send(
+                            connection,
+                            pipeline,
+                            sent -> sent == 0 || secondsSince(began) < seconds,
+                            request,
+                            replyStart);
+            server.settle(SETTLE_LIMIT);
+            micros.add((server.cpuSeconds() - before) * 1e6 / count);
+        }
+        add(server, name, micros.subList(2, micros.size()));
+    }
+
+    private void add(Server server, String name, List<Double> micros) {
+        String cell = Figures.spread(Samples.median(micros), micros);
+        rows.computeIfAbsent(name, _ -> new ArrayList<>(List.of(name))).add(cell);
+        micros.forEach(sample -> keep(name + ", " + server.kind().title(), sample));
+        progress(name + ", " + server.kind().title() + ": " + cell + " us");
+    }
+
+    /**
+     * Sends requests while a test of their count holds, checks the replies, and returns the count.
+     */
+    private static int send(
+            Connection connection,
+            int pipeline,
+            IntPredicate proceeds,
+            IntFunction<String[]> request,
+            String replyStart)
+            throws IOException {
+        int sent = 0;
+        while (proceeds.test(sent)) {
+            int first = sent;
+            do {
+                connection.send(request.apply(sent++));
+            } while (sent < first + pipeline && proceeds.test(sent));
+            connection.flush();
+            for (int i = first; i < sent; i++) {
+                String reply = connection.read();
+                if (!reply.startsWith(replyStart)) {
+                    throw new IOException("expected " + replyStart + "but got " + reply);
+                }
+            }
+        }
+        return sent;
+    }
+
+    private static String[] message(String prefix, int number, int chat) {
+        var random = new SplittableRandom(number);
+        var text = new StringBuilder();
+        while (text.length() < 930) {
+            text.append(Integer.toString((int) Math.pow(50_000, random.nextDouble()) * 7919, 36))
+                    .append(' ');
+        }
+        return new String[] {
+            "JSON.SET",
+            prefix + number,
+            "$",
+            "{\"chat\":\"c"
+                    + chat
+                    + "\",\"content\":\""
+                    + text
+                    + "\",\"role\":\"r"
+                    + number % 2
+                    + "\",\"tenant\":\"t"
+                    + chat % 100
+                    + "\",\"time\":"
+                    + number
+                    + "}"
+        };
+    }
+
+    private static String vector(int number) {
+        var random = new SplittableRandom(number);
+        ByteBuffer bytes =
+                ByteBuffer.allocate(DIMENSIONS * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        while (bytes.hasRemaining()) {
+            bytes.putFloat(random.nextFloat(-1, 1));
+        }
+        return new String(bytes.array(), StandardCharsets.ISO_8859_1);
+    }
+}
