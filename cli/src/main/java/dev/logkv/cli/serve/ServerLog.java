@@ -14,6 +14,11 @@ final class ServerLog extends Handler {
     /** Held here, because java.util.logging forgets the level of an unreferenced logger. */
     private static final Logger RATIS = Logger.getLogger(RatisLogFilter.LOGGER);
 
+    /**
+     * Lucene asks for the Vector API, which gains a tenth and makes the JVM warn at every start.
+     */
+    private static final Logger LUCENE = Logger.getLogger("org.apache.lucene");
+
     private ServerLog() {
         setFormatter(new SimpleFormatter());
     }
@@ -26,6 +31,7 @@ final class ServerLog extends Handler {
         if (!isDebug) {
             RATIS.setLevel(java.util.logging.Level.WARNING);
             handler.setFilter(new RatisLogFilter());
+            LUCENE.setLevel(java.util.logging.Level.SEVERE);
         }
         Logger.getLogger("").addHandler(handler);
     }

@@ -207,6 +207,26 @@ class SearchTest {
     }
 
     @Test
+    void search_withHugeNumbers_doesNotOverflow() {
+        server.run(
+                "FT.CREATE j PREFIX 1 j SCHEMA v VECTOR FLAT 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2");
+        server.run("HSET j1 v bbbbbbbb");
+        server.run("HSET j2 v aaaaaaab");
+
+        assertThat(
+                        call(
+                                "FT.SEARCH",
+                                "j",
+                                "*=>[KNN 2 @v $q]",
+                                "NOCONTENT",
+                                "PARAMS",
+                                2,
+                                "q",
+                                "aaaaaaaa"))
+                .isEqualTo("[:2, j2, j1]");
+    }
+
+    @Test
     void aggregate_withSteps_runsThemInOrder() {
         server.run("HSET k4 t b n 10");
 

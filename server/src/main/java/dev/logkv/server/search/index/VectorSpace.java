@@ -6,6 +6,7 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
 import org.apache.lucene.util.VectorUtil;
 
 /**
@@ -29,8 +30,8 @@ public record VectorSpace(String algorithm, boolean isDouble, int dimensions, Me
     private static final ValueLayout.OfDouble DOUBLE =
             ValueLayout.JAVA_DOUBLE_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-    /** The limit of a squared length, below which no distance overflows a float. */
-    private static final double FLOAT_SQUARE_MAX = Float.MAX_VALUE / 8;
+    /** The limit for a query's numbers, above which the sums could overflow a float. */
+    private static final double FLOAT_MAX = 1e16;
 
     /** Returns the size of one vector. */
     public int bytes() {
@@ -43,22 +44,16 @@ public record VectorSpace(String algorithm, boolean isDouble, int dimensions, Me
             throw new CommandException(
                     "ERR the vector has " + blob.length + " bytes, but its field needs " + bytes());
         }
-        MemorySegment source = MemorySegment.ofArray(blob);
-        double[] numbers = new double[dimensions];
-        Arrays.setAll(
-                numbers,
-                i -> isDouble ? source.getAtIndex(DOUBLE, i) : source.getAtIndex(FLOAT, i));
-        return fromNumbers(numbers);
+        return fromNumbers(numbers(blob));
     }
 
     /** Returns the stored form of a vector, or fails if it is not valid. */
     byte[] fromNumbers(double[] numbers) {
         double square = 0;
         for (double number : numbers) {
-            square += number * number;
+            square += isDouble || Float.isFinite((float) number) ? number * number : Double.NaN;
         }
-        if (!Double.isFinite(8 * square)
-                || (!isDouble && metric != Metric.COSINE && square > FLOAT_SQUARE_MAX)) {
+        if (!Double.isFinite(8 * square)) {
             throw new CommandException("ERR the vector has NaN, infinity or too large a number");
         }
         double scale = metric == Metric.COSINE && square > 0 ? 1 / Math.sqrt(square) : 1;
@@ -79,12 +74,18 @@ public record VectorSpace(String algorithm, boolean isDouble, int dimensions, Me
      * a stored query and the nearest of them.
      */
     public ToDoubleFunction<MemorySegment> distanceFrom(byte[] query) {
-        Measure measure = isDouble ? doubles(query) : floats(query);
+        Measure exact = inDoubles(query);
+        boolean fitsFloats =
+                !isDouble
+                        && DoubleStream.of(numbers(query))
+                                .allMatch(number -> Math.abs(number) < FLOAT_MAX);
+        Measure fast = fitsFloats ? inFloats(query) : exact;
         int bytes = bytes();
         return vectors -> {
             double nearest = Double.POSITIVE_INFINITY;
             for (long offset = 0; offset < vectors.byteSize(); offset += bytes) {
-                double sum = measure.sum(vectors, offset);
+                double sum = fast.sum(vectors, offset);
+                sum = Double.isFinite(sum) ? sum : exact.sum(vectors, offset);
                 nearest = Math.min(nearest, metric == Metric.L2 ? sum : 1 - sum);
             }
             return metric == Metric.COSINE ? Math.clamp(nearest, 0, 2) : nearest;
@@ -96,7 +97,7 @@ public record VectorSpace(String algorithm, boolean isDouble, int dimensions, Me
         double sum(MemorySegment vectors, long offset);
     }
 
-    private Measure floats(byte[] query) {
+    private Measure inFloats(byte[] query) {
         float[] wanted = MemorySegment.ofArray(query).toArray(FLOAT);
         float[] other = new float[dimensions];
         return (vectors, offset) -> {
@@ -107,12 +108,12 @@ public record VectorSpace(String algorithm, boolean isDouble, int dimensions, Me
         };
     }
 
-    private Measure doubles(byte[] query) {
-        double[] wanted = MemorySegment.ofArray(query).toArray(DOUBLE);
+    private Measure inDoubles(byte[] query) {
+        double[] wanted = numbers(query);
         return (vectors, offset) -> {
             double sum = 0;
             for (int i = 0; i < dimensions; i++) {
-                double other = vectors.get(DOUBLE, offset + (long) i * Double.BYTES);
+                double other = number(vectors, offset, i);
                 sum +=
                         metric == Metric.L2
                                 ? (wanted[i] - other) * (wanted[i] - other)
@@ -120,5 +121,18 @@ public record VectorSpace(String algorithm, boolean isDouble, int dimensions, Me
             }
             return sum;
         };
+    }
+
+    private double[] numbers(byte[] vector) {
+        MemorySegment source = MemorySegment.ofArray(vector);
+        double[] numbers = new double[dimensions];
+        Arrays.setAll(numbers, i -> number(source, 0, i));
+        return numbers;
+    }
+
+    private double number(MemorySegment vectors, long offset, long position) {
+        return isDouble
+                ? vectors.get(DOUBLE, offset + position * Double.BYTES)
+                : vectors.get(FLOAT, offset + position * Float.BYTES);
     }
 }
