@@ -512,7 +512,9 @@ public final class ServerOptions {
         }
 
         /**
-         * Sets whether the {@code JSON.*} and {@code FT.*} commands exist, as they do by default. They always do once a document or an index has been stored, after which releases before 0.8.0 refuse the store.
+         * Sets whether the {@code JSON.*} and {@code FT.*} commands exist, as they do by default.
+         * They always do once a document or an index has been stored, after which releases before
+         * 0.8.0 refuse the store.
          */
         public Builder jsonType(boolean enabled) {
             return set(Option.JSON_TYPE, enabled);

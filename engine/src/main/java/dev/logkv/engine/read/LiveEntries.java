@@ -39,7 +39,13 @@ final class LiveEntries {
     /** A sentinel sequence number: the reader sees no version of the key. */
     private static final long INVISIBLE = -1;
 
+    // A scan reports its wasted steps in batches, which double in size. Fewer than the first cost
+    // less than its seek.
+    private static final int DEAD_BATCH_MIN = 32;
+    private static final int DEAD_BATCH_MAX = 512;
+
     private final View view;
+    private final Reader reader;
     private final KeyRange range;
     private final boolean reversed;
     private final long visible;
@@ -92,6 +98,8 @@ final class LiveEntries {
 
     private boolean isKeyPassed = true;
     private int retrySteps;
+    private int deadBatch = DEAD_BATCH_MIN;
+    private int unreportedSteps;
     private long deadKeysLeft = Long.MAX_VALUE;
 
     /**
@@ -134,6 +142,7 @@ final class LiveEntries {
             ScanDeletions all,
             Overlay overlay) {
         this.view = reader.view();
+        this.reader = reader;
         this.range = range;
         this.reversed = range.reversed();
         this.visible = reader.visible();
@@ -368,7 +377,18 @@ final class LiveEntries {
     private boolean nextVersion() {
         hasEntry = merge.next();
         isKeyPassed = !hasEntry || !current.isOnKeyOf(merge.operation());
+        if (!isKeyPassed) {
+            countDeadStep();
+        }
         return !isKeyPassed;
+    }
+
+    private void countDeadStep() {
+        if (++unreportedSteps == deadBatch) {
+            reader.hints().deadSteps().add(reader, current, deadBatch);
+            unreportedSteps = 0;
+            deadBatch = Math.min(DEAD_BATCH_MAX, 2 * deadBatch);
+        }
     }
 
     private long lookUp() {
@@ -443,6 +463,9 @@ final class LiveEntries {
             return false;
         }
         gaps.passed(current, 1);
+        if (sequence != INVISIBLE) {
+            countDeadStep();
+        }
         if (sequence != INVISIBLE && OperationKind.isPut(current.kind())) {
             gaps.reliesOn(current.expiryMillis());
         }

@@ -27,6 +27,8 @@ public final class SkipHints {
     /** The bytes that all open forks have added. */
     private final AtomicLong forkBytes;
 
+    private final DeadSteps deadSteps;
+
     private volatile Gaps gaps;
 
     // The bytes that this fork has added. Guarded by this.
@@ -40,6 +42,7 @@ public final class SkipHints {
     private SkipHints(long bytesMax, @Nullable SkipHints origin, AtomicLong forkBytes, Gaps gaps) {
         this.bytesMax = bytesMax;
         this.origin = origin;
+        this.deadSteps = origin == null ? new DeadSteps() : origin.deadSteps;
         this.forkBytes = forkBytes;
         this.gaps = gaps;
     }
@@ -58,6 +61,11 @@ public final class SkipHints {
      */
     SkipHints detached() {
         return new SkipHints(bytesMax, null, new AtomicLong(), gaps);
+    }
+
+    /** Returns the count of the steps that no gap has saved. */
+    public DeadSteps deadSteps() {
+        return deadSteps;
     }
 
     public boolean isEmpty() {

@@ -4,6 +4,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.compaction.Compactor;
+import dev.logkv.engine.compaction.DeadEntries;
 import dev.logkv.engine.compaction.Garbage;
 import dev.logkv.engine.compaction.LogState;
 import dev.logkv.engine.compaction.ManualCompaction;
@@ -20,6 +21,7 @@ import dev.logkv.engine.fs.FullDevice;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.log.SegmentSizes;
 import dev.logkv.engine.measure.Recorded;
+import dev.logkv.engine.read.DeadSteps;
 import dev.logkv.engine.read.View;
 import dev.logkv.engine.task.Events;
 import dev.logkv.engine.task.Scheduler;
@@ -92,7 +94,12 @@ public final class CompactionTask implements Task {
     private final WriteRate rate;
     private final ReaderPriority readers;
     private final long openedSequence;
+    private final DeadSteps deadSteps;
     private @Nullable ManualRun manual;
+
+    /** The tables that are being swept, because scans have wasted many steps in them. */
+    private ManualCompaction sweep = ManualCompaction.NONE;
+
     private long nextFlushMillis = Long.MIN_VALUE;
 
     /** The store's scan count when a compaction step last wrote to the bottom level. */
@@ -142,6 +149,8 @@ public final class CompactionTask implements Task {
                         context.scheduler()::millis,
                         context.tables().residency().shared()::readNanos);
         context.health().onCorruption(this::suspect);
+        deadSteps = context.state().view().hints().deadSteps();
+        deadSteps.onMany(signal::send);
     }
 
     private void suspect(LogKVException.Corruption cause) {
@@ -220,6 +229,7 @@ public final class CompactionTask implements Task {
             var ignored = active.trySeal(false);
         }
         try {
+            updateSweep(step, pressure);
             long next = maintain(step, input(step, garbage, pressure, mayRoll(pressure)));
             // Poll while files are corrupt. Deleting a file's unreadable key ranges makes it
             // removable, but does not wake this task.
@@ -231,6 +241,26 @@ public final class CompactionTask implements Task {
             }
             throw e;
         }
+    }
+
+    /** Ends a sweep that is done or must give way, and starts one that is justified. */
+    private void updateSweep(StepContext step, Pressure pressure) {
+        boolean mayRun = manual == null && isAtEase(pressure) && !containment.hasCorruptFiles();
+        if (!mayRun || sweep.isSettled(step.version(), step.nowMillis())) {
+            if (sweep.range() != null) {
+                deadSteps.clearTables();
+            }
+            sweep =
+                    mayRun
+                            ? DeadEntries.toSweep(
+                                    deadSteps.waste(context.state().view()), step.version())
+                            : ManualCompaction.NONE;
+        }
+    }
+
+    /** Returns whether the store may do work that only serves readers. */
+    private boolean isAtEase(Pressure pressure) {
+        return flushAtClose == null && !pressure.isShort() && !pressure.wantsSpace();
     }
 
     private Pressure pressure() throws IOException {
@@ -280,7 +310,7 @@ public final class CompactionTask implements Task {
                         mayRoll,
                         SegmentSizes.quietFlush(
                                 context.diskBudget().storeBytes(), pressure.segmentBytes())),
-                manual == null ? ManualCompaction.NONE : manual.backlog(),
+                manual == null ? sweep : manual.backlog(),
                 Math.max(0, step.freeBytes() - context.diskBudget().editBytes()),
                 scans() - compactedScans,
                 Math.max(0, excessGets() - compactedGets));
@@ -317,6 +347,11 @@ public final class CompactionTask implements Task {
         }
         Picker picker = step.tools().picker();
         Plan plan = picker.pick(version, input);
+        if (plan instanceof Plan.Nothing
+                && isAtEase(input.pressure())
+                && DeadEntries.justifyFlush(deadSteps.waste(context.state().view()), input.log())) {
+            plan = new Plan.Flush(false);
+        }
         if (plan instanceof Plan.Flush(boolean shrinks)) {
             long next = flush(shrinks);
             if (next != Scheduler.UNTIL_WOKEN) {
@@ -459,6 +494,8 @@ public final class CompactionTask implements Task {
             }
             if (manual != null) {
                 manual.executed(plan, step.version(), outcome);
+            } else if (sweep.range() != null) {
+                sweep = sweep.after(plan, step.version(), outcome);
             }
             event.ended(CompactionContext.bytes(outcome), outcome.tables().size());
         }
@@ -518,6 +555,8 @@ public final class CompactionTask implements Task {
 
     private long awaitSpace() throws IOException {
         manual = null;
+        sweep = ManualCompaction.NONE;
+        deadSteps.clearTables();
         requests.fail(context.outOfSpace("a compaction"));
         if (!context.state().view().hasSealed()) {
             context.spaceWait().exhausted();

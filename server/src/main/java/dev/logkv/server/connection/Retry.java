@@ -26,8 +26,6 @@ public final class Retry {
     /** How long a request waits before it checks again whether its search index is built. */
     public static final long INDEX_WAIT_MILLIS = 20;
 
-    private static final long INDEX_WAITS_MAX = 60_000 / INDEX_WAIT_MILLIS;
-
     private final long seed;
     private int indexWaits;
     private int parks;
@@ -91,7 +89,7 @@ public final class Retry {
         indexWaits++;
     }
 
-    public boolean mayAwaitIndex() {
-        return indexWaits < INDEX_WAITS_MAX;
+    public long indexWaitMillis() {
+        return indexWaits * INDEX_WAIT_MILLIS;
     }
 }

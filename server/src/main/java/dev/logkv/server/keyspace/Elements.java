@@ -137,8 +137,12 @@ public final class Elements {
         return bytes;
     }
 
-    void clear() {
-        deleteRange(Range.all());
+    void clear(boolean isLarge) {
+        if (isLarge) {
+            deleteLargeRange(Range.all());
+        } else {
+            deleteRange(Range.all());
+        }
     }
 
     /** Returns the key of a string's page. */

@@ -23,14 +23,15 @@ public final class FieldDeadlines {
     /**
      * The number of fields with a deadline, at least 1, and the bounds of those deadlines.
      *
-     * @param isTight whether {@code earliest} and {@code latest} are exact, not merely bounds.
-     *     Stored summaries are always exact
+     * @param hasEarliest whether {@code earliest} is exact, not merely a bound. Stored summaries
+     *     are always exact
+     * @param hasLatest likewise
      */
-    record Summary(long count, long earliest, long latest, boolean isTight) {
+    record Summary(long count, long earliest, long latest, boolean hasEarliest, boolean hasLatest) {
         static final int BYTES = 3 * Long.BYTES;
 
         static Summary read(ByteBuffer source) {
-            return new Summary(source.getLong(), source.getLong(), source.getLong(), true);
+            return new Summary(source.getLong(), source.getLong(), source.getLong(), true, true);
         }
 
         void write(ByteBuffer target) {
@@ -39,14 +40,27 @@ public final class FieldDeadlines {
 
         Summary with(long deadline) {
             return new Summary(
-                    count + 1, Math.min(earliest, deadline), Math.max(latest, deadline), isTight);
+                    count + 1,
+                    Math.min(earliest, deadline),
+                    Math.max(latest, deadline),
+                    hasEarliest || deadline <= earliest,
+                    hasLatest || deadline >= latest);
+        }
+
+        boolean isTight() {
+            return hasEarliest && hasLatest;
         }
 
         @Nullable Summary without(long deadline) {
-            boolean isInside = earliest < deadline && deadline < latest;
+
             return count == 1
                     ? null
-                    : new Summary(count - 1, earliest, latest, isTight && isInside);
+                    : new Summary(
+                            count - 1,
+                            earliest,
+                            latest,
+                            hasEarliest && earliest < deadline,
+                            hasLatest && deadline < latest);
         }
     }
 
@@ -104,7 +118,7 @@ public final class FieldDeadlines {
         }
         // Recompute the summary even if nothing was removed: a store repair may have lost the index
         // entry of the earliest deadline.
-        tighten();
+        tighten(true);
     }
 
     /** Returns the first deadline that has not passed, or {@link Item#NO_DEADLINE}. */
@@ -115,18 +129,19 @@ public final class FieldDeadlines {
     }
 
     /**
-     * Recomputes the summary's exact earliest and latest deadlines. It scans only within the old
-     * bounds, which skips the tombstones of deadlines removed earlier.
+     * Recomputes the summary's inexact bounds, or both. It scans only within the old bounds, which
+     * skips the tombstones of deadlines removed earlier.
      */
-    void tighten() {
+    void tighten(boolean both) {
         Summary old = item.fields();
         if (old != null) {
             Range range = between(old.earliest(), old.latest() + 1);
-            long earliest = firstIn(range);
+            long earliest = old.hasEarliest() && !both ? old.earliest() : firstIn(range);
+            long latest = old.hasLatest() && !both ? old.latest() : firstIn(range.reversed());
             item.setFields(
                     earliest == Item.NO_DEADLINE
                             ? null
-                            : new Summary(old.count(), earliest, firstIn(range.reversed()), true));
+                            : new Summary(old.count(), earliest, latest, true, true));
         }
     }
 
@@ -137,7 +152,8 @@ public final class FieldDeadlines {
         }
         item.elements().put(nameKey(name), Bytes.ofLong(deadline));
         item.elements().put(deadlineKey(deadline, name), Bytes.EMPTY);
-        item.setFields(old == null ? new Summary(1, deadline, deadline, true) : old.with(deadline));
+        item.setFields(
+                old == null ? new Summary(1, deadline, deadline, true, true) : old.with(deadline));
     }
 
     private void remove(byte[] name, long deadline) {

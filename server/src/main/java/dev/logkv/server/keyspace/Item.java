@@ -4,6 +4,7 @@ import dev.logkv.Range;
 import dev.logkv.server.rank.KeyRanks;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.spi.Write;
+import dev.logkv.server.storage.BucketView;
 import dev.logkv.server.storage.Bytes;
 import dev.logkv.server.storage.Cell;
 import java.nio.ByteBuffer;
@@ -221,7 +222,9 @@ public final class Item {
         if (id != NO_ID && (type == Type.STRING || type == Type.JSON)) {
             elements().clearPages(size);
         } else if (id != NO_ID) {
-            elementBuckets().forEach(bucket -> elementsIn(bucket).clear());
+            // Only a scan tells how many entries a list has, and it would sort all recent writes.
+            boolean isLarge = type != Type.LIST && size > BucketView.POINT_DELETES_MAX;
+            elementBuckets().forEach(bucket -> elementsIn(bucket).clear(isLarge));
             if (type == Type.ZSET) {
                 keyspace().ranks().drop(Range.prefix(Bytes.ofLong(id)));
             }
@@ -425,7 +428,7 @@ public final class Item {
 
     private void tightenFields() {
         if (fields != null && !fields.isTight()) {
-            new FieldDeadlines(this).tighten();
+            new FieldDeadlines(this).tighten(false);
         }
     }
 

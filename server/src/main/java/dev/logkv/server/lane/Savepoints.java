@@ -230,7 +230,8 @@ final class Savepoints {
         Retry retry = execution.request().retry();
         // A transaction or script does not wait, because it may itself have created the index.
         if (postponed.reason() == Reason.INDEX
-                && (execution.isNested() || (retry != null && !retry.mayAwaitIndex()))) {
+                && (execution.isNested()
+                        || (retry != null && retry.indexWaitMillis() >= postponed.millisMax()))) {
             return Objects.requireNonNull(postponed.getCause());
         }
         if (postponed.reason() != Reason.FORMAT || execution.mayPark()) {

@@ -42,6 +42,10 @@ public record KeyRanks(
                 : Math.clamp(size / RankTree.LEAF_KEYS_MIN, TREELESS_STEPS_MAX, Division.STEP_KEYS);
     }
 
+    public boolean hasTree() {
+        return view.hasTree(id);
+    }
+
     /** Returns the number of keys before a key, which need not exist. */
     public long countBefore(byte[] key) {
         Span span = find(new Target(key, 0));

@@ -19,7 +19,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,17 +95,7 @@ final class AggregateCommand {
                                     stage.accept(row, next);
                                 });
                     }
-                    matches.documents()
-                            .forEachBlock(
-                                    block ->
-                                            LongStream.of(block)
-                                                    .forEach(
-                                                            number ->
-                                                                    inputs.getFirst()
-                                                                            .accept(
-                                                                                    row(
-                                                                                            matches,
-                                                                                            number))));
+                    matches.forEach(number -> inputs.getFirst().accept(row(matches, number)));
                     for (int i = 0; i < stages.size(); i++) {
                         stages.get(i).finish(inputs.get(i + 1));
                     }

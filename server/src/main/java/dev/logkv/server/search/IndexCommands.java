@@ -28,6 +28,8 @@ public final class IndexCommands {
     private static final String QUERY_OPTIONS =
             "[VERBATIM] [LANGUAGE language] [SCORER name] [TIMEOUT milliseconds] [PARAMS count name value ...] [DIALECT 1 | 2]";
 
+    private static final int WAIT_MILLIS_MAX = 60_000;
+
     private IndexCommands() {}
 
     public static void declare(CommandTable table) {
@@ -83,11 +85,16 @@ public final class IndexCommands {
         return index;
     }
 
-    /** Makes the client wait while an index is being built, because it lacks some keys. */
-    static void awaitBuild(Call call, Index index) {
+    /**
+     * Makes the client wait while an index lacks some keys, for at most a timeout unless that is 0.
+     */
+    static void awaitBuild(Index index, long timeoutMillis) {
         if (!index.definition().isBuilt()) {
-            throw new Postponed(
-                    Postponed.Reason.INDEX,
+            throw Postponed.forIndex(
+                    Math.clamp(
+                            timeoutMillis == 0 ? WAIT_MILLIS_MAX : timeoutMillis,
+                            0,
+                            WAIT_MILLIS_MAX),
                     new CommandException(
                             "ERR the index "
                                     + Arguments.quote(index.definition().name())
@@ -131,7 +138,7 @@ public final class IndexCommands {
 
     private static void define(Call call, long id, List<String> words) {
         Schema schema = SchemaParser.parse(call.keyspace(), words);
-        authorize(call, schema, Permission.READ);
+        authorize(call, schema, Permission.READ_WRITE);
         new Index(new Indexes.Definition(Text.of(call.argument(1)), id, false, words), schema)
                 .beginBuild(call.database());
         call.reply().ok();
@@ -139,17 +146,19 @@ public final class IndexCommands {
 
     private static void drop(Call call) {
         boolean deletesKeys = call.count() == 3 && call.keyword(2).equals("DD");
-        if (call.count() > 2 && !deletesKeys) {
+        // redis-py sends an empty argument in place of DD.
+        if (call.count() > 3
+                || (call.count() == 3 && !deletesKeys && call.argument(2).length > 0)) {
             throw CommandException.syntax();
         }
         Index index = find(call);
         if (index == null) {
             throw new CommandException("Unknown Index name");
         }
-        authorize(call, index.schema(), deletesKeys ? Permission.READ_WRITE : Permission.READ);
+        authorize(call, index.schema(), Permission.READ_WRITE);
         var store = new IndexStore(call.keyspace(), index);
         if (deletesKeys) {
-            awaitBuild(call, index);
+            awaitBuild(index, 0);
         }
         call.keyspace().indexes().remove(call.database().index(), index.definition().name());
         if (deletesKeys) {

@@ -2,6 +2,8 @@ package dev.logkv.server.search;
 
 import dev.logkv.engine.serving.CacheMiss;
 import dev.logkv.server.command.Call;
+import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.RequestParser;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.search.index.Arguments;
 import dev.logkv.server.search.index.Index;
@@ -14,6 +16,7 @@ import dev.logkv.server.search.query.Query;
 import dev.logkv.server.search.query.QueryParser;
 import dev.logkv.server.storage.Overlay;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -71,8 +74,12 @@ final class QueryRun {
                                                 "the scorer " + Arguments.quote(other));
                             };
             case "PARAMS" -> {
-                for (var pairs = new Arguments(arguments.list(option)); pairs.hasNext(); ) {
-                    parameters.put(pairs.next(option), pairs.next(option));
+                List<String> pairs = arguments.values(option);
+                if (pairs.size() % 2 != 0) {
+                    throw new CommandException("ERR PARAMS needs a value for each name");
+                }
+                for (int i = 0; i < pairs.size(); i += 2) {
+                    parameters.put(pairs.get(i), pairs.get(i + 1));
                 }
             }
             default -> throw Arguments.unsupported("the option " + Arguments.quote(option));
@@ -83,9 +90,9 @@ final class QueryRun {
     void run(Consumer<Matches> action) {
         var effort = new Effort(call.reply(), timeoutMillis);
         long length = call.argument(2).length;
-        effort.spend(length / 2);
+        effort.spend(length / 2 + Effort.ofBytes(16 * RequestParser.heapBytes(call.request())));
         Query query = QueryParser.parse(Text.of(call.argument(2)), parameters, dialect);
-        IndexCommands.awaitBuild(call, index);
+        IndexCommands.awaitBuild(index, timeoutMillis);
         Overlay overlay = call.keyspace().overlay();
         overlay.begin(); // see Matches
         try {

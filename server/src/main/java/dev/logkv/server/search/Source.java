@@ -102,7 +102,7 @@ final class Source {
     private byte @Nullable [] fromJson(JsonPath path) {
         Item whole = item();
         index.effort().spend(4 * Effort.ofBytes(whole.size()));
-        List<byte[]> found = path.matches(whole, 1);
+        List<byte[]> found = path.matches(whole, 1, _ -> {});
         byte[] json = found.isEmpty() ? null : found.getFirst();
         return json == null
                 ? null

@@ -2,6 +2,7 @@ package dev.logkv.server.search;
 
 import dev.logkv.server.resp.Numbers;
 import dev.logkv.server.resp.ReplyBuffer;
+import dev.logkv.server.search.index.Arguments;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +47,7 @@ sealed interface Value {
 
     /** Returns the value as a number, or NaN. */
     default double number() {
-        return this instanceof Num(double value) ? value : Numbers.parseLenient(text());
+        return this instanceof Num(double value) ? value : Arguments.parseNumber(text());
     }
 
     default String text() {

@@ -57,7 +57,7 @@ public final class Postponed extends RuntimeException {
     }
 
     private final Reason reason;
-    private final int format;
+    private final int amount;
 
     /** Creates an exception with {@link Reason#LOOP}. */
     public Postponed() {
@@ -72,10 +72,10 @@ public final class Postponed extends RuntimeException {
         this(reason, cause, 0);
     }
 
-    private Postponed(Reason reason, @Nullable RuntimeException cause, int format) {
+    private Postponed(Reason reason, @Nullable RuntimeException cause, int amount) {
         super(null, cause, false, false);
         this.reason = reason;
-        this.format = format;
+        this.amount = amount;
     }
 
     /** Returns an exception with {@link Reason#FORMAT}. */
@@ -83,9 +83,19 @@ public final class Postponed extends RuntimeException {
         return new Postponed(Reason.FORMAT, null, format);
     }
 
-    /** Returns the format that the request needs, or 0. */
+    /** Returns an exception with {@link Reason#INDEX}. */
+    public static Postponed forIndex(int millisMax, RuntimeException error) {
+        return new Postponed(Reason.INDEX, error, millisMax);
+    }
+
+    /** Returns the format that a request with {@link Reason#FORMAT} needs. */
     public int format() {
-        return format;
+        return amount;
+    }
+
+    /** Returns how long a request with {@link Reason#INDEX} may wait in all. */
+    public int millisMax() {
+        return amount;
     }
 
     /** Returns whether a failure only means that its request will run again. */

@@ -66,6 +66,9 @@ public final class BucketView {
     /** The memory limit for cached reads, which count against no command's budget. */
     private static final int KEPT_BYTES_MAX = 256 << 10;
 
+    /** Sorting a pending write costs about as much as examining it this many times. */
+    private static final int FILTERED_PER_CHANGE = 8;
+
     private final Overlay overlay;
     private final String name;
     private @Nullable ServingBucket stored;
@@ -80,6 +83,11 @@ public final class BucketView {
     private final Map<Cell, Cell> cells = new LinkedHashMap<>();
 
     private int writeCount;
+
+    // The changes so far, and the pending writes that range deletions have examined without sorting
+    // them.
+    private long changeCount;
+    private long filteredWrites;
 
     /**
      * The cells with a cached read: keys from batched lookups, and keys that are read repeatedly,
@@ -432,7 +440,14 @@ public final class BucketView {
         deleted.add(
                 range,
                 undo -> overlay.beforeChange(new RestoreRange(this, range, bytes, undo), total));
-        if (writeCount > 0) {
+        if (sorted == null && filteredWrites <= FILTERED_PER_CHANGE * changeCount) {
+            filteredWrites += writeCount;
+            for (Write write : writes()) {
+                if (range.contains(write.key())) {
+                    replace(new Cell(write.key()), null);
+                }
+            }
+        } else if (writeCount > 0) {
             Map<byte[], Write> covered =
                     to == null ? sorted(from).tailMap(from) : sorted(from).subMap(from, to);
             List.copyOf(covered.keySet()).forEach(key -> replace(new Cell(key), null));
@@ -538,6 +553,7 @@ public final class BucketView {
     private void replace(Cell key, @Nullable Write next) {
         Cell cell = add(key);
         Write previous = cell.pending;
+        changeCount++;
         overlay.beforeChange(
                 new Restore(this, cell, previous),
                 headerBytes()

@@ -137,6 +137,10 @@ class SearchTest {
         assertThat(call("FT.SEARCH", "i", "ab*")).contains("more than 1000 words");
         assertThat(call("FT.SEARCH", "i", "(".repeat(100_000))).contains("nested at most");
         assertThat(call("FT.SEARCH", "i", "x ".repeat(20_001))).contains("at most 20000 terms");
+        assertThat(call("FT.SEARCH", "i", "$p ".repeat(20), "PARAMS", 2, "p", "x".repeat(60_000)))
+                .contains("values of its parameters");
+        assertThat(call("FT.AGGREGATE", "i", "*", "FILTER", "1||".repeat(30_000) + "1"))
+                .contains("64 KiB");
         assertThat(nearest(SearchModelTest.vector(1, 2, 3))).contains("has 12 bytes");
         assertThat(nearest(SearchModelTest.vector(Float.NaN))).contains("NaN");
     }
@@ -251,6 +255,39 @@ class SearchTest {
     }
 
     @Test
+    void write_withTooManyWordsInAllFields_isNotIndexed() {
+        String words =
+                IntStream.range(0, 13_000)
+                        .mapToObj(Integer::toString)
+                        .collect(Collectors.joining(" "));
+        call("HSET", "k1", "title", words);
+        server.expect("FT.SEARCH i 77 NOCONTENT", "[:1, k1]");
+
+        call("HSET", "k1", "body", words);
+
+        server.expect("FT.SEARCH i 77", "[:0]");
+        assertThat(server.run("FT.INFO i")).contains("body: the key has more than 25000");
+        assertThat(call("FT.DROPINDEX", "i", "")).isEqualTo("+OK");
+    }
+
+    @Test
+    void aggregate_ofTheNearest_beginsWithTheNearest() {
+        call("HSET", "k1", "v", SearchModelTest.vector(0, 1));
+        call("HSET", "k2", "v", SearchModelTest.vector(1, 0));
+
+        assertThat(
+                        call(
+                                "FT.AGGREGATE",
+                                "i",
+                                "*=>[KNN 2 @v $q AS d]",
+                                "PARAMS",
+                                2,
+                                "q",
+                                SearchModelTest.vector(1, 0)))
+                .isEqualTo("[:2, [d, 0], [d, 1]]");
+    }
+
+    @Test
     void write_toOneField_changesOnlyItsEntries() {
         long before = server.store().stats().sequence();
         server.run("HSET k1 unindexed 1");
@@ -310,6 +347,7 @@ class SearchTest {
                 .forEach(server::run);
         assertThat(server.run("EXEC")).contains("still being built");
         assertThat(server.run("FT.INFO i")).contains("indexing, :1");
+        assertThat(server.run("FT.SEARCH i * TIMEOUT 1")).contains("still being built");
 
         server.restart();
 

@@ -9,8 +9,12 @@ import java.util.Locale;
 /** Reads the arguments of a search command from left to right. */
 public final class Arguments {
     private static final int EXCERPT_CHARS = 64;
+    private static final int NUMBER_CHARS_MAX = 512;
+
+    private static final int BYTES_MAX = 64 << 10;
 
     private final List<String> words;
+    private long bytes;
     private int next;
 
     public Arguments(List<String> words) {
@@ -46,6 +50,11 @@ public final class Arguments {
         return (int) count;
     }
 
+    /** Returns a number, or NaN if the text is none, or too long for one. */
+    public static double parseNumber(String text) {
+        return text.length() > NUMBER_CHARS_MAX ? Double.NaN : Numbers.parseLenient(text);
+    }
+
     public boolean hasNext() {
         return next < words.size();
     }
@@ -55,6 +64,7 @@ public final class Arguments {
         if (!hasNext()) {
             throw new CommandException("ERR " + option + " lacks an argument");
         }
+        countBytes(words.get(next));
         return words.get(next++);
     }
 
@@ -85,8 +95,23 @@ public final class Arguments {
 
     /** Reads a count, and that many arguments. */
     public List<String> list(String option) {
+        List<String> list = values(option);
+        list.forEach(this::countBytes);
+        return list;
+    }
+
+    /** Like {@link #list}, for arguments that are not parsed, and so may have any size. */
+    public List<String> values(String option) {
         int count = count(option, words.size() - next - 1);
         next += count;
         return words.subList(next - count, next);
+    }
+
+    private void countBytes(String word) {
+        bytes += word.length() + 1;
+        if (bytes > BYTES_MAX) {
+            throw new CommandException(
+                    "ERR the options of a search command can have at most 64 KiB, apart from PARAMS");
+        }
     }
 }

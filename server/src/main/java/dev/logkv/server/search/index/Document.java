@@ -21,7 +21,7 @@ public record Document(byte[] name, List<Slot> slots) {
      * @param words the length of a text
      * @param heads the {@link Heads} of its postings. Those of a text have an entry of their own
      */
-    public record Slot(long digest, int words, List<String> heads) {}
+    public record Slot(long digest, int words, int postings, List<String> heads) {}
 
     /** Returns a field's heads, in the order of its values. */
     public List<String> heads(Field field) {
@@ -33,7 +33,12 @@ public record Document(byte[] name, List<Slot> slots) {
         byte[] name = Varints.getPrefixed(source);
         var slots = new ArrayList<Slot>();
         while (source.hasRemaining()) {
-            slots.add(new Slot(source.getLong(), (int) Varints.get(source), readHeads(source)));
+            slots.add(
+                    new Slot(
+                            source.getLong(),
+                            (int) Varints.get(source),
+                            (int) Varints.get(source),
+                            readHeads(source)));
         }
         return new Document(name, slots);
     }
@@ -41,12 +46,17 @@ public record Document(byte[] name, List<Slot> slots) {
     byte[] encode() {
         int length = Varints.prefixedLength(name);
         for (Slot slot : slots) {
-            length += Long.BYTES + Varints.length(slot.words()) + length(slot.heads());
+            length +=
+                    Long.BYTES
+                            + Varints.length(slot.words())
+                            + Varints.length(slot.postings())
+                            + length(slot.heads());
         }
         ByteBuffer target = ByteBuffer.allocate(length);
         Varints.putPrefixed(target, name);
         for (Slot slot : slots) {
             Varints.put(target.putLong(slot.digest()), slot.words());
+            Varints.put(target, slot.postings());
             writeHeads(target, slot.heads());
         }
         return target.array();

@@ -16,9 +16,13 @@ public record Index(Indexes.Definition definition, Schema schema) {
 
     /** Makes the index agree with a key that it {@linkplain Schema#covers covers}. */
     public void update(Item item) {
+        update(item, false);
+    }
+
+    private void update(Item item, boolean isBuild) {
         Budget budget = item.keyspace().overlay().budget();
         long reserved = budget.reservedBytes();
-        new Indexer(this, item).run();
+        new Indexer(this, item, isBuild).run();
         budget.unreserve(budget.reservedBytes() - reserved);
     }
 
@@ -59,7 +63,7 @@ public record Index(Indexes.Definition definition, Schema schema) {
                         header -> {
                             if (header.type() == schema.type()) {
                                 bytes[0] += header.size();
-                                update(database.peek(header.name()));
+                                update(database.peek(header.name()), true);
                             }
                         });
         var store = new IndexStore(keyspace, this);

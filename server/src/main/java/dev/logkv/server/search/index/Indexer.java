@@ -16,7 +16,12 @@ final class Indexer {
     /** A field's new postings. */
     private record Change(Field field, long digest, Postings postings) {}
 
+    /** The limit for the indexed values of one key. */
+    private static final int BYTES_MAX = 4 << 20;
+
     private final Schema schema;
+    private final boolean isBuild;
+    private long bytesLeft = BYTES_MAX;
     private final Item item;
     private final IndexStore store;
 
@@ -26,7 +31,9 @@ final class Indexer {
     private final List<Document.Slot> slots = new ArrayList<>();
     private @Nullable Totals changedTotals;
 
-    Indexer(Index index, Item item) {
+    /** Creates an indexer. In a build, a key that exceeds the memory is a failure, not an error. */
+    Indexer(Index index, Item item, boolean isBuild) {
+        this.isBuild = isBuild;
         schema = index.schema();
         this.item = item;
         store = new IndexStore(item.keyspace(), index);
@@ -51,6 +58,7 @@ final class Indexer {
     /** Returns the fields that differ, or records a failure and returns null. */
     private @Nullable List<Change> findChanges() {
         var changes = new ArrayList<Change>();
+        int count = 0;
         for (Field field : schema.fields()) {
             try {
                 List<byte[]> values = values(field);
@@ -60,14 +68,15 @@ final class Indexer {
                 }
                 if (field.number() >= slots.size()
                         || slots.get(field.number()).digest() != digest) {
-                    changes.add(
-                            new Change(
-                                    field,
-                                    digest,
-                                    new Postings(item.keyspace(), schema, field, values)));
+                    var postings = new Postings(item.keyspace(), schema, field, values);
+                    changes.add(new Change(field, digest, postings));
+                    count += postings.byHead().size();
+                } else {
+                    count += slots.get(field.number()).postings();
                 }
+                Postings.checkCount(count);
             } catch (CommandException e) {
-                if (e.abortsTransaction()) {
+                if (e.abortsTransaction() && !(isBuild && e.reply().startsWith("OOM"))) {
                     throw e;
                 }
                 totals().addFailure();
@@ -82,11 +91,22 @@ final class Indexer {
     }
 
     private List<byte[]> values(Field field) {
+        List<byte[]> values;
         if (field.path() != null) {
-            return field.path().matches(item, Integer.MAX_VALUE);
+            values = field.path().matches(item, Integer.MAX_VALUE, this::countBytes);
+        } else {
+            byte[] value = new HashValue(item).get(Text.bytes(field.identifier()));
+            countBytes(value == null ? 0 : value.length);
+            values = value == null ? List.of() : List.of(value);
         }
-        byte[] value = new HashValue(item).get(Text.bytes(field.identifier()));
-        return value == null ? List.of() : List.of(value);
+        return values;
+    }
+
+    private void countBytes(int size) {
+        bytesLeft -= size;
+        if (bytesLeft < 0) {
+            throw new CommandException("ERR the key has more than 4 MiB of indexed values");
+        }
     }
 
     private void apply(List<Change> changes) {
@@ -102,7 +122,9 @@ final class Indexer {
                     field.kind() == Field.Kind.TEXT
                             ? List.of()
                             : List.copyOf(postings.byHead().keySet());
-            var slot = new Document.Slot(change.digest(), postings.words(), heads);
+            var slot =
+                    new Document.Slot(
+                            change.digest(), postings.words(), postings.byHead().size(), heads);
             if (field.number() < slots.size()) {
                 slots.set(field.number(), slot);
             } else {

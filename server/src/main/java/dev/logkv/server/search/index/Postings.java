@@ -22,8 +22,8 @@ import tools.jackson.core.io.NumberInput;
  * nothing. Objects have no tags or words.
  */
 final class Postings {
-    /** The most postings of a field, so that one key's changes fit into a commit. */
-    private static final int COUNT_MAX = 50_000;
+    /** The most postings of a key, so that its expiry or eviction fits into one commit. */
+    private static final int COUNT_MAX = 25_000;
 
     /** The distance between the words of two values, which no phrase spans. */
     private static final int VALUE_GAP = 2;
@@ -103,7 +103,7 @@ final class Postings {
         } else if (value.length == 0 && field.has(Field.Option.INDEXEMPTY)) {
             addWord("");
         } else {
-            keyspace.overlay().budget().reserve(2L * value.length); // its copy and the positions
+            keyspace.overlay().budget().reserve(value.length); // for the positions
             Words.forEach(Text.of(value), this::addWord);
             position += VALUE_GAP;
         }
@@ -201,10 +201,10 @@ final class Postings {
         }
     }
 
-    private static void checkCount(int count) {
+    static void checkCount(int count) {
         if (count > COUNT_MAX) {
             throw new CommandException(
-                    "ERR it has more than "
+                    "ERR the key has more than "
                             + COUNT_MAX
                             + " different tags, numbers, words and stems");
         }

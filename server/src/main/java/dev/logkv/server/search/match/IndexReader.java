@@ -52,8 +52,13 @@ public final class IndexReader {
     }
 
     public Document document(long number) {
-        effort.spend(Effort.GET);
-        return store.document(number);
+        Document document = store.document(number);
+        long steps = Effort.GET;
+        for (Document.Slot slot : document.slots()) {
+            steps += slot.heads().size();
+        }
+        effort.spend(steps);
+        return document;
     }
 
     Totals totals() {

@@ -7,6 +7,8 @@ import dev.logkv.server.search.index.Stemmer;
 import dev.logkv.server.search.query.Query;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +21,9 @@ public final class Matches {
     private final IndexReader reader;
     private final Planner planner;
     private final DocumentSet documents;
-    private final boolean isNearest;
+
+    /** The result of {@code KNN}, nearest first; null for other queries. */
+    private final long @Nullable [] nearest;
 
     /** Evaluates a query, without stemming if the stemmer is null. */
     public Matches(
@@ -27,15 +31,18 @@ public final class Matches {
         DocumentSet expired = expire(database, index, effort);
         reader = new IndexReader(database.keyspace(), index, effort);
         planner = new Planner(reader, stemmer);
-        isNearest = query instanceof Query.Nearest;
+
         if (query instanceof Query.Nearest(Query filter, Query.Target target, int count)) {
             Nearness nearness = planner.nearness(target);
             DocumentSet among =
                     filter instanceof Query.All ? null : planner.plan(filter).collect(reader, null);
-            documents = nearness.nearest(among, expired, count);
+            nearest = nearness.nearest(among, expired, count);
+            documents = reader.newSet();
+            LongStream.of(nearest).forEach(documents::add);
         } else {
             documents = planner.plan(query).collect(reader, null);
             expired.forEach(documents::remove);
+            nearest = null;
         }
     }
 
@@ -47,6 +54,15 @@ public final class Matches {
         return documents;
     }
 
+    /** Visits the documents: those of {@code KNN} by distance, and others by number. */
+    public void forEach(LongConsumer visitor) {
+        if (nearest == null) {
+            documents.forEach(visitor);
+        } else {
+            LongStream.of(nearest).forEach(visitor);
+        }
+    }
+
     /** Returns whether the query has words that give a score. */
     public boolean hasWords() {
         return !planner.scored().isEmpty();
@@ -54,7 +70,7 @@ public final class Matches {
 
     /** Returns whether the natural order is that of the first distance, not of the score. */
     public boolean isByDistance() {
-        return isNearest || (!hasWords() && !distanceNames().isEmpty());
+        return nearest != null || (!hasWords() && !distanceNames().isEmpty());
     }
 
     public Scorer scorer(Scorer.Formula formula) {

@@ -73,7 +73,7 @@ final class Nearness {
     }
 
     /** Returns the nearest of some documents, or with null of all, apart from the hidden ones. */
-    DocumentSet nearest(@Nullable DocumentSet among, DocumentSet hidden, int count) {
+    long[] nearest(@Nullable DocumentSet among, DocumentSet hidden, int count) {
         var nearest = new Top<>(count, ORDER, index.budget(), _ -> 0);
         forEach(
                 among,
@@ -82,9 +82,7 @@ final class Nearness {
                         nearest.offer(new Neighbor(number, found));
                     }
                 });
-        DocumentSet numbers = index.newSet();
-        nearest.drain().forEach(neighbor -> numbers.add(neighbor.number()));
-        return numbers;
+        return nearest.drain().stream().mapToLong(Neighbor::number).toArray();
     }
 
     private double measure(MemorySegment vectors) {

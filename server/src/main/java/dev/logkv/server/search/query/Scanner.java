@@ -1,7 +1,6 @@
 package dev.logkv.server.search.query;
 
 import dev.logkv.server.resp.CommandException;
-import dev.logkv.server.resp.Numbers;
 import dev.logkv.server.search.index.Arguments;
 import dev.logkv.server.search.index.Words;
 import java.util.Map;
@@ -20,6 +19,7 @@ public final class Scanner {
     private final Map<String, String> parameters;
     private int offset;
     private int depth;
+    private long expandedBytes;
 
     public Scanner(String text, Map<String, String> parameters) {
         if (text.length() > BYTES_MAX) {
@@ -103,6 +103,11 @@ public final class Scanner {
         if (value == null) {
             throw new CommandException("ERR No such parameter " + Arguments.quote(name));
         }
+        expandedBytes += value.length();
+        if (text.length() + expandedBytes > BYTES_MAX) {
+            throw new CommandException(
+                    "ERR a query can have at most 1 MiB, with the values of its parameters");
+        }
         return value;
     }
 
@@ -115,7 +120,7 @@ public final class Scanner {
 
     /** Parses a number, which may be infinite. */
     public double number(String digits) {
-        double number = Numbers.parseLenient(digits);
+        double number = Arguments.parseNumber(digits);
         if (Double.isNaN(number)) {
             throw error(Arguments.quote(digits) + " is not a number");
         }

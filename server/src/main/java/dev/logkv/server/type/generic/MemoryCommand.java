@@ -94,7 +94,7 @@ final class MemoryCommand {
         table.forEachWhile(
                 entry -> {
                     byte[] member = entry.member();
-                    lengths.accept(member.length + (withValues ? table.valueLength(member) : 0));
+                    lengths.accept(member.length + (withValues ? entry.value().length : 0));
                     return lengths.getCount() < Math.max(samples, MEMBERS_MIN);
                 });
         return lengths.getAverage();

@@ -1,5 +1,7 @@
 package dev.logkv.server.type.hyperloglog;
 
+import dev.logkv.server.type.string.Longs;
+
 /** Otmar Ertl's improved estimator for HyperLogLog, which needs no tables of bias corrections. */
 final class Cardinality {
     private static final double ALPHA = 0.5 / StrictMath.log(2);
@@ -9,8 +11,25 @@ final class Cardinality {
     /** Estimates the number of distinct elements from the registers' values. */
     static long of(byte[] ranks) {
         int[] histogram = new int[1 << DenseRegisters.BITS];
-        for (byte rank : ranks) {
-            histogram[rank]++;
+        // Count each byte of a word apart, because increments of one counter wait for each other.
+        int[] counts = new int[Long.BYTES << DenseRegisters.BITS];
+        for (int i = 0; i < ranks.length; i += Long.BYTES) {
+            long word = Longs.get(ranks, i);
+            if (word != 0) {
+                counts[(int) word & 63]++;
+                counts[64 + ((int) (word >>> 8) & 63)]++;
+                counts[128 + ((int) (word >>> 16) & 63)]++;
+                counts[192 + ((int) (word >>> 24) & 63)]++;
+                counts[256 + ((int) (word >>> 32) & 63)]++;
+                counts[320 + ((int) (word >>> 40) & 63)]++;
+                counts[384 + ((int) (word >>> 48) & 63)]++;
+                counts[448 + ((int) (word >>> 56) & 63)]++;
+            }
+        }
+        histogram[0] = ranks.length;
+        for (int i = 0; i < counts.length; i++) {
+            histogram[i % histogram.length] += counts[i];
+            histogram[0] -= counts[i];
         }
         if (histogram[0] == ranks.length) {
             return 0;

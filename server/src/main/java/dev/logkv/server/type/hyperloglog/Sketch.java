@@ -74,7 +74,12 @@ final class Sketch {
         return raise((int) hash & (Registers.COUNT - 1), Math.min(rank, Registers.RANK_MAX));
     }
 
+    /** Raises the registers to ranks, none of which may be lower. */
     void raiseAll(byte[] ranks) {
+        if (registers instanceof DenseRegisters dense) {
+            dense.setAll(ranks);
+            return;
+        }
         for (int i = 0; i < ranks.length; i++) {
             if (ranks[i] > 0) {
                 raise(i, ranks[i]);

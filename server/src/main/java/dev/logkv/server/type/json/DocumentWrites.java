@@ -5,7 +5,11 @@ import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Text;
+import dev.logkv.server.storage.Bytes;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** The commands that set, merge, delete or clear values of any type. */
@@ -46,8 +50,14 @@ final class DocumentWrites {
             throw CommandException.wrongArity(call.command().name());
         }
         var work = new Work(call.keyspace());
+        var written = new HashSet<Bytes>();
+        var batches = new LinkedHashMap<Bytes, Batch>();
         for (int i = 1; i < call.count(); i += 3) {
             int keyIndex = i;
+            var key = new Bytes(call.argument(i));
+            if (!written.add(key) && addToBatch(call, i, work, batches)) {
+                continue;
+            }
             work.briefly(
                     () -> {
                         var target = new Target(call, work, keyIndex, true);
@@ -56,7 +66,33 @@ final class DocumentWrites {
                         }
                     });
         }
+        batches.values().forEach(Batch::save);
         call.reply().ok();
+    }
+
+    /** Adds a write of a repeated key to its batch, or else saves that batch and returns false. */
+    private static boolean addToBatch(
+            Call call, int keyIndex, Work work, Map<Bytes, Batch> batches) {
+        Item item = call.item(keyIndex, Type.JSON);
+        if (item.isInline()) {
+            return false;
+        }
+        if (!work.repeatsLookups()) {
+            for (int i = keyIndex; i < call.count(); i += 3) {
+                work.expectLookups(PathParser.parseBriefly(call.argument(i + 1), work));
+            }
+        }
+        var key = new Bytes(item.name());
+        Batch batch = batches.computeIfAbsent(key, _ -> new Batch(item, work));
+        if (batch.offer(
+                PathParser.parseBriefly(call.argument(keyIndex + 1), work),
+                new JsonInput(call.argument(keyIndex + 2), work))) {
+            item.notify(Type.JSON.eventClass(), call.command().name());
+            return true;
+        }
+        batches.remove(key);
+        batch.save();
+        return false;
     }
 
     static void merge(Call call) {

@@ -1,6 +1,7 @@
 package dev.logkv.server.type.json;
 
 import dev.logkv.server.command.Call;
+import dev.logkv.server.keyspace.Elements;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
@@ -10,6 +11,7 @@ import dev.logkv.server.storage.Bytes;
 import dev.logkv.server.type.string.StringValue;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.Consumer;
@@ -69,13 +71,21 @@ final class GetCommands {
     static void mget(Call call) {
         var work = new Work(call.keyspace());
         Path path = PathParser.parse(call.argument(call.count() - 1), work);
+        var seen = new HashSet<Bytes>();
+        var repeated = new HashMap<Bytes, JsonText>();
         call.reply().array(call.count() - 2L);
         for (int i = 1; i < call.count() - 1; i++) {
             Item item = call.item(i);
-            if (item.type() == Type.JSON) {
+            var key = new Bytes(item.name());
+            if (item.type() != Type.JSON) {
+                call.reply().nil();
+            } else if (item.isInline() || seen.add(key)) {
                 work.briefly(() -> replyOrNil(call.reply(), JsonValue.open(item, work), path));
             } else {
-                call.reply().nil();
+                work.expectLookups(path);
+                JsonText text = repeated.computeIfAbsent(key, _ -> JsonValue.keepOpen(item, work));
+                work.open(call.argument(call.count() - 1).length + Elements.PAGE_BYTES);
+                replyOrNil(call.reply(), text, path);
             }
         }
     }
@@ -123,11 +133,11 @@ final class GetCommands {
             JsonText text, List<Path> paths, boolean isLegacy, Consumer<byte[]> sink) {
         byte[] separator = BEGIN_OBJECT;
         var names = new HashSet<ByteBuffer>();
+        paths.forEach(text.work()::expectLookups);
         for (Path path : paths) {
             if (!names.add(ByteBuffer.wrap(path.source()))) {
                 continue;
             }
-            text.work().open(text.length()); // each path has its own scans
             byte[] name = Text.bytes(Text.of(path.source()).replace("\\", "\\\\"));
             sink.accept(separator);
             sink.accept(Strings.quote(name, 0, name.length));

@@ -5,6 +5,7 @@ import dev.logkv.server.keyspace.Keyspace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 
 /** A parsed path, with which a search index reads documents. Immutable. */
 public final class JsonPath {
@@ -20,10 +21,7 @@ public final class JsonPath {
      * @throws CommandException if it is not valid
      */
     public static JsonPath parse(Keyspace keyspace, byte[] source) {
-        var work = new Work(keyspace);
-        Path[] parsed = {Path.OMITTED};
-        work.briefly(() -> parsed[0] = PathParser.parse(source, work));
-        return new JsonPath(parsed[0]);
+        return new JsonPath(PathParser.parseBriefly(source, new Work(keyspace)));
     }
 
     /** Returns the content of a JSON string. */
@@ -41,8 +39,11 @@ public final class JsonPath {
         }
     }
 
-    /** Returns the JSON text of the first matches in a document, and reserves their memory. */
-    public List<byte[]> matches(Item document, int countMax) {
+    /**
+     * Returns the JSON text of the first matches in a document, and reserves their memory. Each
+     * one's size is passed to {@code onSize} before it is copied.
+     */
+    public List<byte[]> matches(Item document, int countMax, IntConsumer onSize) {
         var work = new Work(document.keyspace());
         JsonText text = JsonValue.open(document, work);
         var matches = new ArrayList<byte[]>(1);
@@ -52,8 +53,9 @@ public final class JsonPath {
                                 path.steps(),
                                 Place.ROOT,
                                 match -> {
-                                    work.reserve(
-                                            (long) Place.BYTES + text.end(match) - match.value());
+                                    int size = text.end(match) - match.value();
+                                    onSize.accept(size);
+                                    work.reserve((long) Place.BYTES + size);
                                     matches.add(text.bytes(match));
                                     return matches.size() >= countMax;
                                 });

@@ -4,6 +4,8 @@ import dev.logkv.server.keyspace.Elements;
 import dev.logkv.server.storage.Bytes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -15,12 +17,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class JsonText {
     private static final int PAGE_BYTES = Elements.PAGE_BYTES;
-    private static final int CACHED_PAGES = 16;
+    static final int CACHED_PAGES = 16;
+
+    /** The most elements that are scanned backward, which is slower than forward. */
+    private static final int BACKWARD_MAX = 256;
+
+    /**
+     * The levels of the tail that are found when a document is set. An append finds deeper ones.
+     */
+    private static final int SURVEYED_LEVELS = 4;
 
     /** The cost of reading a page, in scanned bytes. */
     private static final int LOAD_BYTES = 1 << 10;
-
-    private static final int UNKNOWN = -1;
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Page(int start, byte[] bytes) {}
@@ -29,8 +37,16 @@ final class JsonText {
     private final int length;
     private final IntFunction<byte[]> pages;
     private final @Nullable Page[] cache;
-    private int rootCount;
+    private final Tail tail;
+
+    // The large containers that were searched or counted, and the ends of large values, by their
+    // offsets.
+    private final Map<Integer, Children> children = new HashMap<>(0);
+    private final Map<Integer, Integer> counts = new HashMap<>(0);
+    private final Map<Integer, Integer> largeEnds = new HashMap<>(0);
+
     private @Nullable ContainerEnds ends;
+    private int surveyedCount;
 
     // The value whose end was found last. Commands often ask for it again.
     private int lastValue;
@@ -41,18 +57,14 @@ final class JsonText {
     private int windowStart;
 
     JsonText(byte[] text, Work work) {
-        this(text.length, UNKNOWN, _ -> text, work);
+        this(text.length, new Tail(), _ -> text, work);
         window = text;
     }
 
-    /**
-     * Opens a text in pages, which are full except for the last.
-     *
-     * @param rootCount the number of the root's children
-     */
-    JsonText(int length, int rootCount, IntFunction<byte[]> pages, Work work) {
+    /** Opens a text in pages, which are full except for the last. */
+    JsonText(int length, Tail tail, IntFunction<byte[]> pages, Work work) {
         this.length = length;
-        this.rootCount = rootCount;
+        this.tail = tail;
         this.pages = pages;
         this.work = work;
         cache = new Page[Math.min(CACHED_PAGES, length / PAGE_BYTES + 1)];
@@ -61,6 +73,10 @@ final class JsonText {
 
     int length() {
         return length;
+    }
+
+    Tail tail() {
+        return tail;
     }
 
     Work work() {
@@ -81,13 +97,18 @@ final class JsonText {
 
     /** Returns the offset after a value. */
     int end(Place place) {
-        if (place.isRoot()) {
-            return length;
+        if (place.isRoot() || tail.of(place) != null) {
+            return length - place.depth();
         }
         if (place.value() != lastValue) {
             int known = ends == null || !kind(place).isContainer() ? 0 : ends.find(place.value());
+            known =
+                    known > 0 || largeEnds.isEmpty()
+                            ? known
+                            : largeEnds.getOrDefault(place.value(), 0);
             lastEnd = known > 0 ? known : skip(place.value());
             lastValue = place.value();
+            remember(largeEnds, place, lastEnd, lastEnd);
         }
         return lastEnd;
     }
@@ -118,13 +139,54 @@ final class JsonText {
 
     /** Returns an array's element, which must exist. */
     Place element(Place array, int index) {
-        return Objects.requireNonNull(advance(first(array), index));
+        return Objects.requireNonNull(find(array, index));
+    }
+
+    /** Returns an array's element, or null if the index is past its end. */
+    @Nullable Place find(Place array, long index) {
+        Tail.Container known = tail.of(array);
+        if (known != null && index >= known.count()) {
+            return null;
+        }
+        if (known != null
+                && known.count() - index <= Math.min(index, BACKWARD_MAX)
+                && !children.containsKey(array.value())) {
+            return fromEnd(array, known.count() - (int) index);
+        }
+        Children kept = children.get(array.value());
+        if (kept != null) {
+            return kept.element(index);
+        }
+        Place child = first(array);
+        for (long i = 0; i < index && child != null; i++) {
+            if (isFarInto(array, child)) {
+                return keep(array).element(index);
+            }
+            child = next(child);
+        }
+        return child;
     }
 
     /** Returns the member with a quoted name, or null if it is absent or this is not an object. */
     @Nullable Place member(Place object, byte[] name) {
-        Place child = kind(object) == Kind.OBJECT ? first(object) : null;
+        Tail.Container known = tail.of(object);
+        if (kind(object) != Kind.OBJECT || (known != null && known.lacks(name))) {
+            return null;
+        }
+        Tail.Container last = known == null ? null : tail.at(object.depth() + 1);
+        if (last != null && matches(last.place().entry(), last.place().nameEnd(), name)) {
+            return last.place();
+        }
+        boolean mayKeep = work.repeatsLookups() && work.hasName(ByteBuffer.wrap(name));
+        Children kept = mayKeep ? children.get(object.value()) : null;
+        if (kept != null) {
+            return kept.member(name);
+        }
+        Place child = first(object);
         while (child != null && !matches(child.entry(), child.nameEnd(), name)) {
+            if (mayKeep && isFarInto(object, child)) {
+                return keep(object).member(name);
+            }
             child = next(child);
         }
         return child;
@@ -132,19 +194,123 @@ final class JsonText {
 
     /** Returns the number of a value's children. */
     int count(Place parent) {
-        if (parent.isRoot() && rootCount != UNKNOWN) {
-            return rootCount;
+        Tail.Container known = tail.of(parent);
+        Integer counted =
+                known != null ? Integer.valueOf(known.count()) : counts.get(parent.value());
+        if (counted != null) {
+            return counted;
         }
-        int count = 0;
+        var _ = survey(parent);
+        return surveyedCount;
+    }
+
+    /** Adds the root and its large last descendants to the tail, which takes a scan for each. */
+    void surveyTail() {
+        Place place = Place.ROOT;
+        while (place != null
+                && place.depth() < SURVEYED_LEVELS
+                && (place.isRoot() || length - place.value() > PAGE_BYTES)) {
+            place = survey(place);
+        }
+    }
+
+    /**
+     * Counts a value's children, remembers what that has shown, and returns the last child or null.
+     */
+    private @Nullable Place survey(Place parent) {
+        boolean mayBeTail = length - parent.value() > PAGE_BYTES;
+        surveyedCount = 0;
+        Place last = null;
+        byte[] nameMax = Bytes.EMPTY;
         for (Place child = first(parent); child != null; child = next(child)) {
-            count++;
+            surveyedCount++;
+            last = child;
+            if (mayBeTail
+                    && child.isMember()
+                    && nameMax.length <= Tail.NAME_BYTES_MAX
+                    && exceeds(child, nameMax)) {
+                nameMax =
+                        bytes(
+                                child.entry(),
+                                Math.min(child.nameEnd(), child.entry() + Tail.NAME_BYTES_MAX + 1));
+            }
         }
-        if (count > 0) { // the container ends right after its last child
+        int end = last == null ? 0 : end(last) + 1; // the container ends right after its last child
+        if (last != null) {
             lastValue = parent.value();
-            lastEnd++;
+            lastEnd = end;
         }
-        rootCount = parent.isRoot() ? count : rootCount;
-        return count;
+        if (parent.isRoot() || (mayBeTail && end == length - parent.depth())) {
+            tail.add(
+                    new Tail.Container(
+                            parent,
+                            surveyedCount,
+                            nameMax.length > Tail.NAME_BYTES_MAX ? Bytes.EMPTY : nameMax));
+        } else {
+            remember(counts, parent, end, surveyedCount);
+        }
+        return last;
+    }
+
+    /** Returns whether a member's name comes after another in {@link Tail#NAME_ORDER}. */
+    private boolean exceeds(Place member, byte[] name) {
+        int order = member.nameEnd() - member.entry() - name.length;
+        for (int i = 0; order == 0 && i < name.length; i++) {
+            order = Byte.compareUnsigned(at(member.entry() + i), name[i]);
+        }
+        return order > 0;
+    }
+
+    /** Keeps a fact about a large value, if the command may need it again. */
+    private void remember(Map<Integer, Integer> facts, Place place, int end, int fact) {
+        if (work.repeatsLookups()
+                && end - place.value() > Math.max(PAGE_BYTES, length >> 12)
+                && facts.put(place.value(), fact) == null) {
+            work.reserve(2L * Place.BYTES);
+        }
+    }
+
+    private boolean isFarInto(Place parent, Place child) {
+        return work.repeatsLookups()
+                && child.entry() - parent.value() > Math.max(Children.STRIDE_BYTES, length >> 12);
+    }
+
+    private Children keep(Place parent) {
+        work.reserve(8L * Place.BYTES);
+        var kept = new Children(this, Objects.requireNonNull(first(parent)));
+        children.put(parent.value(), kept);
+        return kept;
+    }
+
+    /**
+     * Scans an array of the tail backward, and returns the element that is some places before its
+     * end.
+     */
+    private Place fromEnd(Place array, int places) {
+        Tail.Container last = tail.at(array.depth() + 1);
+        int end = last == null ? end(array) - 1 : last.place().value() - 1;
+        int offset = end;
+        int depth = 0;
+        boolean isInString = false;
+        for (int left = last == null ? places : places - 1; left > 0; ) {
+            byte character = at(--offset);
+            if (character == '"') {
+                isInString ^= !isEscaped(offset);
+            } else if (!isInString) {
+                depth += isClosing(character) ? 1 : isOpening(character) ? -1 : 0;
+                left -= depth == 0 && character == ',' ? 1 : 0;
+            }
+        }
+        work.visit(end - offset);
+        return new Place(offset + 1, offset + 1, array.depth() + 1);
+    }
+
+    private boolean isEscaped(int offset) {
+        int start = offset;
+        while (at(start - 1) == '\\') {
+            start--;
+        }
+        return (offset - start) % 2 == 1;
     }
 
     /** Prepares a search of all descendants of a container; see {@link ContainerEnds}. */

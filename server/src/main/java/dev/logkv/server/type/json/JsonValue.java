@@ -4,15 +4,13 @@ import dev.logkv.server.keyspace.Elements;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Layout;
 import dev.logkv.server.keyspace.Type;
-import dev.logkv.server.keyspace.Varints;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.type.string.StringValue;
-import java.nio.ByteBuffer;
 import java.util.Objects;
 
 /**
  * A stored document. Its text is inline or in pages, like a {@link StringValue}. With pages, the
- * body has the number of the root's children, so that an append to a root array scans nothing.
+ * body has its {@link Tail}.
  */
 public final class JsonValue {
 
@@ -38,39 +36,47 @@ public final class JsonValue {
         StringValue.set(item, Type.JSON, compact);
         item.setDeadline(deadline);
         if (!item.isInline()) {
-            item.setBody(Varints.encode(new JsonText(compact, work).count(Place.ROOT)));
+            var text = new JsonText(compact, work);
+            text.surveyTail();
+            item.setBody(text.tail().encode());
         }
     }
 
     /** Opens the text of an existing document. It is valid until the document changes. */
     static JsonText open(Item item, Work work) {
-        work.open((int) item.size());
+        work.open(item);
         if (item.isInline()) {
             return new JsonText(item.body(), work);
         }
         Elements pages = item.elements();
-        int rootCount = (int) Varints.get(ByteBuffer.wrap(item.body()));
-        return new JsonText((int) item.size(), rootCount, index -> page(pages, index), work);
+
+        return new JsonText(
+                (int) item.size(), Tail.decode(item.body()), index -> page(pages, index), work);
+    }
+
+    /** Like {@link #open}, for a text that stays open beside others, and so counts as memory. */
+    static JsonText keepOpen(Item item, Work work) {
+        work.reserve(Math.min(item.size(), (long) JsonText.CACHED_PAGES * Elements.PAGE_BYTES));
+        return open(item, work);
     }
 
     /** Applies at least one edit to a stored document. The caller saves the key. */
     static void edit(Item item, Edits edits, Work work) {
         long length = edits.length();
         checkLength(length);
-        if (length <= Elements.PAGE_BYTES || edits.splices().getFirst().from() == 0) {
+        if (length <= Elements.PAGE_BYTES
+                || item.isInline()
+                || edits.splices().getFirst().from() == 0) {
             work.reserve(length);
             byte[] text = new byte[(int) length];
             edits.applyTo(text, 0);
             set(item, text, work);
             return;
         }
-        int rootCount = edits.rootCount();
-        if (item.isInline()) {
-            item.elements().put(Elements.pageKey(0), item.body());
-        }
+        Tail tail = edits.tail();
         new PageRewriter(item.elements(), (int) item.size(), work).apply(edits.splices());
         item.setSize(length);
-        item.setBody(Varints.encode(rootCount));
+        item.setBody(tail.encode());
     }
 
     static byte[] page(Elements pages, int index) {

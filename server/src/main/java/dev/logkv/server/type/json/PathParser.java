@@ -51,6 +51,21 @@ final class PathParser {
 
     /** Parses a path, or fails the command. */
     static Path parse(byte[] source, Work work) {
+        Path path = read(source, work);
+        if (path.steps().stream().anyMatch(Selector::isList)) {
+            work.expectLookups(path);
+        }
+        return path;
+    }
+
+    /** Like {@link #parse}, but does not keep the path's memory reserved. */
+    static Path parseBriefly(byte[] source, Work work) {
+        Path[] parsed = {Path.OMITTED};
+        work.briefly(() -> parsed[0] = parse(source, work));
+        return parsed[0];
+    }
+
+    private static Path read(byte[] source, Work work) {
         if (source.length > BYTES_MAX) {
             throw new CommandException("ERR a JSON path can have at most " + BYTES_MAX + " bytes");
         }

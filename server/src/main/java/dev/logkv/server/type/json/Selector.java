@@ -12,6 +12,13 @@ sealed interface Selector {
      */
     boolean anyMatch(Search search, Place parent, Predicate<Place> visitor);
 
+    /** Returns whether the step has several names or indexes. */
+    default boolean isList() {
+        return (this instanceof Names(var names) && names.size() > 1)
+                || (this instanceof Indexes(var indexes) && indexes.size() > 1)
+                || (this instanceof Descendants(Selector step) && step.isList());
+    }
+
     /** Members, by their quoted names. */
     record Names(List<byte[]> names) implements Selector {
         @Override
@@ -35,8 +42,7 @@ sealed interface Selector {
                 return false;
             }
             long count = -1;
-            Place element = null;
-            long position = Long.MAX_VALUE;
+
             for (long index : indexes) {
                 count = index < 0 && count < 0 ? text.count(parent) : count;
                 long wanted = index < 0 ? count + index : index;
@@ -44,11 +50,7 @@ sealed interface Selector {
                 if (wanted < 0) {
                     continue;
                 }
-                element =
-                        wanted < position
-                                ? text.advance(text.first(parent), wanted)
-                                : text.advance(element, wanted - position);
-                position = wanted;
+                Place element = text.find(parent, wanted);
                 if (element != null && visitor.test(element)) {
                     return true;
                 }
@@ -68,7 +70,7 @@ sealed interface Selector {
             long count = from < 0 || to < 0 ? text.count(parent) : 0;
             long first = from < 0 ? Math.max(0, count + from) : from;
             long end = to < 0 ? Math.max(0, count + to) : to;
-            Place element = first < end ? text.advance(text.first(parent), first) : null;
+            Place element = first < end ? text.find(parent, first) : null;
             for (long left = end - first - step; element != null; left -= step) {
                 if (visitor.test(element)) {
                     return true;

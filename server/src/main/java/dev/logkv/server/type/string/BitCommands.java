@@ -12,13 +12,21 @@ import dev.logkv.server.command.Rows;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
+import dev.logkv.server.resp.Text;
 import dev.logkv.server.type.Span;
-import java.util.BitSet;
+import java.util.Arrays;
 
 /** The commands on the bits of a string. Bit 0 is the most significant bit of the first byte. */
 final class BitCommands {
     static final String INVALID_OFFSET = "ERR bit offset is not an integer or out of range";
     static final long OFFSET_MAX = (long) StringValue.BYTES_MAX * Byte.SIZE - 1;
+
+    /** The bytes whose bits one iteration counts. */
+    private static final int STRIDE = 4 * Long.BYTES;
+
+    // Pages without and with all bits. They must not be changed.
+    static final byte[] ZEROS = new byte[StringValue.PAGE_BYTES];
+    static final byte[] ONES = Text.bytes("\377".repeat(StringValue.PAGE_BYTES));
 
     private BitCommands() {}
 
@@ -107,16 +115,34 @@ final class BitCommands {
     private static long count(StringValue value, Span bits) {
         int first = (int) (bits.from() / Byte.SIZE);
         int end = bits.count() == 0 ? first : (int) Math.ceilDiv(bits.to(), Byte.SIZE);
+        byte[] part =
+                new byte
+                        [Math.ceilDiv(Math.min(end - first, StringValue.PAGE_BYTES), STRIDE)
+                                * STRIDE];
         long count = 0;
-        for (int from = first; from < end; from += StringValue.PAGE_BYTES) {
-            byte[] part = value.read(from, Math.min(end - from, StringValue.PAGE_BYTES));
+        for (int from = first, length; from < end; from += length) {
+            length = Math.min(end - from, StringValue.PAGE_BYTES - from % StringValue.PAGE_BYTES);
+            value.read(from, length, part, 0);
+            Arrays.fill(part, length, part.length, (byte) 0);
             if (from == first) {
                 part[0] &= (byte) (0xff >>> (bits.from() % Byte.SIZE));
             }
-            if (from + part.length == end) {
-                part[part.length - 1] &= (byte) (0xff << Math.floorMod(-bits.to(), Byte.SIZE));
+            if (from + length == end) {
+                part[length - 1] &= (byte) (0xff << Math.floorMod(-bits.to(), Byte.SIZE));
             }
-            count += BitSet.valueOf(part).cardinality();
+            count += count(part);
+        }
+        return count;
+    }
+
+    private static int count(byte[] part) {
+        int count = 0;
+        for (int i = 0; i < part.length; i += STRIDE) {
+            count +=
+                    Long.bitCount(Longs.get(part, i))
+                            + Long.bitCount(Longs.get(part, i + 8))
+                            + Long.bitCount(Longs.get(part, i + 16))
+                            + Long.bitCount(Longs.get(part, i + 24));
         }
         return count;
     }
@@ -150,18 +176,22 @@ final class BitCommands {
      */
     private static long find(StringValue value, Span bits, boolean on) {
         long pageBits = (long) StringValue.PAGE_BYTES * Byte.SIZE;
+        byte[] page = new byte[Math.min(value.length(), StringValue.PAGE_BYTES)];
+        byte[] others = on ? ZEROS : ONES;
         for (long from = bits.from(); from < bits.to(); from += pageBits - from % pageBits) {
-            byte[] page = value.page((int) (from / pageBits));
+            int first = (int) (from / Byte.SIZE);
+            int length =
+                    (int)
+                            Math.min(
+                                    Math.ceilDiv(bits.to(), Byte.SIZE) - first,
+                                    StringValue.PAGE_BYTES - first % StringValue.PAGE_BYTES);
+            value.read(first, length, page, 0);
             int considered = 0xff >>> (from % Byte.SIZE);
-            int end = on ? page.length : StringValue.PAGE_BYTES;
-            for (int i = (int) (from % pageBits / Byte.SIZE); i < end; i++) {
-                int stored = i < page.length ? page[i] : 0;
-                int matching = (on ? stored : ~stored) & considered;
-                if (matching != 0) {
-                    int inPage = i * Byte.SIZE + Integer.numberOfLeadingZeros(matching << 24);
-                    return Math.min(from - from % pageBits + inPage, bits.to());
-                }
-                considered = 0xff;
+            page[0] = (byte) (on ? page[0] & considered : page[0] | ~considered);
+            int found = Arrays.mismatch(page, 0, length, others, 0, length);
+            if (found >= 0) {
+                int inByte = Integer.numberOfLeadingZeros((page[found] ^ others[0]) << 24);
+                return Math.min((long) (first + found) * Byte.SIZE + inByte, bits.to());
             }
         }
         return bits.to();

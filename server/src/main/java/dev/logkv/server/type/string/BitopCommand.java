@@ -30,8 +30,6 @@ final class BitopCommand {
     /** The approximate heap size of a source's handle, without its body. */
     private static final int SOURCE_BYTES = 160;
 
-    private static final byte[] ZEROS = new byte[PAGE_BYTES];
-
     private BitopCommand() {}
 
     static void declare(Rows group) {
@@ -67,8 +65,9 @@ final class BitopCommand {
             if (from > 0) {
                 page = combined(operator, longSources, from / PAGE_BYTES);
             }
-            if (!Arrays.equals(page, ZEROS)) {
-                result.write(from, Arrays.copyOf(page, Math.min(PAGE_BYTES, end - from)));
+            if (!Arrays.equals(page, BitCommands.ZEROS)) {
+                result.write(
+                        from, end - from >= PAGE_BYTES ? page : Arrays.copyOf(page, end - from));
             }
         }
         result.extend(longest);
@@ -107,28 +106,19 @@ final class BitopCommand {
         return page;
     }
 
-    /**
-     * Combines an operand into {@code page}. Each operator has its own loop, which the JIT
-     * vectorizes.
-     */
+    /** Combines an operand, whose missing end is zeros, into {@code page}. */
     private static void combine(Operator operator, byte[] page, byte[] operand) {
-        switch (operator) {
-            case AND -> {
-                for (int i = 0; i < operand.length; i++) {
-                    page[i] &= operand[i];
-                }
-                Arrays.fill(page, operand.length, page.length, (byte) 0);
-            }
-            case OR -> {
-                for (int i = 0; i < operand.length; i++) {
-                    page[i] |= operand[i];
-                }
-            }
-            case XOR, NOT -> {
-                for (int i = 0; i < operand.length; i++) {
-                    page[i] ^= operand[i];
-                }
-            }
+        int length = Math.ceilDiv(operand.length, Long.BYTES) * Long.BYTES;
+        byte[] words = length == operand.length ? operand : Arrays.copyOf(operand, length);
+        long keepsDifferent = operator == Operator.AND ? 0 : -1;
+        long keepsBoth = operator == Operator.AND || operator == Operator.OR ? -1 : 0;
+        for (int i = 0; i < length; i += Long.BYTES) {
+            long left = Longs.get(page, i);
+            long right = Longs.get(words, i);
+            Longs.set(page, i, ((left ^ right) & keepsDifferent) | (left & right & keepsBoth));
+        }
+        if (operator == Operator.AND) {
+            Arrays.fill(page, length, page.length, (byte) 0);
         }
     }
 }

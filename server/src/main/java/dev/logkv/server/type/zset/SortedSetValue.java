@@ -92,6 +92,14 @@ public final class SortedSetValue extends MemberTable {
         if (min.equals(Bound.LOWEST) && max.equals(Bound.HIGHEST)) {
             return size();
         }
+        // With an open end, the rank tree needs only one seek.
+        if (!item.isInline()
+                && item.ranks().hasTree()
+                && !Double.isNaN(min.score())
+                && !Double.isNaN(max.score())
+                && (min.equals(Bound.LOWEST) || max.equals(Bound.HIGHEST))) {
+            return new Ranks(this).count(min, max);
+        }
         long stepsMax = stepsMax();
         long count = walk(Selection.between(min, max, false).slice(0, stepsMax + 1), _ -> {});
         return count <= stepsMax ? count : new Ranks(this).count(min, max);

@@ -31,7 +31,9 @@ class JsonOptionTest {
     void commands_withTheOption_areListed() {
         server.restart(options -> options.jsonType(true));
         assertThat(listings()).allSatisfy(reply -> assertThat(reply).containsIgnoringCase("json"));
-        server.expect("MODULE LIST", "[[name, ReJSON, ver, :80000, path, , args, []]]");
+        server.expect(
+                "MODULE LIST",
+                "[[name, ReJSON, ver, :80000, path, , args, []], [name, search, ver, :80000, path, , args, []]]");
         server.expect("COMMAND GETKEYS JSON.MSET a $ 1 b $ 2", "[a, b]");
         server.expect("COMMAND GETKEYS JSON.MGET a b $", "[a, b]");
     }

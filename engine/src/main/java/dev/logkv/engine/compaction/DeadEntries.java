@@ -1,0 +1,53 @@
+package dev.logkv.engine.compaction;
+
+import dev.logkv.engine.entry.KeySpan;
+import dev.logkv.engine.read.DeadSteps;
+import dev.logkv.engine.version.Version;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Decides when the steps that scans waste on dead entries justify removing those. It waits until
+ * the steps have cost as much as the removal will, so the total is at most about twice the least
+ * possible.
+ */
+public final class DeadEntries {
+    /** The bytes that can be written in the time of one step. */
+    private static final long BYTES_PER_STEP = 24;
+
+    /** A sweep looks up each entry in the other runs, so it costs more than a merge. */
+    private static final long SWEEP_FACTOR = 2;
+
+    /** The cost of a sweep's new file and edit, in bytes written. */
+    private static final long TABLE_BYTES = 256 << 10;
+
+    private DeadEntries() {}
+
+    /** Returns whether to flush, which takes a new segment and drops the log's dead entries. */
+    public static boolean justifyFlush(DeadSteps.Waste waste, LogState log) {
+        return log.mayRoll()
+                && log.sealedBytes() == 0
+                && waste.inLog() * BYTES_PER_STEP > log.capacityBytes() + log.usedBytes();
+    }
+
+    /** Returns the sweep of the tables in which scans waste their steps, or no backlog. */
+    public static ManualCompaction toSweep(DeadSteps.Waste waste, Version version) {
+        KeySpan span = waste.span();
+        if (span == null || waste.inTables() * BYTES_PER_STEP < TABLE_BYTES) {
+            return ManualCompaction.NONE;
+        }
+        RangeCompaction range = RangeCompaction.of(version, span);
+        // Leave the value segments to the usual policy.
+        var backlog =
+                new ManualCompaction(
+                        Set.of(),
+                        0,
+                        Set.of(),
+                        Recompression.NONE,
+                        new RangeCompaction(span, range.tables(), Map.of(), false));
+        long cost =
+                SWEEP_FACTOR * backlog.remainingTableBytes(version)
+                        + TABLE_BYTES * range.tables().size();
+        return waste.inTables() * BYTES_PER_STEP > cost ? backlog : ManualCompaction.NONE;
+    }
+}
