@@ -53,7 +53,6 @@ module dev.logkv {
             dev.logkv.testkit;
     exports dev.logkv.engine.tool to
             dev.logkv.cli,
-            dev.logkv.cluster,
             dev.logkv.server;
     exports dev.logkv.engine.tree to
             dev.logkv.testkit;

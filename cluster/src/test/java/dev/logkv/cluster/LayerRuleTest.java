@@ -61,6 +61,16 @@ class LayerRuleTest {
         }
     }
 
+    /** The launcher has the engine on the module path, and this module on the class path. */
+    @Test
+    void cluster_usesNoInternalPackageOfTheEngine() {
+        noClasses()
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("dev.logkv.engine..")
+                .check(CLASSES);
+    }
+
     @Test
     void ratis_isUsedOnlyByRaft() {
         noClasses()

@@ -227,15 +227,15 @@ final class Parts {
                             suspended. Background work counts for the test during which it
                             runs, so the means say more than a single row."""),
                     new Part(
-                            "server-pages",
-                            "Server: larger values and pages",
-                            80,
-                            List.of(LAUNCHER, VALKEY, REDIS_BENCHMARK),
-                            "server pages",
-                            "--keys 10 --requests 160 --rounds 1 --warm-up-rounds 1",
+                            "server-commands",
+                            "Server: all commands",
+                            620,
+                            List.of(LAUNCHER, VALKEY),
+                            "server commands",
+                            "--sizes 20 --steps GET --warm-up 0 --seconds 0.05",
 """
-Strings of 4 to 200 KB, and replies with 20 to 500 elements of a collection. There are
-300 keys of each kind, and all elements of each collection have been replaced twice."""),
+The steps run in a fixed order on the same collections, so later ones meet the dead entries of earlier ones.
+Background work counts for the step during which it runs. A single row can vary threefold."""),
                     new Part(
                             "server-json",
                             "Server: JSON",

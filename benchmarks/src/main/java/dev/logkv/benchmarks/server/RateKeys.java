@@ -47,7 +47,7 @@ final class RateKeys {
         return value;
     }
 
-    /** Writes the strings, the leaderboard and the pages, if the tests use them. */
+    /** Writes the strings and the leaderboard, if the tests use them. */
     void load(Connection connection, List<Workload> tests) throws IOException {
         if (List.of(Workload.GET, Workload.MGET, Workload.SET, Workload.MSET).stream()
                 .anyMatch(tests::contains)) {
@@ -55,9 +55,6 @@ final class RateKeys {
         }
         if (tests.contains(Workload.ZINCRBY) || tests.contains(Workload.ZREVRANK)) {
             Container.BOARD.fill(connection, keys, value);
-        }
-        if (tests.stream().anyMatch(Workload::isPage)) {
-            PageKeys.load(connection, keys);
         }
     }
 
@@ -86,7 +83,6 @@ final class RateKeys {
                 yield () -> checkEnds(connection);
             }
             case PING_INLINE, PING_MBULK -> () -> connection.expect("PONG", "PING");
-            default -> () -> PageKeys.check(connection, test);
         };
     }
 

@@ -110,14 +110,6 @@ final class Rates extends ServerPart {
         return new Rates(false, "logkv,redis", "zincrby,zrevrank", "1,16", 0);
     }
 
-    static Rates pages() {
-        var pages = new Rates(false, "logkv,valkey", "pages", "4", 0);
-        pages.clients = 20;
-        pages.keys = 300;
-        pages.warmUpRounds = 2;
-        return pages;
-    }
-
     static Rates synced() {
         return new Rates(true, "logkv,redis", "set", "1,16", 3);
     }
@@ -128,11 +120,7 @@ final class Rates extends ServerPart {
         workloads();
         pipelineLengths();
         requireRange("--clients", clients, 1, 10_000);
-        requireRange(
-                "--keys",
-                keys,
-                1,
-                workloads().stream().anyMatch(Workload::isPage) ? PageKeys.KEYS_MAX : 1e9);
+        requireRange("--keys", keys, 1, 1e9);
         requireRange("--value-bytes", valueBytes, 1, 65_536);
         requireRange("--rounds", rounds, 1, 1_000);
         requireRange("--warm-up-rounds", warmUpRounds, 0, 1_000);

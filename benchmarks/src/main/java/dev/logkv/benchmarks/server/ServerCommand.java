@@ -21,9 +21,9 @@ public final class ServerCommand {
         add(server, "mix", Rates.mix(), "16 commands in turn, beside Valkey.", "rates");
         add(
                 server,
-                "pages",
-                Rates.pages(),
-                "Larger values and pages of collections, beside Valkey.");
+                "commands",
+                new CommandSweep(),
+                "Every kind of command at several sizes, beside Valkey.");
         add(
                 server,
                 "search",

@@ -34,19 +34,7 @@ enum Workload {
     LRANGE_300(20, "LRANGE l 0 299"),
     LRANGE_500(10, "LRANGE l 0 499"),
     LRANGE_600(10, "LRANGE l 0 599"),
-    MSET(40, "MSET" + " key:# $".repeat(10)),
-    // Larger values and pages of collections, on the few hundred keys of PageKeys.
-    GET_4K(200_000, "GET s4:#"),
-    GET_30K(70_000, "GET s30:#"),
-    GET_200K(13_000, "GET s200:#"),
-    SET_30K(27_000, "SET w30:# " + PageKeys.WRITTEN),
-    HGETALL_20(130_000, "HGETALL small:#"),
-    HGETALL_500(10_000, "HGETALL hash:#"),
-    SMEMBERS_500(10_000, "SMEMBERS set:#"),
-    LRANGE_PAGE(50_000, "LRANGE list:# 0 99"),
-    ZRANGE_TOP(80_000, "ZRANGE board:# 0 19 REV WITHSCORES"),
-    ZRANGE_PAGE(40_000, "ZRANGE board:# 200 249 WITHSCORES"),
-    XREVRANGE_50(27_000, "XREVRANGE log:# + - COUNT 50");
+    MSET(40, "MSET" + " key:# $".repeat(10));
 
     private final int requestsPerThousandKeys;
     private final String command;
@@ -56,22 +44,13 @@ enum Workload {
         this.command = command;
     }
 
-    /**
-     * Returns the tests that a comma-separated list, "mix", "pages" or "all" selects. "all" omits
-     * the pages.
-     */
+    /** Returns the tests that a comma-separated list, "mix" or "all" selects. */
     static List<Workload> parse(String names) {
         List<Workload> all = List.of(values());
         return switch (names) {
             case "mix" -> all.subList(0, all.indexOf(XADD) + 1);
-            case "all" -> all.subList(0, all.indexOf(GET_4K));
-            case "pages" -> all.subList(all.indexOf(GET_4K), all.size());
             default -> Names.select("test", names, all);
         };
-    }
-
-    boolean isPage() {
-        return compareTo(GET_4K) >= 0;
     }
 
     /** Returns the length of a run. It grows with the keys, so that the data keeps its shape. */

@@ -13,8 +13,8 @@ import dev.logkv.cluster.replica.ReplicaListener;
 import dev.logkv.cluster.replica.ShardReplica;
 import dev.logkv.cluster.replica.ShardResources;
 import dev.logkv.cluster.replica.TermCheck;
-import dev.logkv.engine.tool.EngineTools;
 import dev.logkv.server.spi.NodeSettings;
+import dev.logkv.server.spi.OldTables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -54,7 +54,7 @@ final class LocalShards {
         this.clock = clock;
         this.listener = listener;
         Resources stores = Resources.own(settings.memoryBytes());
-        EngineTools.keepOldTables(stores, () -> !view.placement().allowsNewTables());
+        OldTables.keepWhile(stores, () -> !view.placement().allowsNewTables());
         resources =
                 new ShardResources(
                         raft,

@@ -9,15 +9,20 @@ import dev.logkv.cluster.placement.Placement;
 import dev.logkv.cluster.replica.ShardDirectory;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** The directory of a node, which is locked while this is open. */
 final class NodeDirectory implements Closeable {
+    /** Precedes a placement that release 0.8.0 cannot follow, so that it refuses the directory. */
+    private static final byte GUARD_VERSION = 2;
+
     private final Path root;
     private final FileChannel lock;
 
@@ -148,7 +153,11 @@ final class NodeDirectory implements Closeable {
     }
 
     void save(Placement placement) throws IOException {
-        DurableFiles.write(placementFile(), placement.encode());
+        byte[] bytes = placement.encode();
+        if (placement.allowsNewTables() || placement.format() >= Encoder.TABLES_FORMAT) {
+            bytes = ByteBuffer.allocate(1 + bytes.length).put(GUARD_VERSION).put(bytes).array();
+        }
+        DurableFiles.write(placementFile(), bytes);
     }
 
     /** Returns the newest placement that the node has seen. */
@@ -157,7 +166,8 @@ final class NodeDirectory implements Closeable {
         if (bytes == null) {
             throw new IOException(placementFile() + " is missing");
         }
-        return Placement.decode(bytes);
+        return Placement.decode(
+                bytes[0] == GUARD_VERSION ? Arrays.copyOfRange(bytes, 1, bytes.length) : bytes);
     }
 
     @Override

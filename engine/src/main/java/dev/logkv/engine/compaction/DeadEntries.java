@@ -12,14 +12,19 @@ import java.util.Set;
  * possible.
  */
 public final class DeadEntries {
-    /** The bytes that can be written in the time of one step. */
+    /** The bytes that can be written in the time of one step in a table. */
     private static final long BYTES_PER_STEP = 24;
+
+    /**
+     * The same for a memtable, whose entries are scattered over the log and verified one by one.
+     */
+    private static final long BYTES_PER_LOG_STEP = 96;
 
     /** A sweep looks up each entry in the other runs, so it costs more than a merge. */
     private static final long SWEEP_FACTOR = 2;
 
-    /** The cost of a sweep's new file and edit, in bytes written. */
-    private static final long TABLE_BYTES = 256 << 10;
+    /** The cost of a new table's fsyncs and edit, in bytes written. */
+    private static final long TABLE_BYTES = 2 << 20;
 
     private DeadEntries() {}
 
@@ -27,7 +32,8 @@ public final class DeadEntries {
     public static boolean justifyFlush(DeadSteps.Waste waste, LogState log) {
         return log.mayRoll()
                 && log.sealedBytes() == 0
-                && waste.inLog() * BYTES_PER_STEP > log.capacityBytes() + log.usedBytes();
+                && waste.inLog() * BYTES_PER_LOG_STEP
+                        > log.capacityBytes() + log.usedBytes() + 8 * TABLE_BYTES;
     }
 
     /** Returns the sweep of the tables in which scans waste their steps, or no backlog. */
