@@ -281,7 +281,7 @@ final class Searches extends ServerPart {
         var random = new SplittableRandom(number);
         var text = new StringBuilder();
         while (text.length() < 930) {
-            text.append(Integer.toString((int) Math.pow(50_000, random.nextDouble()) * 7919, 36))
+            text.append(Integer.toString(((int) Math.pow(50_000, random.nextDouble())) * 7919, 36))
                     .append(' ');
         }
         return new String[] {

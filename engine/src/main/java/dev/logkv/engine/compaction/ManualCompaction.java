@@ -11,6 +11,7 @@ import dev.logkv.engine.version.VersionChange;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
@@ -62,6 +63,13 @@ public record ManualCompaction(
     /** Returns a backlog that covers a key range. */
     public static ManualCompaction of(Version version, KeySpan span) {
         return NONE.with(RangeCompaction.of(version, span));
+    }
+
+    /** Returns a backlog that covers the tables of a key range, but no value segments. */
+    public static ManualCompaction ofTables(Version version, KeySpan span) {
+        return NONE.with(
+                new RangeCompaction(
+                        span, RangeCompaction.of(version, span).tables(), Map.of(), false));
     }
 
     /** Returns this backlog with files whose compression must change. */

@@ -4,7 +4,6 @@ import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.compaction.Compactor;
-import dev.logkv.engine.compaction.DeadEntries;
 import dev.logkv.engine.compaction.Garbage;
 import dev.logkv.engine.compaction.LogState;
 import dev.logkv.engine.compaction.ManualCompaction;
@@ -99,6 +98,9 @@ public final class CompactionTask implements Task {
 
     /** The tables that are being swept, because scans have wasted many steps in them. */
     private ManualCompaction sweep = ManualCompaction.NONE;
+
+    /** The oldest snapshot during the last sweep, whose entries another would keep again; or -1. */
+    private long sweptSnapshot = -1;
 
     private long nextFlushMillis = Long.MIN_VALUE;
 
@@ -246,15 +248,17 @@ public final class CompactionTask implements Task {
     /** Ends a sweep that is done or must give way, and starts one that is justified. */
     private void updateSweep(StepContext step, Pressure pressure) {
         boolean mayRun = manual == null && isAtEase(pressure) && !containment.hasCorruptFiles();
-        if (!mayRun || sweep.isSettled(step.version(), step.nowMillis())) {
-            if (sweep.range() != null) {
-                deadSteps.clearTables();
-            }
-            sweep =
-                    mayRun
-                            ? DeadEntries.toSweep(
-                                    deadSteps.waste(context.state().view()), step.version())
-                            : ManualCompaction.NONE;
+        if (sweep.range() != null
+                && (!mayRun || sweep.isSettled(step.version(), step.nowMillis()))) {
+            sweep = ManualCompaction.NONE;
+            deadSteps.clearTables();
+        }
+        // The last sequence number is the store's own, not a snapshot's.
+        long[] sequences = context.state().readers().sequences();
+        long oldest = sequences.length > 1 ? sequences[0] : -1;
+        if (mayRun && sweep.range() == null && (oldest < 0 || oldest != sweptSnapshot)) {
+            sweep = DeadEntries.toSweep(deadSteps.waste(context.state().view()), step.version());
+            sweptSnapshot = sweep.range() == null ? sweptSnapshot : oldest;
         }
     }
 

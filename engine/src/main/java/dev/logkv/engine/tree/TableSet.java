@@ -363,8 +363,8 @@ public final class TableSet implements OpenFiles {
     }
 
     private OpenTable keep(OpenTable table) {
-        assert !open.containsKey(table.table().number()) : "the table is already open";
         try {
+            assert !open.containsKey(table.table().number()) : "the table is already open";
             open.put(table.table().number(), table);
             return table;
         } catch (Throwable failure) {

@@ -8,7 +8,6 @@ import dev.logkv.server.search.match.Effort;
 import dev.logkv.server.search.match.Matches;
 import dev.logkv.server.storage.Budget;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -79,16 +78,16 @@ final class AggregateCommand {
                 matches -> {
                     addImplicitColumns(matches);
                     Effort effort = matches.reader().effort();
-                    var rows = new ArrayList<Map<String, @Nullable Value>>();
-                    var inputs = new ArrayList<Consumer<Map<String, @Nullable Value>>>();
+                    var rows = new ArrayList<Row>();
+                    var inputs = new ArrayList<Consumer<Row>>();
                     inputs.add(
                             row -> {
-                                budget.reserve(Stage.bytes(row));
+                                budget.reserve(row.bytes());
                                 rows.add(row);
                             });
                     long steps = Effort.GET + RequestParser.heapBytes(call.request()) / 256;
                     for (Stage stage : stages.reversed()) {
-                        Consumer<Map<String, @Nullable Value>> next = inputs.getFirst();
+                        Consumer<Row> next = inputs.getFirst();
                         inputs.addFirst(
                                 row -> {
                                     effort.spend(steps);
@@ -104,7 +103,9 @@ final class AggregateCommand {
                             total == null ? rows.size() : total.getAsLong(),
                             rows,
                             1,
-                            row -> new Result(null, Double.NaN, row).writeTo(call.reply()));
+                            row ->
+                                    new Result(null, Double.NaN, row.values())
+                                            .writeTo(call.reply()));
                 });
     }
 
@@ -120,7 +121,7 @@ final class AggregateCommand {
         }
     }
 
-    private Map<String, @Nullable Value> row(Matches matches, long number) {
+    private Row row(Matches matches, long number) {
         long reserved = budget.reservedBytes();
         matches.reader().effort().spend(1);
         var source = new Source(call.database(), matches, number);
@@ -137,7 +138,9 @@ final class AggregateCommand {
             source.addAll(values);
         }
         budget.unreserve(budget.reservedBytes() - reserved);
-        return Collections.<String, @Nullable Value>unmodifiableMap(values);
+        var row = new Row();
+        values.forEach(row::put);
+        return row;
     }
 
     private void load(Arguments arguments) {
@@ -170,7 +173,7 @@ final class AggregateCommand {
     }
 
     private void sortBy(Arguments arguments) {
-        var orders = new ArrayList<Comparator<Map<String, @Nullable Value>>>();
+        var orders = new ArrayList<Comparator<Row>>();
         for (var keys = new Arguments(arguments.list("SORTBY")); keys.hasNext(); ) {
             String name = Column.withoutAt(keys.next("SORTBY"));
             boolean isDescending = !keys.accept("ASC") && keys.accept("DESC");
@@ -214,7 +217,7 @@ final class AggregateCommand {
         stages.add((row, next) -> next.accept(row));
         filterParsers.add(
                 () -> {
-                    Predicate<Map<String, @Nullable Value>> test =
+                    Predicate<Row> test =
                             Expression.parse(
                                     expression, query.parameters(), name -> use(name, visible));
                     stages.set(

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class Expression {
     /** A part of an expression. A condition has the value 1 or 0. */
     private interface Part {
-        @Nullable Value of(Map<String, @Nullable Value> row);
+        @Nullable Value of(Row row);
     }
 
     private static final Value TRUE = new Value.Num(1);
@@ -36,7 +36,7 @@ final class Expression {
      *
      * @param onName is told each name that the expression uses
      */
-    static Predicate<Map<String, @Nullable Value>> parse(
+    static Predicate<Row> parse(
             String text, Map<String, String> parameters, Consumer<String> onName) {
         var in = new Scanner(text, parameters);
         Part whole = new Expression(in, onName).or();

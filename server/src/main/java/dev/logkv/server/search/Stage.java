@@ -16,16 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 interface Stage {
     /** Takes a row, and passes any resulting one to the next step. */
-    void accept(Map<String, @Nullable Value> row, Consumer<Map<String, @Nullable Value>> next);
+    void accept(Row row, Consumer<Row> next);
 
     /** Passes on the rows that were kept, after the last one has arrived. */
-    default void finish(Consumer<Map<String, @Nullable Value>> next) {}
-
-    /** Estimates the heap size of a row. */
-    static long bytes(Map<String, @Nullable Value> row) {
-        return 2L * Value.OVERHEAD_BYTES
-                + row.values().stream().mapToLong(value -> Value.bytes(value)).sum();
-    }
+    default void finish(Consumer<Row> next) {}
 
     /** {@code GROUPBY}. */
     final class Grouping implements Stage {
@@ -42,8 +36,7 @@ interface Stage {
         }
 
         @Override
-        public void accept(
-                Map<String, @Nullable Value> row, Consumer<Map<String, @Nullable Value>> next) {
+        public void accept(Row row, Consumer<Row> next) {
             List<Reducer.State> states =
                     groups.computeIfAbsent(
                             names.stream().map(name -> Optional.ofNullable(row.get(name))).toList(),
@@ -51,7 +44,9 @@ interface Stage {
                                 budget.reserve(
                                         names.stream()
                                                         .mapToLong(
-                                                                name -> Value.bytes(row.get(name)))
+                                                                name ->
+                                                                        Value.bytesOf(
+                                                                                row.get(name)))
                                                         .sum()
                                                 + (1L + reducers.size()) * Value.OVERHEAD_BYTES);
                                 return reducers.stream()
@@ -64,10 +59,10 @@ interface Stage {
         }
 
         @Override
-        public void finish(Consumer<Map<String, @Nullable Value>> next) {
+        public void finish(Consumer<Row> next) {
             groups.forEach(
                     (key, states) -> {
-                        var row = new LinkedHashMap<String, @Nullable Value>();
+                        var row = new Row();
                         for (int i = 0; i < names.size(); i++) {
                             row.put(names.get(i), key.get(i).orElse(null));
                         }
@@ -81,7 +76,7 @@ interface Stage {
 
     /** {@code SORTBY}. Equal rows keep their order, so that pages do not overlap. */
     final class Sorting implements Stage {
-        private record Ranked(long arrival, Map<String, @Nullable Value> row) {}
+        private record Ranked(long arrival, Row row) {}
 
         private final Comparator<Ranked> order;
         private final Budget budget;
@@ -89,7 +84,7 @@ interface Stage {
         private @Nullable Top<Ranked> top;
         private long count;
 
-        Sorting(Comparator<Map<String, @Nullable Value>> order, long countMax, Budget budget) {
+        Sorting(Comparator<Row> order, long countMax, Budget budget) {
             this.order =
                     Comparator.comparing(Ranked::row, order).thenComparingLong(Ranked::arrival);
             this.countMax = countMax;
@@ -107,16 +102,15 @@ interface Stage {
         }
 
         @Override
-        public void accept(
-                Map<String, @Nullable Value> row, Consumer<Map<String, @Nullable Value>> next) {
+        public void accept(Row row, Consumer<Row> next) {
             if (top == null) {
-                top = new Top<>(countMax, order, budget, ranked -> bytes(ranked.row()));
+                top = new Top<>(countMax, order, budget, ranked -> ranked.row().bytes());
             }
             top.offer(new Ranked(count++, row));
         }
 
         @Override
-        public void finish(Consumer<Map<String, @Nullable Value>> next) {
+        public void finish(Consumer<Row> next) {
             if (top != null) {
                 top.drain().forEach(ranked -> next.accept(ranked.row()));
             }
@@ -140,8 +134,7 @@ interface Stage {
         }
 
         @Override
-        public void accept(
-                Map<String, @Nullable Value> row, Consumer<Map<String, @Nullable Value>> next) {
+        public void accept(Row row, Consumer<Row> next) {
             if (count++ >= from && count <= to) {
                 next.accept(row);
             }

@@ -41,7 +41,7 @@ sealed interface Value {
         return isDescending ? -order : order;
     }
 
-    static long bytes(@Nullable Value value) {
+    static long bytesOf(@Nullable Value value) {
         return value == null ? 0 : value.bytes();
     }
 

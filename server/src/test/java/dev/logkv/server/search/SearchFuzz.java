@@ -48,10 +48,10 @@ public final class SearchFuzz {
 
     public static void fuzzerTestOneInput(byte[] input) {
         String text = Text.of(input);
-        attempt(
-                () ->
-                        Expression.parse(text, PARAMETERS, _ -> {})
-                                .test(Map.of("n", new Value.Num(1), "t", new Value.Str("a"))));
+        var row = new Row();
+        row.put("n", new Value.Num(1));
+        row.put("t", new Value.Str("a"));
+        attempt(() -> Expression.parse(text, PARAMETERS, _ -> {}).test(row));
         attempt(() -> evaluate(text, 1));
         attempt(() -> evaluate(text, 2));
     }

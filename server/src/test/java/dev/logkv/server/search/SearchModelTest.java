@@ -26,7 +26,7 @@ class SearchModelTest {
     private static final List<String> TAGS = List.of("red", "Rose", "blue", "a b", "x\1y");
     private static final List<String> WORDS = List.of("cat", "car", "dog", "sun", "sea", "elk");
     private static final String FIELDS =
-            "%1$st AS t TAG SEPARATOR , INDEXMISSING %1$sn AS n NUMERIC %1$sw AS w TEXT %1$sv AS v VECTOR FLAT 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2";
+            "#t AS t TAG SEPARATOR , INDEXMISSING #n AS n NUMERIC #w AS w TEXT #v AS v VECTOR FLAT 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2";
 
     /** A key's fields, and the times at which it and they expire. */
     private record Doc(Map<String, String> fields, Map<String, Long> deadlines) {
@@ -76,7 +76,7 @@ class SearchModelTest {
                 "FT.CREATE i ON "
                         + (isJson ? "JSON" : "HASH")
                         + " PREFIX 1 k: SCHEMA "
-                        + FIELDS.formatted(isJson ? "$." : ""),
+                        + FIELDS.replace("#", isJson ? "$." : ""),
                 "+OK");
     }
 

@@ -62,8 +62,8 @@ public final class Heads {
     }
 
     private static String start(char kind, Field field) {
-        return new String(
-                new char[] {kind, (char) (field.number() >> 8), (char) (field.number() & 0xff)});
+        return Text.of(
+                new byte[] {(byte) kind, (byte) (field.number() >> 8), (byte) field.number()});
     }
 
     /** Shortens a long word, and replaces the byte that ends a head. */

@@ -44,7 +44,7 @@ public final class Words {
         for (int i = 0; i < bytes.length; i++) {
             isAscii &= bytes[i] >= 0;
             if (bytes[i] >= 'A' && bytes[i] <= 'Z') {
-                bytes[i] += 'a' - 'A';
+                bytes[i] = (byte) (bytes[i] + 'a' - 'A');
             }
         }
         String ascii = Text.of(bytes);

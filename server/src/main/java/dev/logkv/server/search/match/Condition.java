@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * other parts only on that result, so a query costs about what its rarest part matches.
  */
 sealed interface Condition {
-    Condition ALL = new Not(new Or(List.of()));
 
     /**
      * Returns a bound for the postings that {@link #select} reads, or {@code max} if it is larger.

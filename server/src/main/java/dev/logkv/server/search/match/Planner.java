@@ -30,6 +30,7 @@ final class Planner {
     private static final int HEAD_BYTES = 96;
 
     private static final Condition NOTHING = new Condition.Or(List.of());
+    private static final Condition ALL = new Condition.Not(NOTHING);
 
     private final IndexReader index;
     private final Schema schema;
@@ -70,7 +71,7 @@ final class Planner {
     /** Returns a query's condition, or null if it has only stop words. */
     private @Nullable Condition resolve(Query query) {
         return switch (query) {
-            case Query.All _ -> Condition.ALL;
+            case Query.All _ -> ALL;
             case Query.And(List<Query> parts) -> and(resolveAll(parts));
             case Query.Or(List<Query> parts) -> {
                 List<Condition> resolved = resolveAll(parts);
@@ -82,7 +83,7 @@ final class Planner {
                 isNegated = !isNegated;
                 yield excluded == null ? null : new Condition.Not(excluded);
             }
-            case Query.Optional(Query part) -> resolve(part) == null ? null : Condition.ALL;
+            case Query.Optional(Query part) -> resolve(part) == null ? null : ALL;
             case Query.Word(List<String> fields, Query.Term term) -> word(textFields(fields), term);
             case Query.Phrase(List<String> fields, List<String> words) ->
                     phrase(textFields(fields), words);

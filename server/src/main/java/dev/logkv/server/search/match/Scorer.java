@@ -38,7 +38,7 @@ public final class Scorer {
         this.formula = formula;
         long documents = index.totals().documents();
         for (Term term : terms) {
-            double count = Math.min(documents, countDocuments(term.head()));
+            double count = Math.min((double) documents, countDocuments(term.head()));
             if (count > 0) {
                 rarities.put(
                         term,

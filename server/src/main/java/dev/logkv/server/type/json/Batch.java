@@ -1,7 +1,7 @@
 package dev.logkv.server.type.json;
 
 import dev.logkv.server.keyspace.Item;
-import java.nio.ByteBuffer;
+import dev.logkv.server.storage.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -23,7 +23,7 @@ final class Batch {
     private final TreeMap<Integer, Integer> replaced = new TreeMap<>();
 
     /** The new members of objects, by their quoted names. */
-    private final TreeMap<Place, Map<ByteBuffer, byte[]>> added =
+    private final TreeMap<Place, Map<Bytes, byte[]>> added =
             new TreeMap<>(Comparator.comparingInt(Place::value));
 
     Batch(Item item, Work work) {
@@ -59,7 +59,7 @@ final class Batch {
         }
         JsonInput.checkDepth(parent.depth() + 1 + value.levels());
         added.computeIfAbsent(parent, _ -> new LinkedHashMap<>())
-                .put(ByteBuffer.wrap(names.getFirst()), value.bytes());
+                .put(new Bytes(names.getFirst()), value.bytes());
         return true;
     }
 

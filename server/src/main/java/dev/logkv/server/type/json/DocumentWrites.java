@@ -51,13 +51,21 @@ final class DocumentWrites {
         }
         var work = new Work(call.keyspace());
         var written = new HashSet<Bytes>();
+        boolean expectsPaths = false;
         var batches = new LinkedHashMap<Bytes, Batch>();
         for (int i = 1; i < call.count(); i += 3) {
             int keyIndex = i;
             var key = new Bytes(call.argument(i));
-            if (!written.add(key) && addToBatch(call, i, work, batches)) {
-                continue;
+            if (!written.add(key) && !call.item(i, Type.JSON).isInline()) {
+                if (!expectsPaths) {
+                    expectsPaths = true;
+                    expectPaths(call, i, work);
+                }
+                if (addToBatch(call, i, work, batches)) {
+                    continue;
+                }
             }
+            work.noteRewrite(key);
             work.briefly(
                     () -> {
                         var target = new Target(call, work, keyIndex, true);
@@ -70,18 +78,22 @@ final class DocumentWrites {
         call.reply().ok();
     }
 
+    /** Tells the work of all paths from a key on, before any document remembers its members. */
+    private static void expectPaths(Call call, int keyIndex, Work work) {
+        try {
+            for (int i = keyIndex; i < call.count(); i += 3) {
+                work.expectLookups(PathParser.parseBriefly(call.argument(i + 1), work));
+            }
+        } catch (CommandException _) {
+            // The write with this path fails in its turn.
+        }
+    }
+
     /** Adds a write of a repeated key to its batch, or else saves that batch and returns false. */
     private static boolean addToBatch(
             Call call, int keyIndex, Work work, Map<Bytes, Batch> batches) {
         Item item = call.item(keyIndex, Type.JSON);
-        if (item.isInline()) {
-            return false;
-        }
-        if (!work.repeatsLookups()) {
-            for (int i = keyIndex; i < call.count(); i += 3) {
-                work.expectLookups(PathParser.parseBriefly(call.argument(i + 1), work));
-            }
-        }
+
         var key = new Bytes(item.name());
         Batch batch = batches.computeIfAbsent(key, _ -> new Batch(item, work));
         if (batch.offer(

@@ -51,6 +51,14 @@ final class Work {
         }
     }
 
+    /**
+     * Lets a document raise the limit again, because a write that needs the earlier ones rescans
+     * it.
+     */
+    void noteRewrite(Bytes key) {
+        opened.remove(key);
+    }
+
     /** Notes that the command may look into a container more than once, by the names of a path. */
     void expectLookups(Path path) {
         repeatsLookups = true;

@@ -137,6 +137,25 @@ class LargeDocumentTest {
                 .contains("visits too many values");
     }
 
+    @Test
+    void mset_withListsAndDependentWrites_findsEveryMember() {
+        server.run(
+                IntStream.range(0, 9_000)
+                        .mapToObj(i -> ",\"k" + i + "\":123456789")
+                        .collect(
+                                Collectors.joining(
+                                        "", "JSON.SET u $ {\"c\":0", ",\"a\":1,\"b\":2}")));
+        server.run("JSON.SET v $ {\"c\":1,\"d\":2}");
+
+        server.expect(
+                "JSON.MSET u $['a','b'] 5 u $.a 6 v $['c','d'] 7 u $.c 8"
+                        + " u $.k8999 1".repeat(150),
+                "+OK");
+
+        server.expect("JSON.OBJLEN u", ":9003");
+        server.expect("JSON.GET u $['a','b','c']", "[6,5,8]");
+    }
+
     private static String array(List<String> elements) {
         return "[" + String.join(",", elements) + "]";
     }

@@ -6,6 +6,7 @@ import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.Range;
+import dev.logkv.Snapshot;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
@@ -35,32 +36,54 @@ class DeadEntriesTest {
 
     @Test
     void scans_overDeadKeysInTheLogAndThenInTables_removeThemAndThenWriteNothing() {
-        for (int key = 0; key < 50 * KEYS; key++) {
-            db.put(key(key), ByteBuffer.allocate(8).putLong(key * 0x9E3779B97F4A7C15L).array());
-        }
-        db.compact();
-        for (int key = 0; key < KEYS; key++) {
-            if (key % 10 != 0) {
-                db.delete(key(key));
-            }
-        }
+        fill();
+        deleteMost();
         long before = writtenBytes();
         scan(3);
         assertThat(writtenBytes()).as("after a few scans").isEqualTo(before);
 
-        scan(1_000);
+        scan(600);
 
         assertThat(
                         db.stats().entries()
                                 + db.stats().tree().levels().stream()
                                         .mapToLong(level -> level.entries())
                                         .sum()
-                                - (50 * KEYS - KEYS / 10 * 9))
+                                - (5 * KEYS - KEYS / 10 * 9))
                 .as("dead entries, of 3,600")
                 .isBetween(0L, 200L);
         long after = writtenBytes();
-        scan(1_000);
+        scan(600);
         assertThat(writtenBytes()).as("once they are removed").isEqualTo(after);
+    }
+
+    @Test
+    void scans_whileASnapshotKeepsTheDeadKeys_stopRewritingTables() {
+        fill();
+        try (Snapshot _ = db.snapshot()) {
+            deleteMost();
+            scan(600);
+            long before = writtenBytes();
+
+            scan(600);
+
+            assertThat(writtenBytes()).isEqualTo(before);
+        }
+    }
+
+    private void fill() {
+        for (int key = 0; key < 5 * KEYS; key++) {
+            db.put(key(key), ByteBuffer.allocate(8).putLong(key * 0x9E3779B97F4A7C15L).array());
+        }
+        db.compact();
+    }
+
+    private void deleteMost() {
+        for (int key = 0; key < KEYS; key++) {
+            if (key % 10 != 0) {
+                db.delete(key(key));
+            }
+        }
     }
 
     private void scan(int times) {

@@ -1,17 +1,18 @@
-package dev.logkv.engine.compaction;
+package dev.logkv.engine.tree;
 
+import dev.logkv.engine.compaction.LogState;
+import dev.logkv.engine.compaction.ManualCompaction;
 import dev.logkv.engine.entry.KeySpan;
 import dev.logkv.engine.read.DeadSteps;
 import dev.logkv.engine.version.Version;
-import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 
 /**
  * Decides when the steps that scans waste on dead entries justify removing those. It waits until
  * the steps have cost as much as the removal will, so the total is at most about twice the least
  * possible.
  */
-public final class DeadEntries {
+final class DeadEntries {
     /** The bytes that can be written in the time of one step in a table. */
     private static final long BYTES_PER_STEP = 24;
 
@@ -29,7 +30,7 @@ public final class DeadEntries {
     private DeadEntries() {}
 
     /** Returns whether to flush, which takes a new segment and drops the log's dead entries. */
-    public static boolean justifyFlush(DeadSteps.Waste waste, LogState log) {
+    static boolean justifyFlush(DeadSteps.Waste waste, LogState log) {
         return log.mayRoll()
                 && log.sealedBytes() == 0
                 && waste.inLog() * BYTES_PER_LOG_STEP
@@ -37,23 +38,15 @@ public final class DeadEntries {
     }
 
     /** Returns the sweep of the tables in which scans waste their steps, or no backlog. */
-    public static ManualCompaction toSweep(DeadSteps.Waste waste, Version version) {
+    static ManualCompaction toSweep(DeadSteps.Waste waste, Version version) {
         KeySpan span = waste.span();
         if (span == null || waste.inTables() * BYTES_PER_STEP < TABLE_BYTES) {
             return ManualCompaction.NONE;
         }
-        RangeCompaction range = RangeCompaction.of(version, span);
-        // Leave the value segments to the usual policy.
-        var backlog =
-                new ManualCompaction(
-                        Set.of(),
-                        0,
-                        Set.of(),
-                        Recompression.NONE,
-                        new RangeCompaction(span, range.tables(), Map.of(), false));
+        ManualCompaction backlog = ManualCompaction.ofTables(version, span);
         long cost =
                 SWEEP_FACTOR * backlog.remainingTableBytes(version)
-                        + TABLE_BYTES * range.tables().size();
+                        + TABLE_BYTES * Objects.requireNonNull(backlog.range()).tables().size();
         return waste.inTables() * BYTES_PER_STEP > cost ? backlog : ManualCompaction.NONE;
     }
 }
