@@ -1,6 +1,7 @@
 package dev.logkv.server.lane;
 
 import dev.logkv.engine.serving.CacheMiss;
+import dev.logkv.engine.serving.CacheOnly;
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.search.index.Catalog;
 import dev.logkv.server.spi.Effects;
@@ -22,6 +23,7 @@ final class IndexBuilds implements Chore {
 
     private final Workspace work;
     private final Keyspace keyspace;
+    private boolean hasLoaded;
     private boolean isReading;
     private int futileSteps;
     private long failedMillis;
@@ -29,6 +31,15 @@ final class IndexBuilds implements Chore {
     IndexBuilds(Workspace work) {
         this.work = work;
         keyspace = work.keyspace();
+    }
+
+    /** Loads the definitions once, so that no command waits for them. */
+    @Override
+    public void beginRound(Dispatcher dispatcher) {
+        if (!hasLoaded && keyspace.overlay().hasStore()) {
+            hasLoaded = true;
+            CacheOnly.suspend(() -> dispatcher.runInternal(() -> keyspace.indexes().of(0)));
+        }
     }
 
     @Override

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Declares the search commands, and runs those that define indexes. */
 public final class IndexCommands {
     private static final String QUERY_OPTIONS =
-            "[VERBATIM] [LANGUAGE language] [SCORER name] [TIMEOUT milliseconds] [PARAMS count name value ...] [DIALECT 1 | 2]";
+            "[VERBATIM] [LANGUAGE language] [SCORER name] [TIMEOUT milliseconds] [PARAMS count name value [name value ...]] [DIALECT number]";
 
     private static final int WAIT_MILLIS_MAX = 60_000;
 
@@ -37,11 +37,11 @@ public final class IndexCommands {
         group.grow(
                         "ft.create",
                         -5,
-                        "index [ON HASH | JSON] [PREFIX count prefix ...] [SCORE score] [LANGUAGE language] [STOPWORDS count word ...] SCHEMA field [AS name] type [option ...] ...")
+                        "index [ON <HASH | JSON>] [PREFIX count [prefix ...]] [SCORE score] [LANGUAGE language] [STOPWORDS count [word ...]] SCHEMA field [field ...]")
                 .allKeys()
                 .ordinary()
                 .runs(IndexCommands::create);
-        group.grow("ft.alter", -6, "index SCHEMA ADD field [AS name] type [option ...] ...")
+        group.grow("ft.alter", -6, "index SCHEMA ADD field [field ...]")
                 .allKeys()
                 .ordinary()
                 .runs(IndexCommands::alter);
@@ -60,7 +60,7 @@ public final class IndexCommands {
         group.read(
                         "ft.search",
                         -3,
-                        "index query [NOCONTENT] [WITHSCORES] [RETURN count field [AS name] ...] [SORTBY field [ASC | DESC]] [LIMIT offset count] "
+                        "index query [NOCONTENT] [WITHSCORES] [RETURN count [field ...]] [SORTBY field [ASC | DESC]] [LIMIT offset count] "
                                 + QUERY_OPTIONS)
                 .allKeys()
                 .ordinary()
@@ -68,7 +68,7 @@ public final class IndexCommands {
         group.read(
                         "ft.aggregate",
                         -3,
-                        "index query [LOAD count field ...] [GROUPBY count field ... [REDUCE function count argument ... [AS name]] ...] [SORTBY count field [ASC | DESC] ... [MAX count]] [FILTER expression] [LIMIT offset count] "
+                        "index query [LOAD count [field ...]] [GROUPBY count [field ...] [REDUCE function count [field] [AS name] ...]] [SORTBY count [field ...] [MAX count]] [FILTER expression] [LIMIT offset count] "
                                 + QUERY_OPTIONS)
                 .allKeys()
                 .ordinary()

@@ -63,8 +63,8 @@ class AclCommandsTest extends AclServer {
                         + "], commands, -@all +@read -get, keys, %R~k, channels, &c, selectors, [[commands, -@all +set, keys, ~s, channels, , buckets, ]], buckets, bucket~b]");
         server.expect("ACL GETUSER x", "nil");
         assertThat(server.client().list("ACL", "CAT"))
-                .hasSize(23)
-                .contains("json", "geo", "bucket");
+                .hasSize(24)
+                .contains("json", "search", "geo", "bucket");
         server.expect("ACL CAT Transaction", "[multi, exec, discard, watch, unwatch]");
         server.expect("ACL CAT x", "-ERR Unknown category 'x'");
         server.expect("ACL DRYRUN u SET s 1", "+OK");

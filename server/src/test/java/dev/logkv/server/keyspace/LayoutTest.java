@@ -119,12 +119,12 @@ class LayoutTest {
             Bucket state = server.store().bucket(Layout.STATE);
             state.put(
                     Text.bytes("layout"),
-                    ByteBuffer.wrap(state.get(Text.bytes("layout"))).putInt(8, 4).array());
+                    ByteBuffer.wrap(state.get(Text.bytes("layout"))).putInt(8, 5).array());
         }
 
         assertThatThrownBy(() -> start(directory, NOW))
                 .isInstanceOf(LogKVException.UnsupportedFormat.class)
-                .hasMessageContaining("version 4");
+                .hasMessageContaining("version 5");
     }
 
     private static void fill(RespClient client) {

@@ -148,17 +148,18 @@ final class JsonText {
         if (known != null && index >= known.count()) {
             return null;
         }
-        if (known != null
-                && known.count() - index <= Math.min(index, BACKWARD_MAX)
-                && !children.containsKey(array.value())) {
-            return fromEnd(array, known.count() - (int) index);
-        }
         Children kept = children.get(array.value());
         if (kept != null) {
             return kept.element(index);
         }
+        long places = known == null ? Long.MAX_VALUE : known.count() - index;
         Place child = first(array);
         for (long i = 0; i < index && child != null; i++) {
+            // A few short elements are quicker to pass than one long one from its end.
+            if (places <= Math.min(index, BACKWARD_MAX)
+                    && (index > BACKWARD_MAX || child.entry() - array.value() > PAGE_BYTES)) {
+                return fromEnd(array, (int) places);
+            }
             if (isFarInto(array, child)) {
                 return keep(array).element(index);
             }

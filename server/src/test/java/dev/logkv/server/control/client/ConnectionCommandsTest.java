@@ -18,18 +18,21 @@ class ConnectionCommandsTest {
 
     @Test
     void hello_eachVersion_switchesTheProtocol() {
-        String module = "[name, ReJSON, ver, :80000, path, , args, []]";
+        String module =
+                "#[name, ReJSON, ver, :80000, path, , args, []], #[name, search, ver, :80000, path, , args, []]";
         String fields =
                 "[server, redis, version, 7.2.11, proto, :%s, id, "
                         + server.run("CLIENT ID")
                         + ", mode, standalone, role, master, modules, [MODULE]]";
-        server.expect("HELLO", fields.replace("%s", "2").replace("MODULE", module));
+        server.expect(
+                "HELLO", fields.replace("%s", "2").replace("MODULE", module.replace("#", "")));
         server.expect(
                 "HELLO 3 SETNAME app",
-                "%" + fields.replace("%s", "3").replace("MODULE", "%" + module));
+                "%" + fields.replace("%s", "3").replace("MODULE", module.replace("#", "%")));
         server.expect("GET k", "_");
         server.expect("CLIENT GETNAME", "app");
-        server.expect("HELLO 2", fields.replace("%s", "2").replace("MODULE", module));
+        server.expect(
+                "HELLO 2", fields.replace("%s", "2").replace("MODULE", module.replace("#", "")));
         server.expect("GET k", "nil");
     }
 

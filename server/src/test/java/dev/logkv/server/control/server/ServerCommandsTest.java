@@ -15,7 +15,9 @@ class ServerCommandsTest {
 
     @Test
     void probesOfTools_areAnswered() {
-        server.expect("MODULE LIST", "[[name, ReJSON, ver, :80000, path, , args, []]]");
+        server.expect(
+                "MODULE LIST",
+                "[[name, ReJSON, ver, :80000, path, , args, []], [name, search, ver, :80000, path, , args, []]]");
         assertThat(server.run("LOLWUT")).contains("Redis ver. 7.");
         assertThat(server.run("MEMORY STATS")).containsPattern("total.allocated, :[1-9]");
         assertThat(server.run("MEMORY DOCTOR")).contains("lua.caches: 0 bytes");

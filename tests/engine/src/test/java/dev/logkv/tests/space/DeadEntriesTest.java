@@ -60,7 +60,7 @@ class DeadEntriesTest {
     @Test
     void scans_whileASnapshotKeepsTheDeadKeys_stopRewritingTables() {
         fill();
-        try (Snapshot _ = db.snapshot()) {
+        try (Snapshot snapshot = db.snapshot()) {
             deleteMost();
             scan(600);
             long before = writtenBytes();
@@ -68,6 +68,7 @@ class DeadEntriesTest {
             scan(600);
 
             assertThat(writtenBytes()).isEqualTo(before);
+            assertThat(snapshot.get(key(1))).isNotNull();
         }
     }
 
