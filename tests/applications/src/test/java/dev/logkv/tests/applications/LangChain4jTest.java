@@ -25,6 +25,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.search.schemafields.NumericField;
 import redis.clients.jedis.search.schemafields.TagField;
 
@@ -117,8 +118,9 @@ class LangChain4jTest {
         public static void main(String[] arguments) {
             RedisEmbeddingStore store =
                     RedisEmbeddingStore.builder()
-                            .host("127.0.0.1")
-                            .port(Integer.valueOf(System.getenv("PORT")))
+                            .unifiedJedis(
+                                    RedisClient.create(
+                                            "127.0.0.1", Integer.parseInt(System.getenv("PORT"))))
                             .dimension(2)
                             .metadataConfig(
                                     Map.of(
