@@ -9,9 +9,9 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives a value from an entry number and a generation. Both form its header, followed by
- * incompressible bytes from a random pool. Creating a value is one copy and checking it is one
- * comparison, which keeps the benchmark's overhead small.
+ * Derives a value from an entry number and a generation. Both form its header, followed by bytes
+ * from a random pool. They are masked by the entry number, or a table's dictionary would compress
+ * them. Creating or checking a value is one pass, which keeps the benchmark's overhead small.
  */
 final class Values {
 
@@ -50,7 +50,13 @@ final class Values {
     byte[] value(long entry, byte generation, byte[] value) {
         LONG.set(value, 0, entry);
         value[Long.BYTES] = generation;
-        System.arraycopy(pool, place(entry, generation), value, HEADER_BYTES, bytes - HEADER_BYTES);
+        int place = place(entry, generation) - HEADER_BYTES;
+        long mask = mask(entry);
+        int at = HEADER_BYTES;
+        for (; at <= bytes - Long.BYTES; at += Long.BYTES) {
+            LONG.set(value, at, (long) LONG.get(pool, place + at) ^ mask);
+        }
+        System.arraycopy(pool, place + at, value, at, bytes - at);
         return value;
     }
 
@@ -59,8 +65,14 @@ final class Values {
         if (value.length != bytes || (long) LONG.get(value, 0) != entry) {
             return false;
         }
-        int place = place(entry, generationOf(value));
-        return Arrays.equals(value, HEADER_BYTES, bytes, pool, place, place + bytes - HEADER_BYTES);
+        int place = place(entry, generationOf(value)) - HEADER_BYTES;
+        long mask = mask(entry);
+        long difference = 0;
+        int at = HEADER_BYTES;
+        for (; at <= bytes - Long.BYTES; at += Long.BYTES) {
+            difference |= (long) LONG.get(value, at) ^ (long) LONG.get(pool, place + at) ^ mask;
+        }
+        return difference == 0 && Arrays.equals(value, at, bytes, pool, place + at, place + bytes);
     }
 
     /** Returns a result of a get if it is an intact value of the entry, and throws otherwise. */
@@ -87,5 +99,9 @@ final class Values {
 
     private static int place(long entry, byte generation) {
         return (int) (Mix.of((entry << 8) + generation) & (PLACES - 1));
+    }
+
+    private static long mask(long entry) {
+        return (entry + 1) * 0x9E3779B97F4A7C15L;
     }
 }
