@@ -102,7 +102,13 @@ final class Searches extends ServerPart {
         int chats = count / MESSAGES;
         String among = " among " + Figures.number(count);
         try (Connection connection = server.connect()) {
-            connection.expect("OK", CHATS.split(" "));
+            // Kvrocks has no AS, and takes the name of a member for its path.
+            connection.expect(
+                    "OK",
+                    (server.kind() == ServerKind.KVROCKS
+                                    ? CHATS.replaceAll("\\$\\.\\w+ AS ", "")
+                                    : CHATS)
+                            .split(" "));
             load(
                     server,
                     connection,
