@@ -8,15 +8,17 @@ import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.Range;
 
-/** An archive of orders and attachments in Zstandard tables. */
+/** An archive of orders and attachments in Zstandard tables, or with the default options. */
 public final class ZstdTrial {
     private static final int ORDERS = 150_000;
-    private static final Options OPTIONS =
+    private static Options options =
             Options.builder().compression(Compression.ZSTD).memoryBudget(16 << 20).build();
 
     public static void main(String[] arguments) throws IOException {
         Path directory = Path.of(arguments[0]);
-        if (arguments[1].equals("shared")) {
+        if (arguments[1].equals("off")) {
+            options = Options.defaults();
+        } else if (arguments[1].equals("shared")) {
             byte[] message = Trials.text(0, 20_000);
             Runnable roundTrip = () -> Zstd.decompress(Zstd.compress(message), message.length);
             Trials.reportCall("the application's own round trip", 300, roundTrip);
@@ -42,11 +44,11 @@ public final class ZstdTrial {
                 "open, get and close",
                 10,
                 () -> {
-                    try (LogKV db = LogKV.openReadOnly(directory.resolve("orders"), OPTIONS)) {
+                    try (LogKV db = LogKV.openReadOnly(directory.resolve("orders"), options)) {
                         db.get(Trials.key(1));
                     }
                 });
-        try (LogKV db = LogKV.open(directory.resolve("orders"), OPTIONS)) {
+        try (LogKV db = LogKV.open(directory.resolve("orders"), options)) {
             var random = new SplittableRandom(1);
             Trials.reportCall("get", 20_000, () -> db.get(Trials.key(random.nextInt(ORDERS))));
             Trials.reportCall(
@@ -73,7 +75,7 @@ public final class ZstdTrial {
             throws IOException {
         List<byte[]> values = IntStream.range(0, count).mapToObj(value).toList();
         long began = Trials.processNanos();
-        try (LogKV db = LogKV.open(store, OPTIONS)) {
+        try (LogKV db = LogKV.open(store, options)) {
             db.load(
                     load ->
                             IntStream.range(0, count)

@@ -1,5 +1,7 @@
-"""Trials of the command line: command.py DIRECTORY import|serve LAUNCHER."""
+"""Trials of the command line: command.py DIRECTORY import|tutorials|serve LAUNCHER OLD_CHECKOUT."""
 
+import os
+import re
 import resource
 import socket
 import subprocess
@@ -8,7 +10,7 @@ import time
 from datetime import UTC, datetime
 from pathlib import Path
 
-directory, variant, launcher = Path(sys.argv[1]), sys.argv[2], sys.argv[3]
+directory, variant, launcher, old = Path(sys.argv[1]), sys.argv[2], Path(sys.argv[3]), Path(sys.argv[4])
 
 
 def report(name, value):
@@ -45,6 +47,36 @@ def try_imports():
         report(f"refused jobs of 3 on {day}", sum(not import_times(day, job) for job in jobs))
 
 
+def try_tutorials():
+    """Runs the commands of the old pages, whose output has '...' for any text, and omits notes and warnings."""
+    environment = os.environ | {
+        "PATH": os.pathsep.join([str(launcher.parent), os.environ["JAVA_HOME"] + "/bin", os.environ["PATH"]]),
+        "EXAMPLES": str(old / "examples"),
+        "CLASSPATH": f"{launcher.parent}/engine/target/launcher/logkv.jar:.",
+    }
+    for page in ("embed", "inventory", "market"):
+        (directory / page).mkdir()
+        blocks = re.findall(r"```console\n(.*?)```", (old / f"docs/start/{page}.md").read_text(), re.DOTALL)
+        differences = 0
+        began = children_millis()
+        for step in re.split(r"(?m)^\$ ", "".join(blocks))[1:]:
+            command, expected = step.split("\n", 1)
+            output = subprocess.run(
+                ["bash", "-c", command],
+                cwd=directory / page,
+                env=environment,
+                stdout=subprocess.PIPE,
+                stderr=subprocess.STDOUT,
+                text=True,
+            ).stdout
+            output = re.sub(r"(?m)^(logkv: |WARNING: |.* dev\.logkv\.\S+ write$).*\n", "", output)
+            if not re.fullmatch(".*".join(map(re.escape, expected.split("..."))), output, re.DOTALL):
+                differences += 1
+                print(f"{command} printed {output}", file=sys.stderr)
+        report(f"{page}: steps with another output", differences)
+        report(f"{page}: CPU ms", children_millis() - began)
+
+
 def ping(port):
     try:
         with socket.create_connection(("127.0.0.1", port), timeout=10) as connection:
@@ -75,4 +107,4 @@ def try_server():
     report("start and stop, CPU ms", children_millis())
 
 
-{"import": try_imports, "serve": try_server}[variant]()
+{"import": try_imports, "tutorials": try_tutorials, "serve": try_server}[variant]()

@@ -15,12 +15,15 @@ whose names begin with it.
   readers-virtual          one or four threads, or a virtual thread for each request
   zstd-alone             writes, reads and sizes with Zstandard
   zstd-shared            the same, while the application also uses zstd-jni
+  zstd-off               the same with the default options
+  upgrade-load           a service under load, on 3 GB that the old release wrote
   backup-links           a continuous backup over near, distant and narrow links
   backup-slow            one backup over links with slow replies
   backup-full            a continuous backup to a directory on a full disk
   files-many             many stores, with feeds, readers and checkpoints
   files-full             a store on a full disk
   command-import         imports of times from several dates
+  command-tutorials      the old release's Java tutorials, unchanged
   command-serve          the start and the idle memory of a server
 
 ROUNDS sets the number of runs on each release; the default is 3. A run is
@@ -34,8 +37,8 @@ benchmarks/BackupRate.java for the throughput of a backup.
 END
 }
 
-trials=(cache-zstd cache-lz4 readers-1 readers-4 readers-virtual zstd-alone zstd-shared
-    backup-links backup-slow backup-full files-many files-full command-import command-serve)
+trials=(cache-zstd cache-lz4 readers-1 readers-4 readers-virtual zstd-alone zstd-shared zstd-off upgrade-load
+    backup-links backup-slow backup-full files-many files-full command-import command-tutorials command-serve)
 
 refuse() {
     echo "releases: $1" >&2
@@ -54,10 +57,12 @@ run_trial() {
     local program=${1%-*} variant=${1#*-} data=$work/data command
     rm -rf "$data" && mkdir -p "$data/small"
     if [ "$program" = command ]; then
-        command=(python3 -B "$here/command.py" "$data" "$variant" "$2/logkv")
+        command=(python3 -B "$here/command.py" "$data" "$variant" "$2/logkv" "${checkouts[old]}")
     else
-        command=("$JAVA_HOME/bin/java" -XX:+UseSerialGC -Xmx1g --enable-native-access=ALL-UNNAMED
-            -cp "$work/classes:$(class_path "$2")" "${program^}Trial" "$data" "$variant")
+        command=("${java[@]}" -cp "$work/classes:$(class_path "$2")" "${program^}Trial" "$data" "$variant")
+    fi
+    if [ "$program" = upgrade ]; then
+        "${java[@]}" -cp "$work/classes:$(class_path "${checkouts[old]}")" UpgradeTrial "$data" prepare || return
     fi
     if [ "$variant" = full ]; then
         command=(unshare --map-root-user --mount
@@ -107,6 +112,7 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 declare -A checkouts=([old]=$(cd "$1" && pwd) [new]=${here%/*/*})
 JAVA_HOME=$(sh "${checkouts[new]}/launcher/find-jdk25.sh" javac)
 export JAVA_HOME
+java=("$JAVA_HOME/bin/java" -XX:+UseSerialGC -Xmx1g --enable-native-access=ALL-UNNAMED)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 for checkout in "${checkouts[@]}"; do
