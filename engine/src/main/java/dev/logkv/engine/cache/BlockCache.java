@@ -94,7 +94,7 @@ final class BlockCache {
     private final AtomicReferenceArray<@Nullable Lane> lanes =
             new AtomicReferenceArray<>(LANES_MAX);
 
-    /** Created when a large value first finds no free room. */
+    /** Created at the first miss that is counted. */
     private volatile @Nullable MissHistory history;
 
     /** The hash table; null until the first entry is stored. */
@@ -145,9 +145,7 @@ final class BlockCache {
         return chunkCount() >= chunksMax;
     }
 
-    /**
-     * Counts a miss of a large value, and returns whether it is read often enough to be admitted.
-     */
+    /** Counts a miss, and returns whether the entry is read often enough to be admitted. */
     boolean isHot(long file, long offset, int bytes) {
         MissHistory known = history;
         if (known == null) {

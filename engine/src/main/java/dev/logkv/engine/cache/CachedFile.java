@@ -174,9 +174,18 @@ public final class CachedFile {
             return false;
         }
         BlockCache cache = residency.shared().blocks();
-        return bytes <= cache.entryBytesMax()
-                && (cache.bytes() + bytes <= cache.capacityBytes() / 2
-                        || cache.isHot(id, offset, bytes));
+        return (bytes <= cache.entryBytesMax()
+                        && cache.bytes() + bytes <= cache.capacityBytes() / 2)
+                || admitsHot(offset, bytes);
+    }
+
+    /** Counts a miss, and returns whether the block at an offset keeps being read. */
+    public boolean admitsHot(long offset, int bytes) {
+        if (residency == null) {
+            return false;
+        }
+        BlockCache cache = residency.shared().blocks();
+        return bytes <= cache.entryBytesMax() && cache.isHot(id, offset, bytes);
     }
 
     private static boolean isOneIn(int count) {

@@ -4,9 +4,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Tells which large values are hot, by counting their recent misses. Time is measured in the bytes
- * of all such misses, so a value is hot if it keeps returning before the others could fill half of
- * the cache. Thread-safe; a race or a collision only loses a count.
+ * Tells which large values and blocks are hot, by counting their recent misses. Time is measured in
+ * the bytes of all such misses, so a value is hot if it keeps returning before the others could
+ * fill half of the cache. Thread-safe; a race or a collision only loses a count.
  */
 final class MissHistory {
 

@@ -76,7 +76,13 @@ final class Blocks {
     boolean isCacheable(int block) {
         return isPacked(block)
                 || isLargePiece(block)
+                || isCachedIfHot(block)
                 || (cache.isScarce() && index.storedBytes(block) <= CachedFile.READ_BYTES_MAX);
+    }
+
+    /** Returns whether a block enters the cache only after repeated reads, so not by one scan. */
+    boolean isCachedIfHot(int block) {
+        return pieces != null && isCompressed(block) && !isLargePiece(block) && !cache.isScarce();
     }
 
     private EntryBlock read(int block, boolean usesCache) {
@@ -89,6 +95,9 @@ final class Blocks {
         }
         if (usesCache && isLargePiece(block)) {
             return largePiece(block);
+        }
+        if (usesCache && isCachedIfHot(block)) {
+            return smallPieces(block);
         }
         byte[] stored = usesCache ? fetch(block) : stored(block);
         if (!isCompressed(block)) {
@@ -154,6 +163,23 @@ final class Blocks {
         PieceBlock read = inPieces(block, fetch(block));
         if (cache.admitsLarge(offset, index.dataBytes(block))) {
             cache.keep(offset, read.plain());
+        }
+        return read;
+    }
+
+    /**
+     * Reads a compressed block for a cursor. A block that cursors keep returning to is cached with
+     * all its pieces decompressed. Other blocks would only cost the time for that.
+     */
+    private EntryBlock smallPieces(int block) {
+        long key = index.offset(block) + 1; // the offset itself is the key of the first piece
+        byte[] cached = cache.decompressed(key, new byte[0]);
+        if (cached != null) {
+            return PieceBlock.ofImage(cached, index.entries(block));
+        }
+        PieceBlock read = inPieces(block, stored(block));
+        if (cache.admitsHot(key, index.dataBytes(block))) {
+            cache.keep(key, read.image());
         }
         return read;
     }

@@ -18,7 +18,8 @@ public final class TableCursor implements EntryCursor, Stretch {
 
     /**
      * The number of blocks after a seek that a scan reads as a point lookup would. For later
-     * blocks, the scan counts as long: it reads ahead, and evicts nothing from the block cache.
+     * blocks, the scan counts as long: it reads ahead, and caches only blocks that are read
+     * repeatedly.
      */
     public static final int CACHED_BLOCKS = 3;
 
@@ -173,7 +174,9 @@ public final class TableCursor implements EntryCursor, Stretch {
             }
             read = EntryBlock.ofOne(contents.largeEntries().stub(block), 0);
         } else {
-            read = contents.readForScan(block, defersValues && blocksSinceSeek < CACHED_BLOCKS);
+            boolean usesCache =
+                    blocksSinceSeek < CACHED_BLOCKS || contents.blocks().isCachedIfHot(block);
+            read = contents.readForScan(block, defersValues && usesCache);
             blocksSinceSeek++;
         }
         if (makesStub) {

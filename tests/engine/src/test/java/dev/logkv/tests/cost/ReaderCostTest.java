@@ -85,6 +85,42 @@ class ReaderCostTest {
         }
     }
 
+    @Test
+    void blocks_enterTheCache_onlyIfScansKeepReadingThem() {
+        int count = 2_000;
+        try (LogKV db = openWithSmallCache(Compression.LZ4)) {
+            db.load(
+                    load ->
+                            IntStream.range(0, count)
+                                    .forEach(i -> load.put(key(i), value(i, 200))));
+            scanSmall(db, count);
+            assertThat(db.stats().cache().bytes()).isZero();
+
+            IntStream.range(0, 3).forEach(pass -> scanSmall(db, count));
+            long hits = db.stats().cache().hits();
+            long misses = db.stats().cache().misses();
+            scanSmall(db, count);
+
+            // Blocks that share a slot of the history of misses may never be admitted.
+            assertThat(db.stats().cache().hits() - hits)
+                    .isGreaterThan(db.stats().cache().misses() - misses);
+            for (int i = 0; i < count; i += 7) {
+                assertThat(Objects.requireNonNull(db.floor(key(i))).value())
+                        .isEqualTo(value(i, 200));
+            }
+        }
+    }
+
+    private static void scanSmall(LogKV db, int count) {
+        int i = 0;
+        try (Cursor cursor = db.scan(Range.all())) {
+            for (; cursor.next(); i++) {
+                assertThat(Arrays.equals(cursor.value(), value(i, 200))).isTrue();
+            }
+        }
+        assertThat(i).isEqualTo(count);
+    }
+
     private LogKV openWithSmallCache(Compression compression) {
         return LogKV.open(
                 directory,
