@@ -15,7 +15,7 @@ import java.util.TreeMap;
 public final class Market {
     record Key(String symbol, Instant time, long id) {}
 
-    record Trade(Key key, BigDecimal price, BigDecimal amount) {}
+    record Trade(BigDecimal price, BigDecimal amount) {}
 
     record Minute(String symbol, Instant start) {}
 
@@ -56,7 +56,7 @@ public final class Market {
 
     void run(String[] args) {
         switch (args.length == 0 ? "" : args[0]) {
-            case "add" -> System.out.println(add(parse(args[1])) ? "added" : "ignored");
+            case "add" -> System.out.println(add(args[1].split(",", -1)) ? "added" : "ignored");
             case "price" -> price(args[1]);
             case "last" -> last(args[1], Integer.parseInt(args[2]));
             case "candles" -> candles(args[1], Instant.parse(args[2]), Instant.parse(args[3]));
@@ -68,9 +68,13 @@ public final class Market {
         }
     }
 
-    /** Returns false, and changes nothing, if the trade is a repeat or is before the cutoff. */
-    boolean add(Trade trade) {
-        Key key = trade.key();
+    /**
+     * Adds a row with the columns timestamp_ms, symbol, trade_id, side, price and amount. Returns false, and
+     * changes nothing, if the trade is a repeat or is before the cutoff.
+     */
+    boolean add(String[] cells) {
+        Key key = new Key(cells[1], Instant.ofEpochMilli(Long.parseLong(cells[0])), Long.parseLong(cells[2]));
+        Trade trade = new Trade(new BigDecimal(cells[4]), new BigDecimal(cells[5]));
         return db.transact(tx -> !key.time().isBefore(cutoff(tx, key.symbol()))
                 && trades.in(tx).putIfAbsent(key, trade) == null);
     }
@@ -88,7 +92,7 @@ public final class Market {
     }
 
     void last(String symbol, int count) {
-        trades.query().prefix(symbol).reversed().limit(count).values().forEach(Market::print);
+        trades.query().prefix(symbol).reversed().limit(count).stream().forEach(trade -> print(trade.key(), trade.value()));
     }
 
     /** Prints the candles from the minute of {@code from}, up to that of {@code to}. */
@@ -102,9 +106,9 @@ public final class Market {
         candles.in(tx).query().fromPrefix(symbol, from).toPrefix(symbol, to).stream()
                 .forEach(stored -> all.put(stored.key().start(), stored.value()));
         Instant cutoff = cutoff(tx, symbol);
-        trades.in(tx).query().fromPrefix(symbol, from).toPrefix(symbol, to).values()
+        trades.in(tx).query().fromPrefix(symbol, from).toPrefix(symbol, to).stream()
                 .filter(trade -> !trade.key().time().isBefore(cutoff))
-                .forEach(trade -> all.merge(minute(trade.key().time()), Candle.of(trade), Candle::then));
+                .forEach(trade -> all.merge(minute(trade.key().time()), Candle.of(trade.value()), Candle::then));
         return all;
     }
 
@@ -129,16 +133,8 @@ public final class Market {
         return time.truncatedTo(ChronoUnit.MINUTES);
     }
 
-    /** Parses a line with the columns timestamp_ms, symbol, trade_id, side, price and amount. */
-    static Trade parse(String line) {
-        String[] cells = line.split(",", -1);
-        Instant time = Instant.ofEpochMilli(Long.parseLong(cells[0]));
-        Key key = new Key(cells[1], time, Long.parseLong(cells[2]));
-        return new Trade(key, new BigDecimal(cells[4]), new BigDecimal(cells[5]));
-    }
-
-    static void print(Trade trade) {
-        System.out.println(trade.key().time() + " " + trade.amount() + " at " + trade.price());
+    static void print(Key key, Trade trade) {
+        System.out.println(key.time() + " " + trade.amount() + " at " + trade.price());
     }
 
     static void print(Instant start, Candle candle) {
