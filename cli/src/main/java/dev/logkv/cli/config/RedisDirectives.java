@@ -39,14 +39,15 @@ final class RedisDirectives {
                             + "|lua-replicate-commands|events-per-io-thread");
 
     /**
-     * The file names of the modules that Redis 8 includes besides JSON. Its stock files load all.
+     * The file names of the modules that Redis 8 includes and LogKV lacks. Its stock files load
+     * all.
      */
     private static final Pattern BUNDLED_MODULE =
-            Pattern.compile("(lib)?(redisbloom|redisearch|redistimeseries)\\.(so|dylib)");
+            Pattern.compile("(lib)?(redisbloom|redistimeseries)\\.(so|dylib)");
 
-    /** The file names of the JSON modules of Redis and Valkey. */
-    private static final Pattern JSON_MODULE =
-            Pattern.compile("((lib)?rejson|libjson)\\.(so|dylib)");
+    /** The file names of the modules for JSON and search, which LogKV has built in. */
+    private static final Pattern BUILT_IN_MODULE =
+            Pattern.compile("((lib)?(rejson|redisearch)|libjson)\\.(so|dylib)");
 
     /**
      * The settings of the bundled modules. They need no {@code loadmodule}, because Redis's image
@@ -119,8 +120,8 @@ final class RedisDirectives {
         return BUNDLED_MODULE.matcher(fileName).matches();
     }
 
-    static boolean isJsonModule(String fileName) {
-        return JSON_MODULE.matcher(fileName).matches();
+    static boolean isBuiltInModule(String fileName) {
+        return BUILT_IN_MODULE.matcher(fileName).matches();
     }
 
     /**

@@ -162,7 +162,7 @@ public final class RedisSettings {
             }
         }
         if (isOn(all, JSON_TYPE)) {
-            modules.removeIf(RedisDirectives::isJsonModule);
+            modules.removeIf(RedisDirectives::isBuiltInModule);
         }
         all.putIfAbsent("dir", setting("dir", STORE, "redis-server"));
         Directive memory = directives.get("maxmemory");
@@ -272,7 +272,7 @@ public final class RedisSettings {
             throw new IllegalArgumentException("'loadmodule' needs a value");
         }
         String file = directive.values().getFirst().replaceFirst(".*/", "");
-        if (!RedisDirectives.isJsonModule(file) && !RedisDirectives.isBundledModule(file)) {
+        if (!RedisDirectives.isBuiltInModule(file) && !RedisDirectives.isBundledModule(file)) {
             throw new IllegalArgumentException(
                     "LogKV cannot apply 'loadmodule " + file + "'; LogKV has no modules");
         }

@@ -187,7 +187,7 @@ class RedisSettingsTest {
         assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(result.err())
                 .contains(
-                        "data of redisbloom.so, redisearch.so, redistimeseries.so\n",
+                        "data of redisbloom.so, redistimeseries.so\n",
                         "no effect: backupdirname, backup-sealed-ttl,",
                         "cf-bucket-size")
                 .doesNotContain("hunter2");
