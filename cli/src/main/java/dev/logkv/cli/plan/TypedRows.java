@@ -294,8 +294,9 @@ final class TypedRows {
     }
 
     /**
-     * Returns whether a cell is a stored value as a spreadsheet saves it: empty text like null, and
-     * 1.1250 as 1.125. In another program's file, the same digits may be another number.
+     * Returns whether a cell equals a stored value after a spreadsheet has saved it. A spreadsheet
+     * writes both empty text and null as an empty cell, and shortens 1.1250 to 1.125. In another
+     * program's file, the same digits may be another number.
      */
     private boolean isUnchanged(StoredCodecs.Type type, String cell, Object stored) {
         if (!isOwnTable && CellParser.isNumber(type)) {

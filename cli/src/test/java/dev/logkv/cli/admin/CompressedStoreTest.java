@@ -61,7 +61,7 @@ class CompressedStoreTest {
         assertSays("tables", "stats", store);
         assertSays("the value of key 999", "export", store);
         assertSays("intact", "verify", store);
-        assertSays("compressed with algorithm 1", "dump", table);
+        assertSays("compressed with LZ4", "dump", table);
         Path repaired = temp.resolve("repaired");
         assertSays("1,000", "repair", store, repaired);
         assertSays("the value of key 7", "get", repaired, "key7");
@@ -89,7 +89,7 @@ class CompressedStoreTest {
         }
         assertThat(tables).isNotEmpty();
         for (Path file : tables) {
-            assertSays("compressed with algorithm 1", "dump", file);
+            assertSays("compressed with LZ4", "dump", file);
         }
     }
 

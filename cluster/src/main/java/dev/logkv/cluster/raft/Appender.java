@@ -32,6 +32,12 @@ import org.jspecify.annotations.Nullable;
  * nor be woken needlessly.
  *
  * <p>Lost replies: a missing reply must not block a membership change or a leadership transfer.
+ *
+ * <p>A follower that lacks committed entries gets the log every 10 ms, instead of entry by entry. A
+ * commit needs only one of two followers, and only fewer messages lower a write's CPU time, which
+ * is spread over dozens of thread switches. If the faster follower stalls, one round takes up to 10
+ * ms longer. Appending on Netty's threads would save more switches, but a hung disk would then
+ * block the network.
  */
 final class Appender extends GrpcLogAppender {
     private static final long NOTIFICATION_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);

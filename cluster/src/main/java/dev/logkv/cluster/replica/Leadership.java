@@ -24,6 +24,11 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Each step compares the group with the placement afresh, and remembers no plan. A new leader
  * therefore continues moving a replica wherever its predecessor stopped.
+ *
+ * <p>A handover waits only for events: the leader lets its last round finish, sends the successor
+ * the rest of the log, and asks it to stand. Voters report the new leader a tick later, because
+ * those reports would compete with the election for the CPU. The pause is an election and the first
+ * commit of a term: four round trips and about ten fsyncs in a row.
  */
 final class Leadership {
     /**

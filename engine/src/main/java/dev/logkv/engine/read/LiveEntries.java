@@ -124,7 +124,7 @@ final class LiveEntries {
             return new Reader(view, visible, nowMillis, hints, gaps, hashSeed, true);
         }
 
-        /** Returns this reader with a fork of its hints, and the gaps that the fork has now. */
+        /** Returns a copy of this reader that uses other skip hints, and their current gaps. */
         Reader with(SkipHints fork) {
             return new Reader(view, visible, nowMillis, fork, fork.gaps(), hashSeed, verifies);
         }

@@ -15,6 +15,10 @@ import java.io.IOException;
  *
  * <p>The data is safe whether or not this succeeds, so an I/O error is only logged, and a full disk
  * is ignored. Thread-safe.
+ *
+ * <p>These are the ordinary, crash-safe steps. Truncating the file would fault in other processes
+ * that map it, change hard-linked copies, and fail on Windows. A copy with a smaller capacity would
+ * look like another timeline to backups and feeds, which identify a segment by its header.
  */
 final class LogShrinker {
 

@@ -16,6 +16,10 @@ import java.util.function.Supplier;
  * writer merges the next ones. That thread touches nothing but arrays and dictionaries, and the
  * writer never waits for it: the writer itself compresses what is not ready. The file is the same
  * either way.
+ *
+ * <p>Compression is the largest part of a compaction that needs no order. The merge stays on one
+ * thread: if the keys were divided among threads, every part would have to account for cut tables
+ * and split range tombstones.
  */
 final class CompressionQueue implements BlockSink {
 

@@ -50,14 +50,12 @@ public final class Compressors {
      * @throws Missing if no installed compressor has that id
      */
     static @Nullable BlockCompressor forReading(byte id, String name) {
+        return id == 0 ? null : find(id, name + " is compressed with " + nameOf(id));
+    }
+
+    static String nameOf(byte id) {
         Compression known = withId(id);
-        return id == 0
-                ? null
-                : find(
-                        id,
-                        name
-                                + " is compressed with "
-                                + (known == null ? "algorithm " + id : known));
+        return known == null ? "algorithm " + id : known.name();
     }
 
     /** Returns the compression with an id, or null if LogKV has not assigned that id. */

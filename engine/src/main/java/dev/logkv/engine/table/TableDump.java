@@ -67,7 +67,7 @@ public final class TableDump {
                 footer.keys(),
                 footer.compression() == 0
                         ? "not compressed"
-                        : "compressed with algorithm " + footer.compression());
+                        : "compressed with " + Compressors.nameOf(footer.compression()));
         TableContents contents = table.contents();
         for (int block = 0; block < footer.blocks(); block++) {
             block(contents, block);

@@ -22,6 +22,14 @@ import org.jspecify.annotations.Nullable;
  * platform thread that runs the scheduler's tasks through {@link ForkJoinPool#awaitQuiescence}, and
  * ends when none is queued. A spare carrier may block too, and then another is started. No setting
  * of the scheduler changes.
+ *
+ * <p>Each blocked virtual thread thus takes a platform thread, also beyond {@code
+ * jdk.virtualThreadScheduler.maxPoolSize}. A carrier that spins, is in native code or waits for a
+ * static initializer does not count as blocked.
+ *
+ * <p>The alternatives fail: pinning the holder hangs a cache loader that waits for a virtual
+ * thread, a timeout fails correct programs, and callbacks on another thread lose their
+ * thread-locals.
  */
 public final class SpareCarriers {
 

@@ -12,6 +12,10 @@ import dev.logkv.engine.task.Scheduler;
  *
  * <p>A prefaulted page may be written to disk twice. So pages are prefaulted only for buffered
  * writers that are not slow, and only as far as they will reach soon. Not thread-safe.
+ *
+ * <p>Pages are zeroed by a system call, because a page fault in the mapping would stall garbage
+ * collection. An atomic OR of zero would need no {@link PrefaultGuard}, but on an unwritable page
+ * it crashes the JVM until it is compiled. Other programs can evict prefaulted pages.
  */
 public final class PagePrefaulter {
 

@@ -27,6 +27,12 @@ import org.jspecify.annotations.Nullable;
  * read prepares none. A writer waits if the segment is not ready or is too short for its record. If
  * a new segment would leave too little free disk space, the write is rejected, and the next request
  * checks the space again. The state is guarded by this object's monitor.
+ *
+ * <p>The preparation begins once the active segment is an eighth full, and a writer that outruns it
+ * is throttled in proportion to its lead. Writers of large values would otherwise stall for 400 to
+ * 900 ms at the end of each segment. Starting earlier, or preparing two segments, only moves that
+ * wait. The last preparation does not predict the next, which may take a millisecond or wait for a
+ * commit of the file system's journal.
  */
 public final class SegmentSupply implements Task {
 

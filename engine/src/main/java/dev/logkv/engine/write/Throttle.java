@@ -35,6 +35,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A writer that {@linkplain dev.logkv.engine.serving.ServingBatch#deferThrottling defers
  * throttling} is told the {@linkplain #delayMillis delay} instead, and waits elsewhere.
+ *
+ * <p>Unflushed segments count once they exceed four times the largest segment, because recovery
+ * must replay them, and their files cannot be recycled yet. A threshold of two saves a little space
+ * under sustained overwrites, but slows a random fill much more.
  */
 public final class Throttle {
 
@@ -330,9 +334,9 @@ public final class Throttle {
     }
 
     /**
-     * Pauses the writer for the debt or for the next segment's lag, whichever pause is longer.
-     * Pausing for the lag avoids one long stall at the end of the segment. Call it every {@value
-     * #PACE_BYTES} bytes, with no lock held.
+     * Throttles the writer if flushes, compactions or the preparation of the next segment are
+     * behind. The longest of these pauses applies. Pausing for the next segment avoids one long
+     * stall at the end of the segment. Call it every {@value #PACE_BYTES} bytes, with no lock held.
      *
      * @param lag see {@link SegmentSupply#lag}
      * @param appendedBytes the total bytes appended to the log

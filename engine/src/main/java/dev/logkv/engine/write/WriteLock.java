@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
  * after acquiring (JEP 270), and {@code unlock} is itself a call. So a caller either checks its
  * {@link StackHeadroom} first, as {@link #lock} does, or catches the error and clears {@link
  * #owner}, which needs no stack. Clearing the field wakes no waiter, so waiters also poll.
+ *
+ * <p>A buffered write spins briefly before it parks, because it holds the lock for 0.2 to 0.4 us,
+ * whereas parking and waking takes 16 to 30 us. Spinning writers can therefore overtake a parked
+ * one. Group commits park at once, as do all writers on a single CPU.
  */
 public final class WriteLock {
 

@@ -14,6 +14,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks that methods which must not be inlined into user code are too long for the JIT to inline.
+ *
+ * <p>The JIT inlines hot methods of up to 325 bytes of bytecode, its default {@code
+ * FreqInlineSize}. Every application method that scans would then contain the engine's whole scan,
+ * take seconds to compile, and run several times slower meanwhile. Likewise, every method between a
+ * put and the log would be compiled with a copy of the write path.
  */
 @EnabledForJreRange(minVersion = 25, disabledReason = "it needs the class-file API")
 class CompiledAloneTest {

@@ -21,6 +21,11 @@ import java.util.SequencedMap;
  *
  * <p>A client that stops sending is <i>stalled</i>. It loses its place, but is disconnected only if
  * its memory is needed. Timeouts count calls of {@link #tick}, ten per second.
+ *
+ * <p>Requests that wait for a slow shard keep their places, and can delay the large requests for
+ * other shards. The server notices a disconnect only by reading, so it always reads a client that
+ * is blocked on keys. A client that waits for reply memory is read only up to 128 KiB of further
+ * requests.
  */
 final class InputQueue {
     /** Queueing starts once the input of all clients exceeds 1/32 of the total limit. */

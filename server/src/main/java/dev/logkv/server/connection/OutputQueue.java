@@ -23,6 +23,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Clients that read slowly or not at all can fill the memory only up to the room for the largest
  * reply. While any client waits, those that keep the memory from draining are {@linkplain
  * #isOverdue overdue}, and are closed. Timeouts count calls of {@link #tick}, ten per second.
+ *
+ * <p>If one paused subscriber has taken a part of that room, other replies may use half of what is
+ * free. If many clients fill the memory, only prompt clients with few requests may borrow the room,
+ * since slower clients would starve a waiting request. Linux reports a socket as writable only when
+ * a third of its buffer is free, so the server retries a blocked write every second.
  */
 public final class OutputQueue {
     // How long the queue may stall before clients with excess, and then any clients, are overdue.

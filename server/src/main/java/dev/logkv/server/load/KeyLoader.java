@@ -30,6 +30,10 @@ import java.util.List;
  *
  * <p>The loader's clock stays at the epoch, so every key and field keeps its deadline, even one
  * that has passed. The server that gets the store expires them.
+ *
+ * <p>The store has a temporary name, because a failed load must leave no store. An open store
+ * cannot be renamed, so the server meanwhile has a lane without data. It replaces only that lane
+ * afterwards, and its connections stay open.
  */
 public final class KeyLoader {
     /** The size of pending writes at which a batch ends, once the current key is complete. */

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * other clients get answers. During a poll, every command that could use data or the interpreter is
  * refused with {@code BUSY}. A busy script on a shard thread needs no poll, and delays only its
  * shard's clients.
+ *
+ * <p>Any script can thus be killed, also one that cannot move to a thread. The earlier replies of
+ * its round wait for it if they depend on the commit, or if the round has messages too.
  */
 public final class BusyScripts {
     private static final System.Logger LOG = System.getLogger(BusyScripts.class.getName());

@@ -8,6 +8,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the server's periodic task on the event loop: ten times a second while the server has work,
  * and once a second while it is idle. Confined to the event loop, except for {@link #start}.
+ *
+ * <p>Polling ten times a second would take most of an idle node's CPU time. Raft's heartbeats
+ * continue, or a failover would be delayed. An idle node also still fsyncs its progress file every
+ * 15 seconds, by which a backup tells it from a stopped node.
  */
 public final class Ticker {
     /** The time between two ticks (runs of the periodic task) while the server is idle. */

@@ -36,6 +36,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A reading far in the future, or far before the timeline's start, is discarded and does not
  * discredit others. Otherwise a single write with a clock that is a year off would make that whole
  * year ambiguous.
+ *
+ * <p>Far means seven days, and readings are out of order only by more than two seconds. A replica's
+ * log has the timestamps of its Raft entries, and its own records repeat the last of them. A
+ * backup's reading is therefore dropped if a later batch repeats the backup's last timestamp.
  */
 final class ClockReadings {
 

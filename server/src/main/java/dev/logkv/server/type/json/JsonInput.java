@@ -179,7 +179,12 @@ final class JsonInput {
         members[memberCount++] = hash >> Integer.SIZE << Integer.SIZE | entry;
     }
 
-    /** Ends the container at an offset, whose members begin at an index. */
+    /**
+     * Finishes a container.
+     *
+     * @param start the container's offset
+     * @param firstMember the index of its first member in {@link #members}
+     */
     private void close(int start, int firstMember) {
         Arrays.sort(members, firstMember, memberCount);
         for (int i = firstMember + 1; i < memberCount; i++) {

@@ -46,7 +46,6 @@ final class JsonText {
     private final Map<Integer, Integer> largeEnds = new HashMap<>(0);
 
     private @Nullable ContainerEnds ends;
-    private int surveyedCount;
 
     // The value whose end was found last. Commands often ask for it again.
     private int lastValue;
@@ -193,6 +192,9 @@ final class JsonText {
         return child;
     }
 
+    /** The number of a value's children, and the last one. */
+    private record Survey(int count, @Nullable Place last) {}
+
     /** Returns the number of a value's children. */
     int count(Place parent) {
         Tail.Container known = tail.of(parent);
@@ -201,8 +203,7 @@ final class JsonText {
         if (counted != null) {
             return counted;
         }
-        var _ = survey(parent);
-        return surveyedCount;
+        return survey(parent).count();
     }
 
     /** Adds the root and its large last descendants to the tail, which takes a scan for each. */
@@ -211,20 +212,18 @@ final class JsonText {
         while (place != null
                 && place.depth() < SURVEYED_LEVELS
                 && (place.isRoot() || length - place.value() > PAGE_BYTES)) {
-            place = survey(place);
+            place = survey(place).last();
         }
     }
 
-    /**
-     * Counts a value's children, remembers what that has shown, and returns the last child or null.
-     */
-    private @Nullable Place survey(Place parent) {
+    /** Counts a value's children, and remembers what that has shown. */
+    private Survey survey(Place parent) {
         boolean mayBeTail = length - parent.value() > PAGE_BYTES;
-        surveyedCount = 0;
+        int count = 0;
         Place last = null;
         byte[] nameMax = Bytes.EMPTY;
         for (Place child = first(parent); child != null; child = next(child)) {
-            surveyedCount++;
+            count++;
             last = child;
             if (mayBeTail
                     && child.isMember()
@@ -245,12 +244,12 @@ final class JsonText {
             tail.add(
                     new Tail.Container(
                             parent,
-                            surveyedCount,
+                            count,
                             nameMax.length > Tail.NAME_BYTES_MAX ? Bytes.EMPTY : nameMax));
         } else {
-            remember(counts, parent, end, surveyedCount);
+            remember(counts, parent, end, count);
         }
-        return last;
+        return new Survey(count, last);
     }
 
     /** Returns whether a member's name comes after another in {@link Tail#NAME_ORDER}. */
