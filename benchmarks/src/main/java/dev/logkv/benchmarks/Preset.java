@@ -34,9 +34,9 @@ record Preset(String name, String description, Map<String, String> defaults) {
     static final Preset HEADLINE =
             of(
                     "headline",
-                    "The README's five rows: LogKV and RocksDB, 4 million entries, three rounds.",
-                    "--engines logkv,rocksdb --rounds 3 --seconds 90 --workloads "
-                            + "fillrandom,readrandom,readseq,syncput-1,syncput-8");
+                    "The README's results: LogKV, RocksDB and LMDB on four data sets, three rounds.",
+                    "--engines logkv,rocksdb,lmdb --rounds 3 --entries 1000000 --warm-up 1"
+                            + " --seconds 1 --workloads files,packages,trades,random");
 
     /** {@code run.sh} builds the commits, and names them with {@code --engines}. */
     static final Preset COMPARE =
@@ -63,7 +63,7 @@ record Preset(String name, String description, Map<String, String> defaults) {
                             "Size and speed on trades as JSON, with each compression, three rounds.",
                             "--workloads trades,index,documents --entries 800000 --rounds 3"
                                     + " --engines logkv-zstd,rocksdb-zstd,rocksdb-zstd-16k,"
-                                    + "logkv-lz4,rocksdb-lz4,logkv"
+                                    + "logkv"
                                     + " --warm-up 1 --seconds 1"),
                     of(
                             "slow-device",

@@ -76,14 +76,14 @@ class BenchmarksTest {
     }
 
     @Test
-    void headline_defaults_areTheFiveRows() {
+    void headline_defaults_areThreeStoresOnFourDataSets() {
         Plan plan = plan(Preset.HEADLINE);
 
         assertThat(plan.workloads())
-                .containsExactly("fillrandom", "readrandom", "readseq", "syncput-1", "syncput-8");
-        assertThat(plan.entries()).isEqualTo(4_000_000);
+                .contains("files-get", "packages-scan", "trades-fill-again", "random-compact");
+        assertThat(plan.entries()).isEqualTo(1_000_000);
         assertThat(Preset.HEADLINE.defaults())
-                .containsEntry("--engines", "logkv,rocksdb")
+                .containsEntry("--engines", "logkv,rocksdb,lmdb")
                 .containsEntry("--rounds", "3");
     }
 
@@ -137,7 +137,7 @@ class BenchmarksTest {
         "--rounds 2 quick, 2, options must follow the subcommand",
         "--trades none.csv, 2, cannot read --trades",
         "--memory-multiple 0, 2, --memory-multiple is 0",
-        "--engines logkv-lz4 --workloads fillseq, 2, none of the selected engines",
+        "--engines logkv-zstd --workloads fillseq, 2, none of the selected engines",
         "record reports none, 2, unknown part none",
         "speed --only none, 2, unknown workload none",
         "speed --seconds 0, 2, --seconds is 0",

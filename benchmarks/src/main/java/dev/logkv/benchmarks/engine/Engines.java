@@ -16,7 +16,6 @@ public final class Engines {
     public static List<EngineKind> all() {
         var kinds = new ArrayList<EngineKind>();
         kinds.add(logkv(LogKVEngine.WATCH));
-        kinds.add(new LogKVKind("logkv-lz4", "LogKV LZ4", LogKVEngine.WATCH, Compression.LZ4));
         kinds.add(
                 new LogKVKind(
                         "logkv-zstd", "LogKV Zstandard", LogKVEngine.WATCH, Compression.ZSTD));

@@ -43,9 +43,6 @@ sealed class LogKVKind extends EngineKind permits LogKVBuild {
     public List<Setting> settings() {
         return List.of(
                 new Setting(
-                        "syncInterval = 0",
-                        "benchmark rule: no syncs unless the workload requires them"),
-                new Setting(
                         "memoryBudget = its default, or the workload's budget if that is less",
                         "includes its cache, which is therefore never larger than RocksDB's"),
                 new Setting("durability = SYNC for synced puts", "required by the workload"));
@@ -74,7 +71,6 @@ sealed class LogKVKind extends EngineKind permits LogKVBuild {
     public Engine open(Path directory, Scale scale) {
         Options.Builder options =
                 Options.builder()
-                        .syncInterval(Duration.ZERO)
                         .memoryBudget(
                                 Math.min(Options.defaults().memoryBudget(), scale.memoryBytes()))
                         .durability(scale.synced() ? Durability.SYNC : Durability.BUFFERED);

@@ -43,8 +43,8 @@ final class Excerpt {
                     // The geometric means cover the other commands.
                     "server-rates",
                     DETAILS + "|^\\| \\d+ \\| (?!GET |SET )[A-Z_]+ \\|.*\n",
-                    "server-pages",
-                    DETAILS,
+                    "headline",
+                    LATENCIES + "|" + SIZES,
                     "cluster-rates",
                     "^CPU time of the client:\n\n" + REST_OF_TABLE);
 

@@ -8,11 +8,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.ToDoubleFunction;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The README's bar chart of the ordered stores, narrow enough for a phone. Each workload has its
- * own scale, from zero.
+ * The README's bar chart, narrow enough for a phone: four panels for each data set. Each panel has
+ * its own scale, from zero.
  *
  * @param results the raw results of the headline part; a store or workload may be missing
  */
@@ -22,88 +23,109 @@ record HeadlineChart(JsonNode results) {
     static final String FILE = "headline.svg";
 
     private static final List<String> STORES = List.of("LogKV", "RocksDB", "LMDB");
-    private static final List<Map.Entry<String, String>> WORKLOADS =
+    private static final List<Map.Entry<String, String>> DATA_SETS =
             List.of(
-                    Map.entry("fillrandom", "Random puts per second"),
-                    Map.entry("readrandom", "Random gets per second"),
-                    Map.entry("readseq", "Scanned entries per second"),
-                    Map.entry("syncput-1", "Synced puts per second, one thread"),
-                    Map.entry("syncput-8", "Synced puts per second, eight threads"));
+                    Map.entry("files", "Debian's file paths"),
+                    Map.entry("packages", "Debian's package descriptions"),
+                    Map.entry("trades", "Generated trades as JSON"),
+                    Map.entry("random", "Random bytes"));
+    private static final List<Panel> PANELS =
+            List.of(
+                    new Panel("-fill-again", "million puts per second", HeadlineChart::millions),
+                    new Panel("-get", "million gets per second", HeadlineChart::millions),
+                    new Panel(
+                            "-scan", "million scanned entries per second", HeadlineChart::millions),
+                    new Panel(
+                            "-compact",
+                            "disk space / data; less is better",
+                            round -> round.path("figures").path("files / raw").asDouble()));
 
-    private static final int BAR_PIXELS_MAX = 310;
-    private static final int ROW_PIXELS = 17;
+    private static final int BAR_PIXELS_MAX = 125;
+    private static final int ROW_PIXELS = 15;
+    private static final int PANEL_WIDTH = 235;
+    private static final int PANEL_HEIGHT = 66;
+    private static final int DATA_SET_HEIGHT = 2 * PANEL_HEIGHT + 26;
 
     private static final String FRAME =
             """
-            <svg xmlns="http://www.w3.org/2000/svg" width="480" height="%1$s" viewBox="0 0 480 %1$s" font-family="sans-serif" font-size="13">
+            <svg xmlns="http://www.w3.org/2000/svg" width="480" height="%1$s" viewBox="0 0 480 %1$s" font-family="sans-serif" font-size="12">
             <rect width="480" height="%1$s" fill="white"/>
-            %2$s<text x="10" y="%1$s" dy="-10" font-size="11">Medians; lines show the range of the rounds. * Ended by a time limit.</text>
+            %2$s<text x="10" y="%1$s" dy="-10" font-size="11">Medians; lines show the range of the rounds.</text>
             </svg>
             """;
 
-    private static final String TITLE = "<text x=\"10\" y=\"%s\" font-weight=\"bold\">%s</text>\n";
+    private static final String TITLE =
+            "<text x=\"10\" y=\"%s\" font-size=\"13\" font-weight=\"bold\">%s</text>\n";
+
+    private static final String PANEL =
+            "<g transform=\"translate(%s %s)\"><text fill=\"#555\">%s</text>\n%s</g>\n";
 
     private static final String BAR =
             """
-            <g transform="translate(80 %s)"><text x="-70">%s</text><rect y="-11" width="%s" height="13" fill="%s"/>
-            <path d="M%s -4.5H%s" stroke="black"/><text x="%6$s" dx="6">%s</text></g>
+            <g transform="translate(60 %s)"><text x="-60">%s</text><rect y="-10" width="%s" height="12" fill="%s"/>
+            <path d="M%s -4H%s" stroke="black"/><text x="%6$s" dx="5">%s</text></g>
             """;
 
-    /** One store's rate in each round, and the operations of its shortest round. */
-    private record Bar(String store, List<Double> rates, long operations) {
+    /** The suffix of a workload, its caption, and the figure of one round. */
+    private record Panel(String suffix, String caption, ToDoubleFunction<JsonNode> figure) {}
 
-        String svg(int y, double scale, long operationsMax) {
-            double median = Samples.median(rates);
-            double rounded = BigDecimal.valueOf(median).round(new MathContext(3)).doubleValue();
+    /** One store's figure in each round. */
+    private record Bar(String store, List<Double> figures) {
+
+        String svg(double scale) {
+            double median = Samples.median(figures);
             return String.format(
                     Locale.ROOT,
                     BAR,
-                    y,
+                    (STORES.indexOf(store) + 1) * ROW_PIXELS,
                     store,
                     Math.round(median * scale),
                     store.equals(STORES.getFirst()) ? "#5c7cfa" : "#c3c8d0",
-                    Math.round(Collections.min(rates) * scale),
-                    Math.round(Collections.max(rates) * scale),
-                    Figures.number(rounded) + (operations < operationsMax ? " *" : ""));
+                    Math.round(Collections.min(figures) * scale),
+                    Math.round(Collections.max(figures) * scale),
+                    Figures.number(
+                            BigDecimal.valueOf(median).round(new MathContext(3)).doubleValue()));
         }
     }
 
     String svg() {
         var body = new StringBuilder();
-        int y = 0;
-        for (Map.Entry<String, String> workload : WORKLOADS) {
-            List<Bar> bars =
-                    STORES.stream()
-                            .map(store -> bar(store, workload.getKey()))
-                            .filter(bar -> bar.operations() > 0)
-                            .toList();
-            double rateMax =
-                    bars.stream().mapToDouble(bar -> Collections.max(bar.rates())).max().orElse(1);
-            long operationsMax = bars.stream().mapToLong(Bar::operations).max().orElse(0);
-            y += ROW_PIXELS * 3 / 2;
-            body.append(String.format(Locale.ROOT, TITLE, y, workload.getValue()));
-            for (Bar bar : bars) {
-                y += ROW_PIXELS;
-                body.append(bar.svg(y, BAR_PIXELS_MAX / rateMax, operationsMax));
+        int top = 0;
+        for (Map.Entry<String, String> data : DATA_SETS) {
+            body.append(String.format(Locale.ROOT, TITLE, top + 20, data.getValue()));
+            for (int i = 0; i < PANELS.size(); i++) {
+                Panel panel = PANELS.get(i);
+                int x = 10 + i % 2 * PANEL_WIDTH;
+                int y = top + 38 + i / 2 * PANEL_HEIGHT;
+                String bars = bars(data.getKey(), panel);
+                body.append(String.format(Locale.ROOT, PANEL, x, y, panel.caption(), bars));
             }
+            top += DATA_SET_HEIGHT;
         }
-        return String.format(Locale.ROOT, FRAME, y + 2 * ROW_PIXELS, body);
+        return String.format(Locale.ROOT, FRAME, top + 2 * ROW_PIXELS, body);
     }
 
-    private Bar bar(String store, String workload) {
-        JsonNode rounds =
-                results.path("engines").path(store.toLowerCase(Locale.ROOT)).path(workload);
-        return new Bar(
-                store,
-                rounds.valueStream()
-                        .map(
-                                round ->
-                                        round.path("operations").asDouble()
-                                                / round.path("seconds").asDouble())
-                        .toList(),
-                rounds.valueStream()
-                        .mapToLong(round -> round.path("operations").asLong())
-                        .min()
-                        .orElse(0));
+    private String bars(String data, Panel panel) {
+        List<Bar> bars =
+                STORES.stream()
+                        .map(store -> new Bar(store, figures(store, data, panel)))
+                        .filter(bar -> !bar.figures().isEmpty())
+                        .toList();
+        double max =
+                bars.stream().mapToDouble(bar -> Collections.max(bar.figures())).max().orElse(1);
+        return String.join("", bars.stream().map(bar -> bar.svg(BAR_PIXELS_MAX / max)).toList());
+    }
+
+    private List<Double> figures(String store, String data, Panel panel) {
+        return results.path("engines")
+                .path(store.toLowerCase(Locale.ROOT))
+                .path(data + panel.suffix())
+                .valueStream()
+                .map(panel.figure()::applyAsDouble)
+                .toList();
+    }
+
+    private static double millions(JsonNode round) {
+        return round.path("operations").asDouble() / round.path("seconds").asDouble() / 1e6;
     }
 }

@@ -1,5 +1,6 @@
 package dev.logkv.benchmarks.record;
 
+import static dev.logkv.benchmarks.record.Requirement.DEBIAN_INDEXES;
 import static dev.logkv.benchmarks.record.Requirement.ETCD;
 import static dev.logkv.benchmarks.record.Requirement.JAVA_21;
 import static dev.logkv.benchmarks.record.Requirement.KVROCKS;
@@ -32,45 +33,54 @@ final class Parts {
                     new Part(
                             "headline",
                             "Headline results",
-                            560,
-                            List.of(),
-                            "headline --engines logkv,rocksdb,lmdb,chronicle --seconds 10",
+                            430,
+                            List.of(DEBIAN_INDEXES),
+                            "headline",
                             SUITE_TRIAL,
                             """
-                            Three rounds with 4 million entries: a fill in random order, then
-                            random gets and a full scan once compaction has finished. The
-                            synced puts of 1 and 8 threads go to a new store. Chronicle Map is
-                            a hash table without order or synced puts."""),
+                            `files` and `packages` are real data from the Debian project's archive,
+                            in random order: the first million paths with their packages, and all
+                            63,000 package descriptions. `trades` are a million generated trades as
+                            JSON, in order of time within a market. `random` has a million
+                            incompressible entries.
+
+                            LogKV has its default options. RocksDB has its default compression, a
+                            Bloom filter, and a block cache of 256 MiB, which holds all of the data.
+                            `fill` runs in a new JVM, and `fill-again` repeats it with a new store.
+                            The stores are compacted before the reads and before their size is
+                            measured, except for LMDB. There are three rounds."""),
                     new Part(
                             "classic",
                             "Classic workloads",
-                            260,
+                            290,
                             List.of(),
                             "--engines logkv,rocksdb,lmdb --entries 1000000 --warm-up 1 --seconds 2 --rest 5"
-                                    + " --workloads fillseq,readrandom-2,readmissing,readreverse,seek+50,"
+                                    + " --workloads fillseq,fillrandom,readrandom,readrandom-2,readmissing,"
+                                    + "readseq,readreverse,seek+50,syncput-1,syncput-8,"
                                     + "overwrite,cost after overwrite,ycsb,batches,deleterandom,"
                                     + "scan-deleted,reopen,memory",
                             SUITE_TRIAL,
                             """
-                            The other workloads of db_bench on a million entries, and YCSB with two
+                            The workloads of db_bench on a million entries, and YCSB with two
                             threads and Zipf-distributed keys. `scan-deleted` is the first scan
                             after 99.9% of the keys were deleted. Opening includes the first get, in
                             a new JVM. Resident memory excludes the page cache."""),
                     new Part(
                             "java",
                             "Stores written in Java",
-                            40,
+                            50,
                             List.of(),
-                            "--engines logkv,mvstore,mapdb,leveldb --entries 500000 --warm-up 1 --seconds 2"
+                            "--engines logkv,mvstore,mapdb,leveldb,chronicle --entries 500000 --warm-up 1 --seconds 2"
                                     + " --workloads fillrandom,readrandom,readseq",
                             SUITE_TRIAL,
                             """
                             These stores fill slowly, so all have fewer entries here. Xodus is
-                            left out, because its fill would take too long."""),
+                            left out, because its fill would take too long. Chronicle Map is a
+                            hash table without order."""),
                     new Part(
                             "compressible",
                             "Compressible data",
-                            220,
+                            150,
                             List.of(),
                             "compressible --rounds 1",
                             SUITE_TRIAL,
@@ -229,13 +239,14 @@ final class Parts {
                     new Part(
                             "server-commands",
                             "Server: all commands",
-                            620,
+                            380,
                             List.of(LAUNCHER, VALKEY),
-                            "server commands",
+                            "server commands --seconds 0.15 --warm-up 0.8",
                             "--sizes 20 --steps GET --warm-up 0 --seconds 0.05",
-"""
-The steps run in a fixed order on the same collections, so later ones meet the dead entries of earlier ones.
-Background work counts for the step during which it runs. A single row can vary threefold."""),
+                            """
+                            The steps run in a fixed order on the same collections, so later ones
+                            meet the dead entries of earlier ones. Background work counts for the
+                            step during which it runs. A single row can vary threefold."""),
                     new Part(
                             "server-json",
                             "Server: JSON",
@@ -304,13 +315,13 @@ Background work counts for the step during which it runs. A single row can vary 
                     new Part(
                             "server-large",
                             "Server: more data than memory",
-                            910,
+                            480,
                             List.of(LAUNCHER, REDIS_BENCHMARK, MEMORY_LIMIT),
-                            "server large --keys 60000000 --value-bytes 500 --memory-limit 3822"
+                            "server large --keys 30000000 --value-bytes 500 --memory-limit 2935"
                                     + " --load-seconds 3000 --seconds 10 --rest 90 --restarts 1",
                             "--keys 2000 --seconds 0.1 --rest 1 --samples 100 --write-seconds 0.2",
                             """
-                            A large store: 30 GB, in the memory that the manual recommends for
+                            A large store: 15 GB, in the memory that the manual recommends for
                             it. One pipelined connection loads the keys in scattered order,
                             and clients without pipelining then use random ones. The key count
                             and a sample are verified after the load and after each restart."""),
@@ -365,10 +376,8 @@ Background work counts for the step during which it runs. A single row can vary 
     private Parts() {}
 
     static Part named(String name) {
-        // The mix includes the leaderboard's commands.
-        String current = name.equals("server-leaderboard") ? "server-rates" : name;
         return ALL.stream()
-                .filter(part -> part.name().equals(current))
+                .filter(part -> part.name().equals(name))
                 .findFirst()
                 .orElseThrow(
                         () ->

@@ -10,6 +10,7 @@ enum Requirement {
     /** The first call of the launcher in a checkout also builds it. */
     LAUNCHER("./logkv", "./logkv", "--version"),
     MEMORY_LIMIT("a memory limit (root)", ChildProcess.LIMITED, "64", "true"),
+    DEBIAN_INDEXES("Debian's indexes", "sh", "-c", "cat \"$TEST_TOOLS/data/release\""),
     REDIS("redis-server"),
     REDIS_BENCHMARK("redis-benchmark"),
     VALKEY("valkey-server"),

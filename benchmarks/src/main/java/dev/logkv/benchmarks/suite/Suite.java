@@ -134,7 +134,7 @@ public final class Suite {
     private static boolean takesPart(EngineKind kind, Family family) {
         return kind.capabilities().containsAll(family.needs())
                 && family.valueBytes() >= kind.valueBytesMin()
-                && family.needs().containsAll(kind.variantFor());
+                && family.uses().containsAll(kind.variantFor());
     }
 
     private void run(ChildProcess child, int round, Family family, EngineKind kind)

@@ -21,19 +21,24 @@ public final class Families {
                     new LargeValues("1k", 1 << 10, 250),
                     new LargeValues("4k", 4 << 10, 75),
                     new LargeValues("64k", 64 << 10, 5),
-                    new CompressibleEntries(TradeLayout.TRADES),
-                    new CompressibleEntries(TradeLayout.INDEX),
-                    new CompressibleEntries(TradeLayout.DOCUMENTS),
+                    new DataSetRun(TradeLayout.TRADES),
+                    new DataSetRun(TradeLayout.INDEX),
+                    new DataSetRun(TradeLayout.DOCUMENTS),
+                    new DataSetRun(new RandomBytes()),
                     new Reopen(),
                     new ResidentMemory(),
                     new SustainedOverwrite(),
                     new LargerThanMemory());
 
-    /**
-     * The default families, and {@code slow-device}, which needs root and must be selected by name.
-     */
+    /** The default families, and those that need a download or root and are selected by name. */
     private static final List<Family> ALL =
-            Stream.concat(SUITE.stream(), Stream.of(new SlowDevice())).toList();
+            Stream.concat(
+                            SUITE.stream(),
+                            Stream.of(
+                                    new DataSetRun(DebianIndex.FILES),
+                                    new DataSetRun(DebianIndex.PACKAGES),
+                                    new SlowDevice()))
+                    .toList();
 
     private Families() {}
 

@@ -37,6 +37,11 @@ public abstract class Family {
         return needs;
     }
 
+    /** Returns the capabilities that it needs, and those that it uses if the engine has them. */
+    public Set<Capability> uses() {
+        return needs;
+    }
+
     /** Returns the number of JVMs that use the store, one after another. */
     public int steps() {
         return 1;

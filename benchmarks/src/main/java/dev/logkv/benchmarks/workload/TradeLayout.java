@@ -1,13 +1,13 @@
 package dev.logkv.benchmarks.workload;
 
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.IntStream;
 
 /** The ways in which the compressible data sets store trades. Every entry has a trade's key. */
-enum TradeLayout {
+enum TradeLayout implements DataSet {
     /** A trade as JSON, of about 120 bytes. */
     TRADES(1, 80),
 
@@ -22,13 +22,16 @@ enum TradeLayout {
     private final int tradesPerValue;
     private final int shares;
 
-    /** A key and its value. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared, and engines take arrays
-    record Row(byte[] key, byte[] value) {}
-
     TradeLayout(int tradesPerValue, int shares) {
         this.tradesPerValue = tradesPerValue;
         this.shares = shares;
+    }
+
+    @Override
+    public List<Row> rows(Plan plan) {
+        String file = plan.standalone().trades();
+        Trades trades = file.isEmpty() ? Trades.generate(plan.seed()) : Trades.read(Path.of(file));
+        return rows(trades, plan.entries());
     }
 
     /** Returns the entries in the order of insertion: 30,000 documents for a size of 800,000. */
@@ -48,10 +51,7 @@ enum TradeLayout {
                 for (int i = 0; i < tradesPerValue; i++) {
                     value.append(values.next());
                 }
-                rows.add(
-                        new Row(
-                                trade.key(market).getBytes(StandardCharsets.UTF_8),
-                                value.toString().getBytes(StandardCharsets.UTF_8)));
+                rows.add(new Row(trade.key(market), value.toString()));
             }
         }
         return rows;

@@ -12,25 +12,19 @@ import org.junit.jupiter.api.Test;
 class HeadlineChartTest {
 
     @Test
-    void svg_roundsOfTwoStores_showsMediansRangesAndShortRuns() {
+    void svg_roundsOfTwoStores_showsMediansAndRanges() {
         String results =
                 """
                 {"engines": {
-                  "logkv": {"readrandom": [{"operations": 3100, "seconds": 1},
-                    {"operations": 3100, "seconds": 10}, {"operations": 3100, "seconds": 2}]},
-                  "lmdb": {"readrandom": [{"operations": 1234, "seconds": 1}]}}}
+                  "logkv": {"files-get": [{"operations": 5000000, "seconds": 1},
+                    {"operations": 5000000, "seconds": 5}, {"operations": 5000000, "seconds": 2.5}]},
+                  "lmdb": {"files-get": [{"operations": 1234000, "seconds": 1}],
+                    "files-compact": [{"figures": {"files / raw": 1.75}}]}}}
                 """;
 
         assertThat(new HeadlineChart(Json.LINES.readTree(results)).svg())
-                .containsSubsequence(
-                        "gets",
-                        "LogKV",
-                        "width=\"155\"",
-                        "M31 ",
-                        "H310",
-                        ">1,550<",
-                        "LMDB",
-                        ">1,230 *<")
+                .containsSubsequence("gets", "LogKV", "width=\"50\"", "M25 ", "H125", ">2.00<")
+                .containsSubsequence("LMDB", ">1.23<", "disk space", "LMDB", ">1.75<")
                 .doesNotContain("RocksDB");
     }
 

@@ -64,13 +64,13 @@ class RecorderTest {
                 .containsOnlyOnce("| redis-server | Redis 7 |")
                 .containsSubsequence(
                         "## Headline results",
-                        "    benchmarks/run.sh headline --engines",
+                        "    benchmarks/run.sh headline",
                         "tables of headline",
                         "tables of cluster-failover",
-                        "| LogKV LZ4 | logkv-lz4 |")
+                        "| LogKV Zstandard | logkv-zstd |")
                 .doesNotContain("Incomplete", "excerpt");
         assertThat(console.toString()).contains("| part | started | estimate | duration |");
-        assertThat(path.resolve("results/shapes.json")).content().contains("\"logkv-lz4\":{}");
+        assertThat(path.resolve("results/shapes.json")).content().contains("\"logkv-zstd\":{}");
         assertThat(path.resolve("chart.svg")).hasContent("<svg/>");
         assertThat(path.resolve(HeadlineChart.FILE)).exists();
     }
@@ -171,7 +171,7 @@ class RecorderTest {
                                     "tables of " + part.name());
                             Files.writeString(
                                     output.resolve(ReportFiles.RESULTS),
-                                    "{\"engines\":{\"logkv-lz4\":{}}}");
+                                    "{\"engines\":{\"logkv-zstd\":{}}}");
                             Files.writeString(output.resolve("chart.svg"), "<svg/>");
                             return 0;
                         });

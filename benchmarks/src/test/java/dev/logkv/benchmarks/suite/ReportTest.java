@@ -22,7 +22,7 @@ class ReportTest {
     void shapes_cutRunShowsItsSteps_missingShapeShowsDashes() {
         addShape("logkv", "queue", 2.5, 5_000);
         addShape("logkv", "take-first", 3, 5_000);
-        addShape("logkv-lz4", "queue", 400, 1_280);
+        addShape("logkv-zstd", "queue", 400, 1_280);
 
         var table = new ShapeTable(results, new ShapePlan(10, 5_000, 20), Engines.all());
 
@@ -44,14 +44,18 @@ class ReportTest {
     void summary_threeRounds_hasMediansRangesAndRatios() {
         for (long rate : new long[] {400, 900, 600}) {
             add("logkv", "fillrandom", rate);
-            add("logkv-lz4", "fillrandom", rate == 900 ? 100 : 200);
+            add("logkv-zstd", "fillrandom", rate == 900 ? 100 : 200);
         }
 
         List<List<String>> rows = new Summary(Engines.all(), results).rates();
 
         assertThat(rows)
                 .containsExactly(
-                        List.of("operations per second", "LogKV", "LogKV LZ4", "LogKV / LogKV LZ4"),
+                        List.of(
+                                "operations per second",
+                                "LogKV",
+                                "LogKV Zstandard",
+                                "LogKV / LogKV Zstandard"),
                         List.of(
                                 "fillrandom",
                                 "600 (400 to 900) \\*",
@@ -62,7 +66,7 @@ class ReportTest {
     @Test
     void summary_lossAndMissingPeer_areBoldAndADash() {
         add("logkv", "readrandom", 123_456);
-        add("logkv-lz4", "readrandom", 246_912);
+        add("logkv-zstd", "readrandom", 246_912);
         add("logkv", "readseq", 5);
 
         assertThat(new Summary(Engines.all(), results).rates())
@@ -74,14 +78,14 @@ class ReportTest {
     @Test
     void summary_metrics_areRelativeToTheFirstEngine() {
         results.add("logkv", Measured.figures("trades-compact", Map.of("files MB", 120.0)));
-        results.add("logkv-lz4", Measured.figures("trades-compact", Map.of("files MB", 30.0)));
+        results.add("logkv-zstd", Measured.figures("trades-compact", Map.of("files MB", 30.0)));
 
         var summary =
-                new Summary(List.of(Engines.named("logkv-lz4"), Engines.named("logkv")), results);
+                new Summary(List.of(Engines.named("logkv-zstd"), Engines.named("logkv")), results);
 
         assertThat(summary.metrics())
                 .containsExactly(
-                        List.of("metric", "LogKV LZ4", "LogKV", "LogKV LZ4 / LogKV"),
+                        List.of("metric", "LogKV Zstandard", "LogKV", "LogKV Zstandard / LogKV"),
                         List.of("trades-compact: files MB", "30.0", "120", "0.25"));
     }
 

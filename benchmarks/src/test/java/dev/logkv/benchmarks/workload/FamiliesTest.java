@@ -93,11 +93,12 @@ class FamiliesTest {
                 workloads);
     }
 
-    /** Leaves out the families that need root. */
+    /** Leaves out the families that need root or a download. */
     static List<String> families() {
         return Families.all().stream()
                 .filter(family -> family.launcher(plan(1, List.of()), Path.of(""), 0).isEmpty())
                 .map(Family::name)
+                .filter(name -> !name.equals("files") && !name.equals("packages"))
                 .toList();
     }
 }

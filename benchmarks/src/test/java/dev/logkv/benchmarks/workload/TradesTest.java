@@ -24,7 +24,7 @@ class TradesTest {
     void rows_fewerTradesThanEntries_repeatsThemInAnotherMarket() throws IOException {
         Trades trades = read(Trades.HEADER, FIRST, "1001,a-b,8,sell,0.49,1.00");
 
-        List<TradeLayout.Row> rows = TradeLayout.TRADES.rows(trades, 3);
+        List<DataSet.Row> rows = TradeLayout.TRADES.rows(trades, 3);
 
         assertThat(rows)
                 .extracting(row -> new String(row.key(), UTF_8))
@@ -57,12 +57,12 @@ class TradesTest {
     void scan_wrongOrMissingEntry_fails() {
         var engine = new FaultyEngine();
         byte[] key = {'k'};
-        int[] checksums = {CompressibleEntries.checksum(key, new byte[] {1})};
+        int[] checksums = {DataSetRun.checksum(key, new byte[] {1})};
 
-        assertThatThrownBy(() -> CompressibleEntries.scan(engine, checksums, Meter.unlimited()))
+        assertThatThrownBy(() -> DataSetRun.scan(engine, checksums, Meter.unlimited()))
                 .hasMessage("entries of a scan: 0; expected 1");
         engine.put(key, new byte[] {2});
-        assertThatThrownBy(() -> CompressibleEntries.scan(engine, checksums, Meter.unlimited()))
+        assertThatThrownBy(() -> DataSetRun.scan(engine, checksums, Meter.unlimited()))
                 .hasMessage("a scan has a wrong result at k");
     }
 

@@ -13,7 +13,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
-import org.rocksdb.CompressionType;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
@@ -86,7 +85,6 @@ class RocksDbEngine implements Engine {
         Options options =
                 own(base.get())
                         .setCreateIfMissing(true)
-                        .setCompressionType(CompressionType.NO_COMPRESSION)
                         .setWriteBufferSize(WRITE_BUFFER_BYTES)
                         .setMaxWriteBufferNumber(WRITE_BUFFERS)
                         .setLevelCompactionDynamicLevelBytes(true)

@@ -49,7 +49,8 @@ public class RocksDbKind extends EngineKind {
                         "its tuning guide; 256 MiB in total, like LogKV's memtables"),
                 new Setting("levelCompactionDynamicLevelBytes", "its tuning guide: less space"),
                 new Setting("maxBackgroundJobs = cores, at least 2", "its tuning guide"),
-                new Setting("no compression, unless its name says so", "like LogKV's default"),
+                new Setting(
+                        "its default compression, unless its name says otherwise", "like LogKV"),
                 new Setting(
                         "iterate_lower_bound, iterate_upper_bound in application shapes",
                         "keeps a scan away from tombstones outside its range"),

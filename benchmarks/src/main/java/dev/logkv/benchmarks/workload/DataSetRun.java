@@ -4,27 +4,27 @@ import dev.logkv.benchmarks.engine.Capability;
 import dev.logkv.benchmarks.engine.Engine;
 import dev.logkv.benchmarks.engine.EntryCursor;
 import dev.logkv.benchmarks.engine.Scale;
-import dev.logkv.benchmarks.workload.TradeLayout.Row;
+import dev.logkv.benchmarks.workload.DataSet.Row;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * Fills a store with trades, compacts and closes it, and measures its size. Then it opens the store
- * with a cache that can hold all of the data, for gets and a scan. Last, it fills a new store
- * again: the first fill is so short that it mostly measures the JIT compiler. Results are checked
- * by their CRC-32C, which costs fewer cache misses than a comparison with the original.
+ * Fills a store with a data set, and compacts and closes it. Then it opens the store with a cache
+ * that can hold all of the data, for gets and a scan. Last, it fills and compacts a new store, and
+ * measures its size: the first fill is so short that it mostly measures the JIT compiler. Results
+ * are checked by their CRC-32C, which costs fewer cache misses than a comparison with the original.
  */
-final class CompressibleEntries extends Family {
+final class DataSetRun extends Family {
 
     /** RocksDB's block cache, and LogKV's whole memory budget, of which this is the default. */
     private static final long CACHE_BYTES = 256L << 20;
@@ -32,24 +32,29 @@ final class CompressibleEntries extends Family {
     /** About the size of a trade's key and JSON. */
     private static final int TRADE_BYTES = 170;
 
-    private final TradeLayout layout;
+    private final DataSet data;
 
     /** A key to get, and the checksum of its value. */
     @SuppressWarnings("ArrayRecordComponent") // never compared, and engines take arrays
     private record Probe(byte[] key, int checksum) {}
 
-    CompressibleEntries(TradeLayout layout) {
-        this(layout.name().toLowerCase(Locale.ROOT), layout);
+    DataSetRun(DataSet data) {
+        this(data.name().toLowerCase(Locale.ROOT), data);
     }
 
-    private CompressibleEntries(String name, TradeLayout layout) {
+    private DataSetRun(String name, DataSet data) {
         super(
                 name,
-                Stream.of("-fill", "-compact", "-get", "-scan", "-fill-again")
+                Stream.of("-fill", "-get", "-scan", "-fill-again", "-compact")
                         .map(name::concat)
                         .toList(),
-                Capability.COMPACT);
-        this.layout = layout;
+                Capability.ORDER);
+        this.data = data;
+    }
+
+    @Override
+    public Set<Capability> uses() {
+        return Set.of(Capability.ORDER, Capability.COMPACT);
     }
 
     @Override
@@ -60,10 +65,11 @@ final class CompressibleEntries extends Family {
     @Override
     public void run(Session session, int step) throws IOException {
         Plan plan = session.plan();
-        String file = plan.standalone().trades();
-        Trades trades = file.isEmpty() ? Trades.generate(plan.seed()) : Trades.read(Path.of(file));
-        List<Row> rows = layout.rows(trades, plan.entries());
-        build(session, rows);
+        List<Row> rows = data.rows(plan);
+        try (Engine engine = open(session, rows)) {
+            session.fill(name() + "-fill", (_, meter) -> fill(engine, rows, meter));
+            compact(session, engine);
+        }
         List<Probe> warmUp = probes(rows, plan.operations(), plan.seed());
         List<Probe> measured = probes(rows, plan.operations(), plan.seed() + 1);
         int[] checksums =
@@ -79,9 +85,7 @@ final class CompressibleEntries extends Family {
         }
         Trees.delete(session.directory());
         Files.createDirectories(session.directory());
-        try (Engine engine = open(session, rows)) {
-            session.fill(name() + "-fill-again", (_, meter) -> fill(engine, rows, meter));
-        }
+        build(session, rows);
     }
 
     private static void fill(Engine engine, List<Row> rows, Meter meter) {
@@ -91,19 +95,14 @@ final class CompressibleEntries extends Family {
         }
     }
 
-    private void build(Session session, List<Row> rows) throws IOException {
+    private void build(Session session, List<Row> rows) {
         double compactSeconds;
         try (Engine engine = open(session, rows)) {
-            session.fill(name() + "-fill", (_, meter) -> fill(engine, rows, meter));
-            long began = System.nanoTime();
-            engine.compact();
-            compactSeconds = Session.millisSince(began) / 1e3;
+            session.fill(name() + "-fill-again", (_, meter) -> fill(engine, rows, meter));
+            compactSeconds = compact(session, engine);
         }
         double raw = rows.stream().mapToLong(row -> row.key().length + row.value().length).sum();
-        double files = 0;
-        for (Path path : Trees.files(session.directory())) {
-            files += Files.size(path);
-        }
+        double files = Disk.usedBytes(session.directory());
         session.report(
                 name() + "-compact",
                 Map.of(
@@ -115,13 +114,22 @@ final class CompressibleEntries extends Family {
                         files / raw));
     }
 
+    /** Compacts the store if the engine can, and returns the seconds that took. */
+    private static double compact(Session session, Engine engine) {
+        if (!session.can(Capability.COMPACT)) {
+            return 0;
+        }
+        long began = System.nanoTime();
+        engine.compact();
+        return Session.millisSince(began) / 1e3;
+    }
+
     private static Engine open(Session session, List<Row> rows) {
         // The engine should not pay for the garbage of the preparation.
         System.gc();
-        Row first = rows.getFirst();
-        return session.open(
-                new Scale(
-                        rows.size(), first.key().length, first.value().length, CACHE_BYTES, false));
+        int keyBytes = rows.stream().mapToInt(row -> row.key().length).max().orElseThrow();
+        int valueBytes = rows.stream().mapToInt(row -> row.value().length).max().orElseThrow();
+        return session.open(new Scale(rows.size(), keyBytes, valueBytes, CACHE_BYTES, false));
     }
 
     /** Copies random keys in advance, so that fetching the next is not a cache miss. */
