@@ -6,12 +6,10 @@ import dev.logkv.Bucket;
 import dev.logkv.Cursor;
 import dev.logkv.Entry;
 import dev.logkv.LogKV;
-import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.Transaction;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -38,7 +36,7 @@ final class LogKVStorage implements Storage {
     private final Map<Column, Bucket> buckets = new EnumMap<>(Column.class);
 
     private LogKVStorage(Path directory) {
-        db = LogKV.open(directory, Options.builder().syncInterval(Duration.ZERO).build());
+        db = LogKV.open(directory);
         for (Column column : Column.values()) {
             buckets.put(column, db.bucket(column.name()));
         }

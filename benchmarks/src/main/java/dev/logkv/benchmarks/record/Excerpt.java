@@ -1,5 +1,7 @@
 package dev.logkv.benchmarks.record;
 
+import static java.util.Map.entry;
+
 import java.util.Map;
 
 /** Selects what the record's page shows of a part's tables. The stored outcome has all of them. */
@@ -7,6 +9,9 @@ final class Excerpt {
 
     private static final String REST_OF_TABLE = "(\\|.*\n)+\n?";
     private static final String LATENCIES = "^\\| latency, us: .*\n" + REST_OF_TABLE;
+
+    /** A range whose ends are equal, as that of a single round. */
+    private static final String EMPTY_RANGE = " \\((?<end>[\\d,.]+) to \\k<end>\\)";
 
     /** Sizes that another row has as a ratio or as a total. */
     private static final String SIZES =
@@ -24,29 +29,26 @@ final class Excerpt {
 
     /** For each part, a pattern of the text that the page omits. */
     private static final Map<String, String> OMITTED =
-            Map.of(
-                    "classic",
-                    SIZES,
-                    "java",
-                    LATENCIES,
-                    "compressible",
-                    LATENCIES + "|" + SIZES,
-                    "values",
-                    LATENCIES + "|" + SIZES,
-                    // The range of a single round.
-                    "indexes",
-                    " \\(([\\d,]+) to \\1\\)",
+            Map.ofEntries(
+                    entry("headline", LATENCIES + "|" + SIZES + "|" + EMPTY_RANGE),
+                    entry("classic", SIZES),
+                    entry("java", LATENCIES),
+                    entry("compressible", LATENCIES + "|" + SIZES),
+                    entry("values", LATENCIES + "|" + SIZES),
+                    // The speed-up stands for the rate of two threads.
+                    entry("threads", "^\\| [\\w-]+ on 2 threads \\|.*\n"),
+                    entry("indexes", EMPTY_RANGE),
                     // The shapes that no other engine runs, and those without a loss, in bold,
                     // that vary another shape.
-                    "shapes",
-                    "^.*( - \\|){8}\n|^\\| (timers|stack|drop-prefix-scan|drain-backlog-reverse|queue-snapshot-tail) [^*\n]*\n",
+                    entry(
+                            "shapes",
+                            "^.*( - \\|){8}\n|^\\| (timers|stack|drop-prefix-scan|drain-backlog-reverse|queue-snapshot-tail) [^*\n]*\n"),
                     // The geometric means cover the other commands.
-                    "server-rates",
-                    DETAILS + "|^\\| \\d+ \\| (?!GET |SET )[A-Z_]+ \\|.*\n",
-                    "headline",
-                    LATENCIES + "|" + SIZES,
-                    "cluster-rates",
-                    "^CPU time of the client:\n\n" + REST_OF_TABLE);
+                    entry("server-rates", DETAILS + "|^\\| \\d+ \\| (?!GET |SET )[A-Z_]+ \\|.*\n"),
+                    entry(
+                            "server-bullmq",
+                            "^Jobs per second in each tenth of a round:\n\n" + REST_OF_TABLE),
+                    entry("cluster-rates", "^CPU time of the client:\n\n" + REST_OF_TABLE));
 
     private Excerpt() {}
 

@@ -33,7 +33,7 @@ final class Parts {
                     new Part(
                             "headline",
                             "Headline results",
-                            430,
+                            510,
                             List.of(DEBIAN_INDEXES),
                             "headline",
                             SUITE_TRIAL,
@@ -48,7 +48,8 @@ final class Parts {
                             Bloom filter, and a block cache of 256 MiB, which holds all of the data.
                             `fill` runs in a new JVM, and `fill-again` repeats it with a new store.
                             The stores are compacted before the reads and before their size is
-                            measured, except for LMDB. There are three rounds."""),
+                            measured, except for LMDB, which has no compaction. Put rates exclude that
+                            time, which `compact: seconds` shows. There are three rounds."""),
                     new Part(
                             "classic",
                             "Classic workloads",
@@ -87,8 +88,8 @@ final class Parts {
                             """
                             800,000 trades as JSON, the same keys without
                             values (`index`), and 30,000 documents of 32 trades. The trades
-                            are generated unless the command names a file. All stores write
-                            their log and do not sync it. After the fill, the store is
+                            are generated unless the command names a file. No put waits
+                            for a sync. After the fill, the store is
                             compacted and closed, and its files are measured. For `get` and
                             `scan`, RocksDB's block cache and LogKV's whole memory budget are
                             256 MiB, more than any of the data sets. RocksDB has its default 4 KiB
@@ -195,7 +196,7 @@ final class Parts {
                             An imitation of a blockchain's node imports 10,000 blocks into a new
                             store, in a new JVM. A block reads 200 accounts, commits 400 small
                             values and one of 60 KB, and queries the oldest of 512 open snapshots.
-                            The time runs from open to close. `rocksdb` follows its tuning guide,
+                            The time runs from open to close. `rocksdb` is tuned, without compression,
                             and `rocksdb-besu` has the settings of the Ethereum client Besu."""),
                     new Part(
                             "java-21",
@@ -261,7 +262,7 @@ final class Parts {
                     new Part(
                             "server-search",
                             "Server: search",
-                            300,
+                            240,
                             List.of(LAUNCHER, KVROCKS),
                             "server search",
                             "--documents 5000 --vectors 1000 --seconds 0.1",

@@ -81,7 +81,14 @@ final class DataSetRun extends Family {
             scan(engine, checksums, Meter.unlimited());
             session.warmUp(name() + "-get", 1, (_, meter) -> get(engine, warmUp, meter));
             session.measure(name() + "-get", 1, (_, meter) -> get(engine, measured, meter));
-            session.measureWarm(name() + "-scan", 1, (_, meter) -> scan(engine, checksums, meter));
+            // A small data set is scanned repeatedly, or one pause would decide the result.
+            int passes = Math.ceilDiv(plan.entries(), rows.size());
+            session.measureWarm(
+                    name() + "-scan",
+                    1,
+                    (_, meter) ->
+                            IntStream.range(0, passes)
+                                    .forEach(_ -> scan(engine, checksums, meter)));
         }
         Trees.delete(session.directory());
         Files.createDirectories(session.directory());

@@ -50,7 +50,7 @@ enum ServeOption {
     VERIFY_READS(
             toggle().with(option -> option.negatable(true))
                     .sets(() -> ServerOptions.Builder::verifyReads),
-            "Verify checksums on every read. Otherwise each part of a file is verified only on its first read. Default: yes."),
+            "Verify the log's checksums on every read, as those of tables always are. Default: yes."),
     SCRUB_RATE(
             size().sets(() -> ServerOptions.Builder::scrubBytesPerSecond),
             "Bytes per second that the background scrub verifies in each store; 0 turns it off. Default: 1 MiB."),

@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. A slot's content is immutable and stays correct for the view, so a lost update is
  * harmless.
  *
- * <p>It has up to 64 ranges, and is used once the store has a skip hint. Many ranges that are
- * polled in turn, or a range deletion per step, gain nothing. The cache is not counted in the
- * memory budget; by calculation, it takes at most about 5 MB per view, plus the ranges' bounds.
+ * <p>It has up to 64 ranges, and is used once the store has a skip hint. A range deletion, a
+ * backward clock step or a new view discards them. Many ranges that are polled in turn, or a range
+ * deletion per step, gain nothing. The cache is not counted in the memory budget; by calculation,
+ * it takes at most about 5 MB per view, plus the ranges' bounds.
  */
 final class ScanCache {
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * which stays readable as long as a reader refers to it. Thread-safe.
  *
  * <p>Only {@link #search} and {@link #readCached} use the block cache. All other methods read the
- * file, as verification and compaction must.
+ * file, as verification and the inputs of a compaction must.
  */
 final class Blocks {
 
