@@ -81,7 +81,7 @@ final class Parts {
                     new Part(
                             "compressible",
                             "Compressible data",
-                            150,
+                            130,
                             List.of(),
                             "compressible --rounds 1",
                             SUITE_TRIAL,
