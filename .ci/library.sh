@@ -110,6 +110,6 @@ expect "a project on JDK 21" "Java 21: 2500 by index, 2500 by Kafka Streams, old
 feature=$("$java" --version | sed -n '1s/^[^ ]* \([0-9]*\).*/\1/p')
 expect "its store on a later JDK" "Java $feature: 5000 by index, 5000 by Kafka Streams, old price" "$java" "${shop[@]}"
 expect "its store on JDK 21 again" "Java 21: 7500 by index, 7500 by Kafka Streams, old price" "$jdk21/bin/java" "${shop[@]}"
-expect "the JDK's members that the jars use exist in 21" "checked 8 jars" "$java" -cp "target/lib/*" \
+expect "the JDK's members that the jars use exist in 21" "checked 7 jars" "$java" -cp "target/lib/*" \
     "$root/tests/testkit/src/shared/java/dev/logkv/build/Java21Linkage.java" "$jdk21" target/lib/logkv-*.jar
 echo "$passed passed, 0 failed"

@@ -65,7 +65,11 @@ def snapshot_is_loaded_once() -> None:
     assert "seems to hold" not in server.log()
     assert server.stop() == 0
 
-    run_redis("documents", "rpush tasks c")
+    expect("Fatal error loading", up("documents", IMAGE="redis").failure())
+    server = up("documents").ready()
+    assert redis("save") == "OK"
+    assert server.stop() == 0
+    assert run_redis("documents", "lpop tasks\nrpush tasks c") == "b\n1"
     expect("Redis has written", up("documents").failure())
     os.remove("documents/dump.rdb")
     run("chown", "-R", "999", "documents")  # as the images of Redis 7 and Valkey do

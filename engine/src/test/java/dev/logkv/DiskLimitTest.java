@@ -3,6 +3,7 @@ package dev.logkv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.SplittableRandom;
 import dev.logkv.build.DiskUse;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -15,6 +16,10 @@ class DiskLimitTest {
     private static final long LIMIT = 8 << 20;
     private static final Options LIMITED = Options.builder().diskBytesMax(LIMIT).build();
     private static final byte[] VALUE = new byte[16 << 10];
+
+    static {
+        new SplittableRandom(1).nextBytes(VALUE); // or compression would make room
+    }
 
     @TempDir Path directory;
 

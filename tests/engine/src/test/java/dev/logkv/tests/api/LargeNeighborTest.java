@@ -120,13 +120,20 @@ final class LargeNeighborTest {
         return SimulatedStore.open(fs, options, 1, new VirtualClock()).db();
     }
 
-    /** Measures the second call, because the first reads each large entry's key. */
+    /**
+     * Measures the second and third calls, and returns the smaller result. The first reads each large entry's
+     * key, and a later one may create the block cache's table.
+     */
     private static long allocatedBy(Supplier<@Nullable Object> read) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         var ignored = read.get();
-        long before = threads.getCurrentThreadAllocatedBytes();
-        var unused = read.get();
-        return threads.getCurrentThreadAllocatedBytes() - before;
+        long least = Long.MAX_VALUE;
+        for (int call = 0; call < 2; call++) {
+            long before = threads.getCurrentThreadAllocatedBytes();
+            var unused = read.get();
+            least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);
+        }
+        return least;
     }
 
     private static int count(Bucket bucket, Range range) {

@@ -307,6 +307,7 @@ class TypedModelTest {
             unsynced.add(model.copy());
         }
         if (random.nextInt(3) == 0) {
+            var ignored = db.dropIndex("users", BY_EMAIL.name());
             users = Users.open(db, List.of());
             isDeclared = false;
             hasIndexes = false;
