@@ -1,4 +1,5 @@
 import dev.logkv.Codec;
+import dev.logkv.Index;
 import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
 import dev.logkv.Migration;
@@ -11,6 +12,8 @@ public final class Release3 {
     record Item(String barcode, long cents, long stock, String supplier) {}
 
     static final Codec<Item> ITEMS = Codec.ofNamedRecord(MethodHandles.lookup(), Item.class);
+    static final Index<Item, String> BY_BARCODE =
+            Index.of("barcode", KeyCodec.ofString(), Item::barcode).unique();
 
     static Item inCents(Release2.Item old) {
         long cents = old.price().movePointRight(2).longValueExact();
@@ -21,7 +24,7 @@ public final class Release3 {
 
     public static void main(String[] args) {
         try (LogKV db = LogKV.open(Path.of("inventory-data"))) {
-            var items = db.bucket("items", KeyCodec.ofString(), ITEMS, List.of(), TO_CENTS);
+            var items = db.bucket("items", KeyCodec.ofString(), ITEMS, List.of(BY_BARCODE), TO_CENTS);
             System.out.println(items.get(args[0]));
         }
     }

@@ -189,7 +189,10 @@ class RedisDifferentialTest {
         }
     }
 
-    /** Returns the commands in a reply to COMMAND that themselves read or write Redis keys. */
+    /**
+     * Returns the commands in a reply to COMMAND that themselves read or write Redis keys, apart
+     * from those that the reference has only as a module.
+     */
     private static List<String> dataCommands(Object reply) {
         return ((Aggregate) reply)
                 .elements().stream()
@@ -199,7 +202,10 @@ class RedisDifferentialTest {
                                         row.get(2).toString().matches(".*\\+(readonly|write).*")
                                                 ? Stream.of(row.getFirst().toString())
                                                 : dataCommands(row.getLast()).stream())
-                        .filter(name -> !name.matches("(kv[.]|eval|fcall|function).*"))
+                        .filter(
+                                name ->
+                                        !name.matches(
+                                                "(kv[.]|json[.]|ft[.]|eval|fcall|function).*"))
                         .toList();
     }
 }

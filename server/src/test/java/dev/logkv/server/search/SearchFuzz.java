@@ -46,6 +46,11 @@ public final class SearchFuzz {
 
     private SearchFuzz() {}
 
+    /** Jazzer calls this first, so that instrumenting the engine does not count as a hang. */
+    public static void fuzzerInitialize() {
+        TARGET.seeds().forEach(SearchFuzz::fuzzerTestOneInput);
+    }
+
     public static void fuzzerTestOneInput(byte[] input) {
         String text = Text.of(input);
         var row = new Row();

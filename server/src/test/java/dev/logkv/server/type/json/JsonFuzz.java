@@ -42,6 +42,11 @@ public final class JsonFuzz {
 
     private JsonFuzz() {}
 
+    /** Jazzer calls this first, so that instrumenting the engine does not count as a hang. */
+    public static void fuzzerInitialize() {
+        TARGET.seeds().forEach(JsonFuzz::fuzzerTestOneInput);
+    }
+
     public static void fuzzerTestOneInput(byte[] input) {
         attempt(work -> checkValue(input, work));
         attempt(work -> checkPath(input, work));
