@@ -154,9 +154,11 @@ final class BlockIndex {
             known = new int[(int) (size >> bits) + 1];
         }
         PieceSums pieces = new PieceSums(bytes, 0, size, bits, known, 0);
-        while (!pieces.record(actual -> actual == footer.indexChecksum())) {
-            // Throws a corruption error that reports the expected and the actual checksum.
+        if (!pieces.record(actual -> actual == footer.indexChecksum())) {
+            // This error has the expected and the actual checksum, unless the bytes have changed.
             verify(file.mapping(), footer, file.name());
+            throw new LogKVException.Corruption(
+                    file.name(), footer.indexOffset(), "checksum mismatch in the index");
         }
         return new Sums(pieces, 1 << bits);
     }
