@@ -221,7 +221,7 @@ public class LocalCorruptionTest {
         db().flush();
         corruptMark(".table");
         db().compact();
-        store.limitDisk(db().stats().tree().bytes() * 6 / 5);
+        store.limitDisk(db().stats().tree().bytes() * 5 / 4);
 
         for (int i = 0; i < keys / 10; i++) {
             db().put(key(i * 7_919 % keys), new byte[200]);

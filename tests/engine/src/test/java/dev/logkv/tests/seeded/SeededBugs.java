@@ -324,10 +324,10 @@ public final class SeededBugs {
                             manifest.install(outcome.edit());""",
                         "crash merges down the levels"),
                 SeededBug.of(
-                        "checksums of tables are not looked at",
-                        "codec/StoredChecksum.java",
-                        "if (actual != expected) {",
-                        "if (actual != expected && length < 0) {",
+                        "checksums of pieces are not looked at",
+                        "table/Pieces.java",
+                        "if (actual != stored) {",
+                        "if (actual != stored && offset < 0) {",
                         "damage of tables"),
                 SeededBug.of(
                         "older runs are read before newer ones",
