@@ -82,7 +82,7 @@ class RedisMigrateTest {
                 "FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('f', function() end)");
         Server cluster = servers.redisCluster(temp).getFirst();
 
-        Cli.Result toLogkv = Servers.migrate(source, servers.logkv());
+        Cli.Result toLogkv = Servers.migrate(source, servers.logkvWithoutScriptsOrJson());
         Cli.Result toCluster = Servers.migrate(source, cluster);
         Cli.Result buckets =
                 Servers.migrate(servers.logkv().run("KV.PUT b k v"), cluster, "--replace");
@@ -99,17 +99,17 @@ class RedisMigrateTest {
     void migrate_fromACluster_namesTheMissingCommandsOfAllNodes() throws Exception {
         List<Server> masters = servers.redisCluster(temp);
         Server replica = servers.redisClusterReplica(temp, masters.getFirst());
-        masters.getFirst().run("SET a 1", "SET b 2", "OBJECT IDLETIME a", "OBJECT IDLETIME b");
-        replica.run("PFSELFTEST");
+        masters.getFirst().run("SET a 1", "SET b 2", "EVAL return(1) 0", "EVAL return(1) 0");
+        replica.run("EVAL_RO return(1) 0");
 
-        Cli.Result all = Servers.migrate(masters.getFirst(), servers.logkv());
+        Cli.Result all = Servers.migrate(masters.getFirst(), servers.logkvWithoutScriptsOrJson());
         replica.run("ACL SETUSER default -info");
-        Cli.Result denied = Servers.migrate(masters.getFirst(), servers.logkv(), "--json");
+        Cli.Result denied =
+                Servers.migrate(masters.getFirst(), servers.logkvWithoutScriptsOrJson(), "--json");
 
-        assertThat(List.of(all, denied)).map(Cli.Result::exitCode).containsOnly(0);
-        assertThat(all.out()).contains("; the target lacks OBJECT IDLETIME, PFSELFTEST; no diff");
-        assertThat(all.err()).contains("2 calls of OBJECT IDLETIME");
-        assertThat(denied.out()).contains("\"commandsChecked\":false", "OBJECT IDLETIME");
+        assertThat(List.of(all, denied)).map(Cli.Result::exitCode).containsOnly(1);
+        assertThat(all.err()).contains("EVAL (2 calls", "EVAL_RO (1 call");
+        assertThat(denied.out()).contains("\"commandsChecked\":false", "\"EVAL\"");
         assertThat(denied.err()).containsOnlyOnce("may go unnoticed");
     }
 

@@ -21,7 +21,12 @@ public record ModelOptions(Options options, TreeShape shape) {
 
     /** Returns the configurations that have a compression. */
     public static List<ModelOptions> sets(Compression compression) {
-        return sets().stream().filter(set -> set.options.compression() == compression).toList();
+        List<ModelOptions> sets =
+                sets().stream().filter(set -> set.options.compression() == compression).toList();
+        if (sets.isEmpty()) {
+            throw new IllegalArgumentException("no configuration has " + compression);
+        }
+        return sets;
     }
 
     /** Returns the configurations to compare. */
@@ -39,6 +44,7 @@ public record ModelOptions(Options options, TreeShape shape) {
         sets.add(of(LARGE_SEGMENT_BYTES, sync, new TreeShape(1 << 20, 3, 1, 4096)));
         sets.add(of(16 << 10, buffered, TreeShape.of(64 << 10)));
 
+        sets.add(compressed(Compression.AUTO, of(16 << 10, buffered, TreeShape.of(64 << 10))));
         sets.add(
                 compressed(
                         Compression.LZ4, of(4 << 10, buffered, new TreeShape(4 << 10, 2, 3, 256))));
@@ -61,7 +67,7 @@ public record ModelOptions(Options options, TreeShape shape) {
     private static ModelOptions of(
             long segmentBytes, Durability durability, TreeShape shape, int separatedFrom) {
         Options options =
-                Options.builder()
+                Compressed.never()
                         .segmentBytes(segmentBytes)
                         .durability(durability)
                         .tableBytes(shape.tableBytes())

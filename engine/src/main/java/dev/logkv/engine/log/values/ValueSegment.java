@@ -234,13 +234,18 @@ public final class ValueSegment {
 
     /** Returns a copy of a value. It verifies the copy, which saves reading the value twice. */
     byte[] verifiedCopy(Operation operation, boolean alone) {
-        long offset = offsetOf(operation, alone, Check.ONCE);
+        long offset = offsetWithinFile(operation);
+        boolean isFirstRead = isFirstRead(offset);
+        load(offset, operation.valueBytes(), alone, isFirstRead);
         byte[] copy = Bytes.copy(bytes, offset, operation.valueBytes());
         int expected = ValuePointer.checksum(operation.bytes(), operation.valueOffset());
         int actual = StoredChecksum.of(copy);
         if (actual != expected) {
             MappedReads.settle(); // otherwise a read error would look like corruption
             throw StoredChecksum.mismatch(name, offset, "value", expected, actual);
+        }
+        if (isFirstRead) {
+            markVerified(offset);
         }
         return copy;
     }
@@ -296,17 +301,8 @@ public final class ValueSegment {
         long pointer = operation.valueOffset();
         long offset = offsetWithinFile(operation);
         int length = operation.valueBytes();
-        boolean scarce = file.isScarce();
-        int granule = (int) (offset / GRANULE_BYTES);
-        long bit = 1L << granule;
-        boolean unverified =
-                check == Check.ALWAYS_AFTER_LOAD
-                        || ((!fresh || scarce) && (verified[granule / Long.SIZE] & bit) == 0);
-        if (scarce && alone) {
-            file.load(offset, length);
-        } else if (scarce || unverified) {
-            cold.load(offset, length);
-        }
+        boolean unverified = check == Check.ALWAYS_AFTER_LOAD || isFirstRead(offset);
+        load(offset, length, alone, unverified);
         if (unverified || check == Check.ALWAYS) {
             StoredChecksum.check(
                     bytes,
@@ -318,9 +314,31 @@ public final class ValueSegment {
             MappedReads.settle(); // the pointer was read from a mapping, too
         }
         if (unverified) {
-            WORD.getAndBitwiseOr(verified, granule / Long.SIZE, bit);
+            markVerified(offset);
         }
         return offset;
+    }
+
+    /** Returns whether a value may come from the disk, and has not been verified since. */
+    private boolean isFirstRead(long offset) {
+        int granule = (int) (offset / GRANULE_BYTES);
+        return (!fresh || file.isScarce())
+                && (verified[granule / Long.SIZE] & (1L << granule)) == 0;
+    }
+
+    private void markVerified(long offset) {
+        int granule = (int) (offset / GRANULE_BYTES);
+        WORD.getAndBitwiseOr(verified, granule / Long.SIZE, 1L << granule);
+    }
+
+    /** Brings a value into the page cache, unless it is probably there. */
+    private void load(long offset, int length, boolean alone, boolean isFirstRead) {
+        boolean scarce = file.isScarce();
+        if (scarce && alone) {
+            file.load(offset, length);
+        } else if (scarce || isFirstRead) {
+            cold.load(offset, length);
+        }
     }
 
     /** Closes the mapping. Idempotent. */

@@ -439,10 +439,10 @@ public final class SeededBugs {
                         "crash large values",
                         "model"),
                 SeededBug.of(
-                        "values are not looked at before they are moved",
+                        "the copy of a value is not checked against its checksum",
                         "log/values/ValueSegment.java",
-                        "(!fresh || scarce) && ",
-                        "scarce && ",
+                        "if (actual != expected) {",
+                        "if (actual != expected && offset < 0) {",
                         "damage of values"));
     }
 

@@ -8,6 +8,7 @@ import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.build.Budget;
+import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
@@ -31,7 +32,7 @@ public class RangeCompactionModelTest {
     private static final int OPERATIONS = 4_000;
     private static final int SCHEDULES = 16;
     private static final Options OPTIONS =
-            Options.builder().segmentBytes(16 << 10).tableBytes(4 << 10).build();
+            Compressed.never().segmentBytes(16 << 10).tableBytes(4 << 10).build();
 
     private record Held(Snapshot snapshot, Map<Integer, Integer> content) {}
 

@@ -8,6 +8,7 @@ import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.Stats;
+import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
@@ -91,8 +92,9 @@ public record SpaceScenario(Sizes sizes, Removal removal, Rate rate, Event event
 
     private static final double LOADED_COST = 2.3;
 
+    /** Compression would keep the zeros in the tables, and shrink them to almost nothing. */
     private static final Options OPTIONS =
-            Options.builder()
+            Compressed.never()
                     .segmentBytes(SEGMENT_BYTES)
                     .tableBytes(2 * SEGMENT_BYTES)
                     .syncInterval(Duration.ZERO)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.Stats;
+import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
@@ -53,7 +54,7 @@ class WriteAmplificationTest {
      */
     static double measure(int liveSegments, int segments, int pauseSeconds) {
         Options options =
-                Options.builder()
+                Compressed.never()
                         .segmentBytes(SEGMENT_BYTES)
                         .tableBytes(SEGMENT_BYTES)
                         .syncInterval(Duration.ZERO)
