@@ -147,7 +147,7 @@ class RedisMigrateTest {
         assumeTrue(source.text("XNACK s g FAIL IDS 1 1-1").equals("1"), "needs Redis 8.8");
         Server target = servers.logkv();
 
-        Servers.assertMigrates(source, target);
+        Servers.assertMigrates(source, target, "--accept-refused", "XNACK");
 
         assertThat(target.text("XAUTOCLAIM s g d 3600000 0 JUSTID")).contains("[1-1]");
     }

@@ -112,7 +112,7 @@ class RedisRoundTripTest {
         Server source = servers.program(REDIS, temp, "--repl-diskless-sync-delay", "0");
         Server target = servers.logkv();
         source.run("SET copied v", "VADD vectors VALUES 1 1 a", "DEL vectors");
-        var run = new FollowRun(temp, source, target);
+        var run = new FollowRun(temp, source, target, "--accept-refused", "INCREX,VADD");
         run.await(() -> target.text("GET copied").equals("v"));
 
         source.run("INCREX requests EX 600", "INCREX requests EX 600");
