@@ -68,6 +68,7 @@ def snapshot_is_loaded_once() -> None:
     expect("Fatal error loading", up("documents", IMAGE="redis").failure())
     server = up("documents").ready()
     assert redis("save") == "OK"
+    run("chown", "999", "documents/dump.rdb")
     assert server.stop() == 0
     assert run_redis("documents", "lpop tasks\nrpush tasks c") == "b\n1"
     expect("Redis has written", up("documents").failure())

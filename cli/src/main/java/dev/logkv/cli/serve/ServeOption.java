@@ -128,7 +128,7 @@ enum ServeOption {
             "Take the repository over although another copy or cluster is using it, or has newer backups there. Give it for one start only."),
     JSON_TYPE(
             onByDefault().sets(() -> ServerOptions.Builder::jsonType),
-            "Accept the JSON and search commands, such as JSON.SET and FT.SEARCH. After the first document or index they are always on, and releases before 0.8.0 refuse the store. Default: yes."),
+            "Accept the JSON and search commands, such as JSON.SET and FT.SEARCH. After the first document or index they are always on. Default: yes."),
     SCRIPTS(
             onByDefault().sets(() -> ServerOptions.Builder::scripts),
             "Run Lua scripts (EVAL), which job queues and locks need. The first script loads native code; allow scripts only to trusted clients. Default: yes."),

@@ -5,6 +5,7 @@ import static dev.logkv.cli.serve.ServeOption.ALLOW_NO_PASSWORD;
 import static dev.logkv.cli.serve.ServeOption.BIND;
 import static dev.logkv.cli.serve.ServeOption.COMPRESSION;
 import static dev.logkv.cli.serve.ServeOption.HTTP_HOST;
+import static dev.logkv.cli.serve.ServeOption.JSON_TYPE;
 import static dev.logkv.cli.serve.ServeOption.MAX_CLIENTS;
 import static dev.logkv.cli.serve.ServeOption.PASSWORD_FILE;
 import static dev.logkv.cli.serve.ServeOption.SCRIPTS;
@@ -140,7 +141,8 @@ record ServerSettings(
                                 : aclFile == null && !hasUserLines ? ", no password" : "")
                         + (aclFile != null ? ", ACL file" : "")
                         + (hasUserLines ? ", users" : "")
-                        + (given.has(SCRIPTS) ? ", scripts" : "");
+                        + (given.has(SCRIPTS) ? ", scripts" : "")
+                        + (given.has(JSON_TYPE) ? ", JSON" : "");
         MemoryPlan memory = planMemory(given, isMember, replicas);
         if (given.has(SCRIPTS)) {
             options.scriptBytesMax(memory.script());
