@@ -53,7 +53,10 @@ class ScannedStoreTest {
     void writer_isKilledBesideReadersAndAScanner_neitherFailsNorLosesAWrite() throws IOException {
         long seed = Effort.seed(1);
         var random = new SplittableRandom(seed);
-        TreeStore.open(store).close();
+        // While a writer opens a store that was never written, a reader can find no store.
+        try (LogKV db = TreeStore.open(store)) {
+            db.put(key(KEYS), new byte[0]);
+        }
         long kills = 0;
         try (var threads = Executors.newCachedThreadPool()) {
             var others =
