@@ -9,6 +9,7 @@ import dev.logkv.build.InSuite;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.conformance.RedisProcess;
+import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.RespClient;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,12 +35,11 @@ class CacheLoadTest {
     void zipf_manyTimesTheBound_hitsAboutAsOftenAsRedis(@TempDir Path scratch) throws IOException {
         int valuesPerBound = (int) (BOUND / VALUE_BYTES);
         var load = new ZipfLoad(10 * valuesPerBound, 2L * valuesPerBound);
-        String value = "v".repeat(VALUE_BYTES);
         ZipfLoad.Result own;
         try (var disk = new DiskUse(directory);
                 LogKVServer server = start(BOUND);
                 var client = new RespClient(server.address())) {
-            own = load.run(client, value, 0, (long) TIMES * valuesPerBound);
+            own = load.run(client, VALUE_BYTES, 0, (long) TIMES * valuesPerBound);
             check("zipf", disk, server);
         }
         try (var redis = new RedisProcess(scratch, "--maxmemory-policy", "allkeys-lru");
@@ -49,7 +49,7 @@ class CacheLoadTest {
                     client.run("INFO memory").split("used_memory:")[1].lines().toList().getFirst();
             client.run("FLUSHALL");
             client.run("CONFIG SET maxmemory " + used);
-            ZipfLoad.Result reference = load.run(client, value, own.batches(), 0);
+            ZipfLoad.Result reference = load.run(client, VALUE_BYTES, own.batches(), 0);
             // Redis's LRU clock counts seconds, which is coarse for a short run.
             double exact = load.exactHitPercent(own);
             System.out.println("LogKV " + own + ", Redis " + reference + ", exact LRU " + exact);
@@ -123,11 +123,11 @@ class CacheLoadTest {
             int valueBytes,
             int perKey,
             LongPredicate continuesAfterBytes) {
-        String value = "v".repeat(valueBytes);
         int pipeline = Math.clamp((4 << 20) / valueBytes, 1, 256);
         for (long i = 0; continuesAfterBytes.test(i * valueBytes); ) {
             for (int sent = 0; sent < pipeline; sent++, i++) {
                 String key = command + i / perKey;
+                String value = Compressed.noise(i, valueBytes);
                 switch (command) {
                     case "HSET", "ZADD" -> client.send(command, key, i, i + value);
                     case "XADD" -> client.send(command, key, "*", i, value);

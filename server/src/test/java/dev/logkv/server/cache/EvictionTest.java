@@ -8,6 +8,7 @@ import dev.logkv.build.DiskUse;
 import dev.logkv.server.DecoratedServer;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
+import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.RespClient;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -26,8 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class EvictionTest {
     private static final long BOUND = 32 << 20;
-    private static final String VALUE = "v".repeat(64 << 10);
-    private static final int KEYS_PER_BOUND = (int) (BOUND / VALUE.length());
+    private static final int VALUE_BYTES = 64 << 10;
+    private static final int KEYS_PER_BOUND = (int) (BOUND / VALUE_BYTES);
 
     @TempDir Path directory;
 
@@ -45,7 +46,7 @@ class EvictionTest {
             int count = 0;
             String reply;
             do {
-                reply = client.call("SET", count++, VALUE);
+                reply = client.call("SET", count++, Compressed.noise(count, VALUE_BYTES));
             } while (reply.equals("+OK"));
             assertThat(reply).startsWith("-OOM command not allowed");
             assertThat(count).isBetween(KEYS_PER_BOUND * 4 / 10, KEYS_PER_BOUND * 6 / 10);
@@ -56,7 +57,8 @@ class EvictionTest {
             subscriber.run("SUBSCRIBE __keyevent@0__:evicted");
             client.run("CONFIG SET notify-keyspace-events Ee maxmemory-policy allkeys-lru");
             for (int i = 0; i < KEYS_PER_BOUND; i++) {
-                assertThat(client.call("SET", count++, VALUE)).isEqualTo("+OK");
+                assertThat(client.call("SET", count++, Compressed.noise(count, VALUE_BYTES)))
+                        .isEqualTo("+OK");
                 assertThat(client.run("GET hot")).isEqualTo("kept");
             }
             assertThat(subscriber.read()).startsWith("[message, __keyevent@0__:evicted");

@@ -2,6 +2,7 @@ package dev.logkv.server.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.RespClient;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -30,7 +31,7 @@ final class ZipfLoad {
     }
 
     /** Runs until it has sent some batches and has made some writes. */
-    Result run(RespClient client, String value, long batchesMin, long writesMin) {
+    Result run(RespClient client, int valueBytes, long batchesMin, long writesMin) {
         var random = new Random(1);
         var hits = new LongSummaryStatistics();
         var keys = new LongSummaryStatistics();
@@ -40,7 +41,7 @@ final class ZipfLoad {
             wanted.forEach(key -> client.send("GET", key));
             List<Integer> missed =
                     wanted.stream().filter(_ -> client.read().equals("nil")).toList();
-            missed.forEach(key -> client.send("SET", key, value));
+            missed.forEach(key -> client.send("SET", key, Compressed.noise(key, valueBytes)));
             client.send("DBSIZE");
             missed.forEach(_ -> assertThat(client.read()).isEqualTo("+OK"));
             long size = Long.parseLong(client.read().substring(1));

@@ -2,6 +2,7 @@ package dev.logkv.testkit;
 
 import dev.logkv.Compression;
 import dev.logkv.Options;
+import java.util.Base64;
 import java.util.SplittableRandom;
 
 /** Options and values for tests with compression. */
@@ -37,6 +38,13 @@ public final class Compressed {
         byte[] value = new byte[length];
         random.nextBytes(value);
         return random.nextBoolean() ? repeating(value) : value;
+    }
+
+    /** Returns random letters and digits, which LZ4 cannot compress. Each seed gives others. */
+    public static String noise(long seed, int length) {
+        byte[] bytes = new byte[length];
+        new SplittableRandom(seed).nextBytes(bytes);
+        return Base64.getUrlEncoder().encodeToString(bytes).substring(0, length);
     }
 
     /**

@@ -6,6 +6,7 @@ import dev.logkv.build.Budget;
 import dev.logkv.build.DiskUse;
 import dev.logkv.build.Effort;
 import dev.logkv.build.InSuite;
+import dev.logkv.testkit.Compressed;
 import dev.logkv.tests.cluster.harness.TestCluster;
 import dev.logkv.tests.cluster.harness.TestNode;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class ClusterCacheTest {
     private static final long BOUND = 256 << 20;
     private static final int TIMES = Effort.of(2, 10);
-    private static final String VALUE = "v".repeat(200_000);
+    private static final int VALUE_BYTES = 200_000;
 
     @RegisterExtension final TestCluster cluster = new TestCluster();
 
@@ -38,16 +39,24 @@ class ClusterCacheTest {
             List<Long> peaks = disks.stream().map(DiskUse::peakBytes).toList();
             System.out.println(keys + " keys; bound " + BOUND + ", peaks " + peaks);
             assertThat(peaks).allMatch(bytes -> bytes <= BOUND);
-            assertThat(keys * VALUE.length()).isGreaterThan(BOUND / 4);
+            assertThat(keys * VALUE_BYTES).isGreaterThan(BOUND / 4);
         } finally {
             disks.forEach(DiskUse::close);
         }
     }
 
     private void write(String prefix) {
-        Budget budget = Budget.startShare(TIMES * BOUND / 2 / VALUE.length(), 2);
+        Budget budget = Budget.startShare(TIMES * BOUND / 2 / VALUE_BYTES, 2);
         for (long i = 0; budget.allows(i); i++) {
-            assertThat(cluster.client().run("SET " + prefix + i + " " + VALUE)).endsWith("OK");
+            assertThat(
+                            cluster.client()
+                                    .run(
+                                            "SET "
+                                                    + prefix
+                                                    + i
+                                                    + " "
+                                                    + Compressed.noise(i, VALUE_BYTES)))
+                    .endsWith("OK");
         }
     }
 }
