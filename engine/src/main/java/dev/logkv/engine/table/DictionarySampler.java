@@ -43,7 +43,7 @@ final class DictionarySampler implements BlockSink {
     private final PiecePacker packer = new PiecePacker();
     private final List<PlainBlock> window = new ArrayList<>();
 
-    private PieceDictionary dictionary = PieceDictionary.NONE;
+    private PieceDictionary dictionary = PieceDictionary.none();
     private long windowBytes;
     private long pauseBytes;
     private long nextPauseBytes = WINDOW_BYTES;

@@ -19,10 +19,12 @@ import java.nio.ByteOrder;
  */
 record PieceDictionary(long offset, Lz4Encoder.Index index) {
 
-    static final PieceDictionary NONE =
-            new PieceDictionary(PackedHeader.NO_DICTIONARY, new Lz4Encoder.Index(Lz4.PLAIN));
-
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
+
+    /** Not a constant, whose initializer could run out of memory while it loads the encoder. */
+    static PieceDictionary none() {
+        return new PieceDictionary(PackedHeader.NO_DICTIONARY, new Lz4Encoder.Index(Lz4.PLAIN));
+    }
 
     /** Returns the content for a dictionary's bytes, without padding. */
     static byte[] encode(byte[] dictionary) {

@@ -38,7 +38,7 @@ final class PlainBlock {
     final int bucket;
 
     /** The dictionary of a block of version 4. */
-    PieceDictionary pieceDictionary = PieceDictionary.NONE;
+    PieceDictionary pieceDictionary = PieceDictionary.none();
 
     /** Whether {@link #stored} is compressed. It is set first. */
     boolean isCompressed;

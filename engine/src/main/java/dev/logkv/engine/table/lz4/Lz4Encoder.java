@@ -25,7 +25,7 @@ public final class Lz4Encoder {
 
     private static final long HASH_MULTIPLIER = 0x9E3779B97F4A7C15L;
 
-    /** The step grows by one after every 2^5 bytes without a match. */
+    /** The step grows by one after every 2^6 bytes without a match. */
     private static final int SKIP_BITS = 6;
 
     /** A token, a distance, and two length bytes. */
