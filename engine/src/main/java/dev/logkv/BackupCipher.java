@@ -26,10 +26,9 @@ public interface BackupCipher {
         BackupCipherProvider provider =
                 ServiceLoader.load(BackupCipherProvider.class, BackupCipher.class.getClassLoader())
                         .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new IllegalArgumentException(
-                                                "encrypted backups need dev.logkv:logkv-encryption and its dependencies on the class path"));
+                        .orElseThrow(() ->
+                                new IllegalArgumentException(
+                                        "encrypted backups need dev.logkv:logkv-encryption and its dependencies on the class path"));
         try {
             return provider.read(file);
         } catch (IOException e) {

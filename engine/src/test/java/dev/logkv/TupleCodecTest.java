@@ -114,10 +114,8 @@ class TupleCodecTest {
                 .isThrownBy(() -> KeyCodec.ofRecord(MethodHandles.lookup(), Nothing.class))
                 .withMessage("a composite key must have at least 1 part");
         assertThatIllegalArgumentException()
-                .isThrownBy(
-                        () ->
-                                KeyCodec.ofRecord(
-                                        MethodHandles.lookup(), Visit.class, KeyCodec.ofString()))
+                .isThrownBy(() ->
+                        KeyCodec.ofRecord(MethodHandles.lookup(), Visit.class, KeyCodec.ofString()))
                 .withMessageStartingWith("1 codecs for the 2 components of ");
     }
 

@@ -79,10 +79,9 @@ record Preset(String name, String description, Map<String, String> defaults) {
         var command = new CommandLine(new SuiteCommand());
         command.getCommandSpec().name(name).usageMessage().description(description);
         return command.setOverwrittenOptionsAllowed(true)
-                .setDefaultValueProvider(
-                        argument ->
-                                argument instanceof CommandLine.Model.OptionSpec option
-                                        ? defaults.get(option.longestName())
-                                        : null);
+                .setDefaultValueProvider(argument ->
+                        argument instanceof CommandLine.Model.OptionSpec option
+                                ? defaults.get(option.longestName())
+                                : null);
     }
 }

@@ -67,13 +67,12 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
         return said(
                 directory(command)
                         .map(directory -> directory.resolve(damage.file()))
-                        .map(
-                                file ->
-                                        "%s; 'logkv dump %s' prints the file, 'logkv verify' finds"
-                                                        .formatted(damage.getMessage(), file)
-                                                + " all corruption, 'logkv compact' lists the key ranges to delete if the"
-                                                + " store still opens, 'logkv repair' copies the intact data into a new"
-                                                + " store")
+                        .map(file ->
+                                "%s; 'logkv dump %s' prints the file, 'logkv verify' finds"
+                                                .formatted(damage.getMessage(), file)
+                                        + " all corruption, 'logkv compact' lists the key ranges to delete if the"
+                                        + " store still opens, 'logkv repair' copies the intact data into a new"
+                                        + " store")
                         .orElse(damage.getMessage()),
                 ExitCodes.DAMAGE);
     }

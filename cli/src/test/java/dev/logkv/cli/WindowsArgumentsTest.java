@@ -56,10 +56,8 @@ class WindowsArgumentsTest {
 
     @Test
     void restore_lineCutInsideTheScript_isRefused() {
-        assertThatThrownBy(
-                        () ->
-                                WindowsArguments.restore(
-                                        new String[0], Map.of(ARGUMENTS, "get db a")))
+        assertThatThrownBy(() ->
+                        WindowsArguments.restore(new String[0], Map.of(ARGUMENTS, "get db a")))
                 .hasMessageContaining("cmd.exe has changed");
     }
 

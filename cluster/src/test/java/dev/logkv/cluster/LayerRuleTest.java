@@ -96,10 +96,8 @@ class LayerRuleTest {
                     .as("the supertypes of %s", type.getName())
                     .noneMatch(parent -> namesRatis(parent.getAllInvolvedRawTypes()));
             assertThat(type.getMembers())
-                    .noneMatch(
-                            member ->
-                                    isExported(member)
-                                            && namesRatis(member.getAllInvolvedRawTypes()));
+                    .noneMatch(member ->
+                            isExported(member) && namesRatis(member.getAllInvolvedRawTypes()));
         }
     }
 

@@ -57,12 +57,11 @@ final class ManPage {
 
     private static void appendSubcommands(StringBuilder page, String prefix, CommandLine parent) {
         Map<String, CommandLine> commands = new TreeMap<>(parent.getSubcommands());
-        commands.forEach(
-                (name, subcommand) -> {
-                    page.append(".SS ").append(prefix).append(name).append('\n');
-                    appendHelp(page, subcommand);
-                    appendSubcommands(page, prefix + name + " ", subcommand);
-                });
+        commands.forEach((name, subcommand) -> {
+            page.append(".SS ").append(prefix).append(name).append('\n');
+            appendHelp(page, subcommand);
+            appendSubcommands(page, prefix + name + " ", subcommand);
+        });
     }
 
     /** Appends a command's help in no-fill mode, so that it looks as it does on a terminal. */

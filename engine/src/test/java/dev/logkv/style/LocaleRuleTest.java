@@ -103,12 +103,11 @@ class LocaleRuleTest {
     private static List<String> violations(List<String> expressions) throws IOException {
         return LocaleRule.violations(
                 IntStream.range(0, expressions.size())
-                        .mapToObj(
-                                i ->
-                                        JavaSource.of(
-                                                i + ".java",
-                                                "class A {\n Object a = %s;\n}\n"
-                                                        .formatted(expressions.get(i))))
+                        .mapToObj(i ->
+                                JavaSource.of(
+                                        i + ".java",
+                                        "class A {\n Object a = %s;\n}\n"
+                                                .formatted(expressions.get(i))))
                         .toList());
     }
 }

@@ -70,12 +70,11 @@ final class JsonLibrary {
      * in the stack slot below the table.
      */
     private void fill(Stack lua) {
-        functions.forEach(
-                (name, number) -> {
-                    lua.pushCopy(-2);
-                    machine.pushFunction(lua, number, 1);
-                    lua.setField(name);
-                });
+        functions.forEach((name, number) -> {
+            lua.pushCopy(-2);
+            machine.pushFunction(lua, number, 1);
+            lua.setField(name);
+        });
         lua.pushNull();
         lua.setField("null");
         lua.push("cjson");

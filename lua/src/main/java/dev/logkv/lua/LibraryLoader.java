@@ -66,13 +66,11 @@ final class LibraryLoader {
         try {
             run(source);
             return registered.values().stream()
-                    .map(
-                            each ->
-                                    new Function(
-                                            each.declaration(),
-                                            each.hasState(),
-                                            scripts.apply(
-                                                    each.declaration().name(), each.reference())))
+                    .map(each ->
+                            new Function(
+                                    each.declaration(),
+                                    each.hasState(),
+                                    scripts.apply(each.declaration().name(), each.reference())))
                     .toList();
         } catch (RuntimeException | Error e) {
             registered.values().forEach(each -> machine.release(each.reference()));

@@ -23,7 +23,8 @@ final class Sandbox {
                     """
                     _G _VERSION assert coroutine error gcinfo getmetatable ipairs math next pairs \
                     rawequal rawget rawset select setmetatable string table tonumber tostring \
-                    type unpack"""
+                    type unpack\
+                    """
                             .split(" "));
 
     private static final List<MemorySegment> INPUT_NAMES =

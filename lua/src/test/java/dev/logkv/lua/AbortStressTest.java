@@ -72,7 +72,8 @@ class AbortStressTest {
             """
             collectgarbage()
             local c = coroutine.wrap(function() coroutine.yield(select(2, pcall(error, 'a', 0))) end)
-            return c() .. cjson.encode({1 / 4}):gsub('%d', function(d) return d + 1 end) .. #KEYS""";
+            return c() .. cjson.encode({1 / 4}):gsub('%d', function(d) return d + 1 end) .. #KEYS\
+            """;
 
     @Test
     void randomScripts_underMemoryPressure_areRightOrAborted() {

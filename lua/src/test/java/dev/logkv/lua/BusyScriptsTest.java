@@ -227,10 +227,8 @@ class BusyScriptsTest {
     private static RespClient start(RespClient runner, Object... command) {
         var warned = new CompletableFuture<String>();
         Logger log = Logger.getLogger(BusyScripts.class.getName());
-        log.setFilter(
-                line ->
-                        line.getLevel().equals(Level.WARNING)
-                                && warned.complete(line.getMessage()));
+        log.setFilter(line ->
+                line.getLevel().equals(Level.WARNING) && warned.complete(line.getMessage()));
         try {
             assertThat(runner.run("CONFIG SET lua-time-limit 1")).isEqualTo("+OK");
             runner.send(command).flush();

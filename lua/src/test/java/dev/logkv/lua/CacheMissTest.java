@@ -71,7 +71,8 @@ class CacheMissTest {
                 local function incr() return redis.pcall('INCR', 'n') end
                 local _, first = pcall(incr)
                 local _, second = coroutine.resume(coroutine.create(incr))
-                return {first, second}""";
+                return {first, second}\
+                """;
 
         assertThat(client.call("EVAL", script, 0)).isEqualTo("[:1, :2]");
         assertThat(client.run("INFO stats")).doesNotContain("total_parks:0\r");

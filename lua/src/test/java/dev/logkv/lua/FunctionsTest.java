@@ -56,7 +56,8 @@ class FunctionsTest {
                 local version = server.VALKEY_VERSION_NUM
                 server.register_function('f', function(keys)
                   return {server.call('incr', keys[1]), version, type(os.clock())}
-                end)""";
+                end)\
+                """;
 
         assertThat(server.client().call("FUNCTION", "LOAD", code)).isEqualTo("valkey");
         server.expect("FCALL f 1 k", "[:1, :459275, number]");
@@ -79,9 +80,10 @@ class FunctionsTest {
                         "FUNCTION",
                         "LOAD",
                         """
-    #!lua name=Lib
-    redis.register_function('F', function() end)
-    redis.register_function{function_name='g', callback=function() end, description='d', flags={'allow-oom', 'no-writes'}}""");
+                        #!lua name=Lib
+                        redis.register_function('F', function() end)
+                        redis.register_function{function_name='g', callback=function() end, description='d', flags={'allow-oom', 'no-writes'}}\
+                        """);
         Bucket state = server.store().bucket("redis.state");
         var entries = new ArrayList<String>();
         try (Cursor cursor = state.scan(Range.prefix(Text.bytes("library")))) {

@@ -123,7 +123,8 @@ class LimitsTest {
                 for i = 1, 150 do live[i] = s .. i end
                 for i = 1, 500 do local _ = s .. -i end
                 for i = 1, 500 do local _ = s:rep(2) end
-                return #live""";
+                return #live\
+                """;
 
         assertThat(LUA.run(script)).isEqualTo(":150");
     }
@@ -182,7 +183,8 @@ class LimitsTest {
                   end
                   return #s]])
                 local live = ('x'):rep(3e6)
-                return coroutine.wrap(f)(('a'):rep(1e5))""";
+                return coroutine.wrap(f)(('a'):rep(1e5))\
+                """;
 
         assertThat(LUA.run(script)).isEqualTo(":100100");
     }
@@ -196,7 +198,8 @@ class LimitsTest {
                 local sum = 0
                 for i = 1, 100 do sum = sum + coroutine.wrap(f)() end
                 collectgarbage()
-                return sum""";
+                return sum\
+                """;
 
         assertThat(LUA.run(script)).isEqualTo(":100");
     }

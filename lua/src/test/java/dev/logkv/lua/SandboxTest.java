@@ -89,7 +89,8 @@ class SandboxTest {
         LUA.run(
                 """
                 cjson.encode_number_precision(2) redis.setresp(3) KEYS[1] = 1
-                collectgarbage('stop') collectgarbage('setpause', 900) math.randomseed(1)""");
+                collectgarbage('stop') collectgarbage('setpause', 900) math.randomseed(1)\
+                """);
 
         assertThat(LUA.run(draw)).isNotEqualTo(seeded);
         assertThat(LUA.run(probe)).isEqualTo("*4 $16 0.33333333333333 _ :0 :200");

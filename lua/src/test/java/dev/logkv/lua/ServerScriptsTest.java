@@ -80,7 +80,8 @@ class ServerScriptsTest {
                     local plain = server.call('XREAD', 'BLOCK', 0, 'STREAMS', KEYS[1], '$')
                     local grouped = server.call('XREADGROUP', 'GROUP', 'g', 'c', 'BLOCK', 0, 'STREAMS', KEYS[1], '>')
                     server.call('XADD', KEYS[1], 1, 'f', 'v')
-                    return {plain, grouped, server.call('XREAD', 'BLOCK', 0, 'STREAMS', KEYS[1], '+')}""";
+                    return {plain, grouped, server.call('XREAD', 'BLOCK', 0, 'STREAMS', KEYS[1], '+')}\
+                    """;
 
             assertThat(client.call("EVAL", script, 1, "s"))
                     .isEqualTo("[nil, nil, [[s, [[1-0, [f, v]]]]]]");

@@ -77,11 +77,8 @@ class ShardStressTest {
                     Stream.generate(() -> step(id, random.nextInt(3), random.nextInt(kinds)))
                             .limit(random.nextInt(1, 80))
                             .toList();
-            steps.forEach(
-                    step ->
-                            step.commands()
-                                    .forEach(
-                                            command -> client.send((Object[]) command.split(" "))));
+            steps.forEach(step ->
+                    step.commands().forEach(command -> client.send((Object[]) command.split(" "))));
             for (Step step : steps) {
                 String reply = client.read(step.commands().size()).getLast();
                 if (reply.startsWith("-TRYAGAIN")) {

@@ -53,7 +53,8 @@ class SharedApiTest {
                 for member in pairs(value) do names[#names + 1] = name .. '.' .. member end
               end
             end
-            return names""";
+            return names\
+            """;
 
     @RegisterExtension final TestServer server = new TestServer(options -> options.scripts(true));
 
@@ -147,11 +148,10 @@ class SharedApiTest {
 
     private static Object[] words(String request, String previousReply) {
         return Stream.of(request.split(" "))
-                .map(
-                        word ->
-                                word.equals("PREVIOUS")
-                                        ? previousReply.replaceFirst("^:", "")
-                                        : word.translateEscapes())
+                .map(word ->
+                        word.equals("PREVIOUS")
+                                ? previousReply.replaceFirst("^:", "")
+                                : word.translateEscapes())
                 .toArray();
     }
 

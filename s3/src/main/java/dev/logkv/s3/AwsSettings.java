@@ -138,10 +138,8 @@ record AwsSettings(Map<String, String> variables, Map<String, String> profile) {
                             .profileName(profileName())
                             .resolveFromOverrides();
             if (endpoint.stream()
-                    .allMatch(
-                            url ->
-                                    url.getHost() != null
-                                            && url.toString().matches("(?i)https?://.*"))) {
+                    .allMatch(url ->
+                            url.getHost() != null && url.toString().matches("(?i)https?://.*"))) {
                 return endpoint.isPresent();
             }
         } catch (SdkClientException | IllegalArgumentException e) {
@@ -179,11 +177,8 @@ record AwsSettings(Map<String, String> variables, Map<String, String> profile) {
     /** Returns whether uploads may have an {@code x-amz-checksum-*} header. */
     boolean allowsChecksumHeaders() {
         return Optional.ofNullable(System.getProperty("aws.requestChecksumCalculation"))
-                .or(
-                        () ->
-                                setting(
-                                        "AWS_REQUEST_CHECKSUM_CALCULATION",
-                                        "request_checksum_calculation"))
+                .or(() ->
+                        setting("AWS_REQUEST_CHECKSUM_CALCULATION", "request_checksum_calculation"))
                 .filter("when_required"::equalsIgnoreCase)
                 .isEmpty();
     }
@@ -253,10 +248,9 @@ record AwsSettings(Map<String, String> variables, Map<String, String> profile) {
     private AwsCredentials keys(String id) {
         String secret =
                 variable("AWS_SECRET_ACCESS_KEY")
-                        .orElseThrow(
-                                () ->
-                                        new IllegalArgumentException(
-                                                "AWS_ACCESS_KEY_ID is set, but AWS_SECRET_ACCESS_KEY is not"));
+                        .orElseThrow(() ->
+                                new IllegalArgumentException(
+                                        "AWS_ACCESS_KEY_ID is set, but AWS_SECRET_ACCESS_KEY is not"));
         return variable("AWS_SESSION_TOKEN")
                 .<AwsCredentials>map(token -> AwsSessionCredentials.create(id, secret, token))
                 .orElseGet(() -> AwsBasicCredentials.create(id, secret));

@@ -122,17 +122,13 @@ final class Failures {
         }
         boolean mayPass =
                 causes(cause)
-                                .anyMatch(
-                                        each ->
-                                                each instanceof IOException
-                                                        || each
-                                                                instanceof
-                                                                ApiCallAttemptTimeoutException)
+                                .anyMatch(each ->
+                                        each instanceof IOException
+                                                || each instanceof ApiCallAttemptTimeoutException)
                         && causes(cause)
-                                .noneMatch(
-                                        each ->
-                                                each instanceof CertificateException
-                                                        || each instanceof FileSystemException);
+                                .noneMatch(each ->
+                                        each instanceof CertificateException
+                                                || each instanceof FileSystemException);
         return mayPass
                 ? new BackupStorage.Unavailable(message, cause)
                 : new IOException(message, cause);

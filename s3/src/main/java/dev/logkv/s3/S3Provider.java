@@ -83,11 +83,10 @@ public final class S3Provider implements BackupStorageProvider {
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                 .addPlugin(LegacyMd5Plugin.create())
                 .serviceConfiguration(settings -> settings.chunkedEncodingEnabled(false))
-                .overrideConfiguration(
-                        settings ->
-                                settings.retryStrategy(
-                                        AwsRetryStrategy.standardRetryStrategy().toBuilder()
-                                                .maxAttempts(ATTEMPTS_MAX)
-                                                .build()));
+                .overrideConfiguration(settings ->
+                        settings.retryStrategy(
+                                AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                                        .maxAttempts(ATTEMPTS_MAX)
+                                        .build()));
     }
 }

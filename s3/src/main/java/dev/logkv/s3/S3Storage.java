@@ -227,22 +227,19 @@ public final class S3Storage implements BackupStorage {
             throws IOException {
         try {
             for (ListObjectsV2Response page :
-                    client.listObjectsV2Paginator(
-                            request ->
-                                    request.bucket(bucket)
-                                            .prefix(root + prefix)
-                                            .startAfter(afterKey)
-                                            .delimiter("/"))) {
+                    client.listObjectsV2Paginator(request ->
+                            request.bucket(bucket)
+                                    .prefix(root + prefix)
+                                    .startAfter(afterKey)
+                                    .delimiter("/"))) {
                 for (S3Object object : page.contents()) {
                     boolean isArchived = ARCHIVES.contains(object.storageClass());
                     visitor.accept(
                             object.key().substring(root.length()), isArchived ? 0 : object.size());
                 }
                 page.commonPrefixes()
-                        .forEach(
-                                level ->
-                                        visitor.accept(
-                                                level.prefix().substring(root.length()), 0L));
+                        .forEach(level ->
+                                visitor.accept(level.prefix().substring(root.length()), 0L));
             }
         } catch (SdkException | UncheckedIOException e) {
             throw Failures.of("ListObjectsV2", e);
@@ -309,10 +306,9 @@ public final class S3Storage implements BackupStorage {
                         .map(name -> ObjectIdentifier.builder().key(root + name).build())
                         .toList();
         for (S3Error error :
-                client.deleteObjects(
-                                request ->
-                                        request.bucket(bucket)
-                                                .delete(batch -> batch.objects(keys).quiet(true)))
+                client.deleteObjects(request ->
+                                request.bucket(bucket)
+                                        .delete(batch -> batch.objects(keys).quiet(true)))
                         .errors()) {
             if (!"NoSuchKey".equals(error.code())) {
                 throw new IOException(

@@ -180,7 +180,8 @@ class S3NetworkTest {
                                         <AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>
                                         <AccessKeyId>ROLE</AccessKeyId><SecretAccessKey>s</SecretAccessKey>
                                         <SessionToken>t</SessionToken><Expiration>2999-01-01T00:00:00Z</Expiration>
-                                        </Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>""");
+                                        </Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>\
+                                        """);
                             }
                         });
         String endpoint = start("http");

@@ -109,10 +109,9 @@ class S3StorageTest {
         assertThat(storage.putIfAbsent("a", new byte[1])).isFalse();
         assertThatThrownBy(() -> storage.putIfAbsent("a", new byte[1])).hasMessageContaining("403");
         assertThat(requests)
-                .allSatisfy(
-                        request ->
-                                assertThat(request.getRequestHeaders().getFirst("If-None-Match"))
-                                        .isEqualTo("*"));
+                .allSatisfy(request ->
+                        assertThat(request.getRequestHeaders().getFirst("If-None-Match"))
+                                .isEqualTo("*"));
     }
 
     @Test

@@ -178,7 +178,8 @@ class TypedSettingsTest {
                 <AssumeRoleResponse><AssumeRoleResult><Credentials>
                 <AccessKeyId>ROLE</AccessKeyId><SecretAccessKey>s</SecretAccessKey>
                 <SessionToken>t</SessionToken><Expiration>2999-01-01T00:00:00Z</Expiration>
-                </Credentials></AssumeRoleResult></AssumeRoleResponse>"""
+                </Credentials></AssumeRoleResult></AssumeRoleResponse>\
+                """
                         .getBytes(UTF_8);
         try (exchange) {
             exchange.getRequestBody().readAllBytes();

@@ -47,10 +47,9 @@ public interface ClusterBackups {
     static ClusterBackups load() {
         return ServiceLoader.load(ClusterBackups.class)
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new IllegalStateException(
-                                        "a cluster's backups need dev.logkv:logkv-cluster on the class path"));
+                .orElseThrow(() ->
+                        new IllegalStateException(
+                                "a cluster's backups need dev.logkv:logkv-cluster on the class path"));
     }
 
     /**

@@ -121,13 +121,12 @@ final class Commands {
         Receiver<Node> node = server.map(Server::node);
         ConnectionCommands.declare(
                 table,
-                server.map(
-                        s ->
-                                new ConnectionCommands(
-                                        s.node().clients(),
-                                        s.node().acl(),
-                                        s.deployment(),
-                                        new Modules(table))));
+                server.map(s ->
+                        new ConnectionCommands(
+                                s.node().clients(),
+                                s.node().acl(),
+                                s.deployment(),
+                                new Modules(table))));
         ClientCommands.declare(table, node.map(n -> new ClientCommands(n.clients(), n.pause())));
         ClientListCommands.declare(
                 table, node.map(n -> new ClientListCommands(n.clients(), n.pubSub(), n.acl())));
@@ -142,19 +141,17 @@ final class Commands {
         LatencyCommands.declare(table, node.map(n -> new LatencyCommands(n.statistics(), table)));
         MemoryCommands.declare(
                 table,
-                server.map(
-                        s ->
-                                new MemoryCommands(
-                                        s.node().clients(), s.deployment().stores(), s.scripts())));
+                server.map(s ->
+                        new MemoryCommands(
+                                s.node().clients(), s.deployment().stores(), s.scripts())));
         ServerCommands.declare(
                 table,
-                server.map(
-                        s ->
-                                new ServerCommands(
-                                        s.node().slowLog(),
-                                        s.node().monitors(),
-                                        s.deployment(),
-                                        new ReplicaWaits(s.deployment(), s.node().loop()))));
+                server.map(s ->
+                        new ServerCommands(
+                                s.node().slowLog(),
+                                s.node().monitors(),
+                                s.deployment(),
+                                new ReplicaWaits(s.deployment(), s.node().loop()))));
         CompactionCommands.declare(
                 table, server.map(s -> new CompactionCommands(s.deployment().compactions())));
         AclCommands.declare(table, node.map(n -> new AclCommands(n.acl(), table)));
@@ -170,11 +167,10 @@ final class Commands {
 
         KeyCommands.declare(
                 table,
-                server.map(
-                        s ->
-                                new FlushLog(
-                                        s.deployment().backups().hasTarget(),
-                                        s.deployment().cluster() != null)));
+                server.map(s ->
+                        new FlushLog(
+                                s.deployment().backups().hasTarget(),
+                                s.deployment().cluster() != null)));
         DumpCommands.declare(table, nodeLimits);
         StringCommands.declare(table);
         HyperLogLogCommands.declare(table);

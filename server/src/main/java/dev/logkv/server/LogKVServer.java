@@ -282,9 +282,8 @@ public final class LogKVServer implements AutoCloseable {
         Consumer<@Nullable Throwable> endNode = this::endNode;
         var _ =
                 core.ended()
-                        .whenComplete(
-                                (_, failure) ->
-                                        Shortage.<@Nullable Throwable>outlast(endNode, failure));
+                        .whenComplete((_, failure) ->
+                                Shortage.<@Nullable Throwable>outlast(endNode, failure));
         sockets.onTermination(this::endLoop);
     }
 
@@ -429,11 +428,10 @@ public final class LogKVServer implements AutoCloseable {
                             + " <netty.version>4.2.21.Final</netty.version> to <properties>; otherwise import that version of io.netty:netty-bom",
                     e);
         }
-        SharedThreads.start(
-                () ->
-                        new CompletableFuture<Boolean>()
-                                .completeOnTimeout(true, 1, TimeUnit.DAYS)
-                                .cancel(false));
+        SharedThreads.start(() ->
+                new CompletableFuture<Boolean>()
+                        .completeOnTimeout(true, 1, TimeUnit.DAYS)
+                        .cancel(false));
     }
 
     /** Serves a store with a decorator around its committer. */

@@ -152,10 +152,9 @@ final class NodeStartup {
 
     private static ClusterProvider loadProvider() {
         return ClusterProvider.find()
-                .orElseThrow(
-                        () ->
-                                new IllegalStateException(
-                                        "a node of a cluster needs dev.logkv:logkv-cluster and its dependencies on the class path"));
+                .orElseThrow(() ->
+                        new IllegalStateException(
+                                "a node of a cluster needs dev.logkv:logkv-cluster and its dependencies on the class path"));
     }
 
     private NodeAddress newAddress(ServerOptions options) {

@@ -248,10 +248,9 @@ final class Option<T> {
     private static Interpreter fromClassPath(Interpreter.Limits limits) {
         return ServiceLoader.load(InterpreterProvider.class)
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new IllegalStateException(
-                                        "scripts need dev.logkv:logkv-lua and its dependencies on the class path"))
+                .orElseThrow(() ->
+                        new IllegalStateException(
+                                "scripts need dev.logkv:logkv-lua and its dependencies on the class path"))
                 .create(limits);
     }
 

@@ -53,11 +53,10 @@ record PortOptions(Option.Values values) {
             }
         }
         return given.stream()
-                .filter(
-                        address ->
-                                !hasAllIpv4
-                                        || address.isAnyLocalAddress()
-                                        || address instanceof Inet6Address)
+                .filter(address ->
+                        !hasAllIpv4
+                                || address.isAnyLocalAddress()
+                                || address instanceof Inet6Address)
                 .distinct()
                 .sorted(Comparator.comparing(InetAddress::isLoopbackAddress))
                 .toList();

@@ -40,11 +40,8 @@ class BindTest {
     void options_thatWouldExposeTheServer_areRefused() {
         assertThatThrownBy(() -> ServerOptions.builder().bind(addresses("127.0.0.1 ::")))
                 .hasMessageContaining("all IPv4");
-        assertThatThrownBy(
-                        () ->
-                                ServerOptions.builder()
-                                        .bind(addresses("127.0.0.1 192.0.2.1"))
-                                        .build())
+        assertThatThrownBy(() ->
+                        ServerOptions.builder().bind(addresses("127.0.0.1 192.0.2.1")).build())
                 .hasMessageContaining("192.0.2.1");
     }
 

@@ -85,7 +85,8 @@ class CommandFuzzTest {
                                     9223372036854775808 4611686018427387904 9223372036854775 2147483647
                                     2147483648 -2147483648 4294967295 4294967296 536870911 -0 1.5 1e308
                                     -1e308 1e-320 1e4000 1e999999999 0x1p3 inf -inf nan (1 (-inf [1 ( [
-                                    - + * *->1 # \\ [a- \0 \377"""
+                                    - + * *->1 # \\ [a- \0 \377\
+                                    """
                                             .split("\\s")),
                             Stream.of("", " ", "a\r\n+b", "x".repeat(70_000), "\377".repeat(1_100)))
                     .toList();
@@ -252,11 +253,10 @@ class CommandFuzzTest {
 
     private static void collect(Object docs, Map<String, Map<String, Object>> commands) {
         fields(docs)
-                .forEach(
-                        (name, doc) -> {
-                            commands.put(name, fields(doc));
-                            collect(fields(doc).get("subcommands"), commands);
-                        });
+                .forEach((name, doc) -> {
+                    commands.put(name, fields(doc));
+                    collect(fields(doc).get("subcommands"), commands);
+                });
     }
 
     private static Map<String, Object> fields(Object reply) {

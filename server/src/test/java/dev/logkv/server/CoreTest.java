@@ -88,11 +88,10 @@ class CoreTest {
                 .grow("setandfail", 3, "key value")
                 .key(Permission.WRITE)
                 .ordinary()
-                .runs(
-                        call -> {
-                            set.run(call);
-                            throw new InternalError("injected");
-                        });
+                .runs(call -> {
+                    set.run(call);
+                    throw new InternalError("injected");
+                });
         core.start();
     }
 
@@ -163,10 +162,8 @@ class CoreTest {
         loop.execute(() -> blocked.client.interrupt(null));
         CompletableFuture<Void> stopped = core.stop();
         CompletableFuture<List<String>> sentAtStop =
-                stopped.thenApply(
-                        _ ->
-                                Stream.concat(writer.flushed.stream(), blocked.flushed.stream())
-                                        .toList());
+                stopped.thenApply(_ ->
+                        Stream.concat(writer.flushed.stream(), blocked.flushed.stream()).toList());
         commit.complete(null);
         assertThat(sentAtStop.join()).containsExactly("+OK\r\n", "*-1\r\n");
     }

@@ -45,10 +45,8 @@ class ManualTest {
         for (Group group : Group.values()) {
             table.append(
                     commands.stream()
-                            .filter(
-                                    command ->
-                                            command.group() == group
-                                                    && !command.name().contains("|"))
+                            .filter(command ->
+                                    command.group() == group && !command.name().contains("|"))
                             .sorted(Comparator.comparing(Command::name))
                             .map(ManualTest::entry)
                             .collect(

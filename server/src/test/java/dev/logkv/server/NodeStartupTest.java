@@ -151,10 +151,9 @@ class NodeStartupTest {
 
     @Test
     void nodesOptions_onAnEmptyDirectory_startNoStandaloneServer() {
-        assertThatThrownBy(
-                        () ->
-                                LogKVServer.start(
-                                        temp, ServerOptions.builder().port(0).raftPort(9).build()))
+        assertThatThrownBy(() ->
+                        LogKVServer.start(
+                                temp, ServerOptions.builder().port(0).raftPort(9).build()))
                 .hasMessageContaining("does not belong to a cluster");
         assertThat(temp).isEmptyDirectory();
     }

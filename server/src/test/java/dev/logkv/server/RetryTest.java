@@ -130,12 +130,10 @@ class RetryTest {
         try (var writer = new RespClient(server.address())) {
             String value = "x".repeat(2000);
             var sending =
-                    CompletableFuture.runAsync(
-                            () -> {
-                                IntStream.range(0, count)
-                                        .forEach(_ -> writer.send("SET", "k", value));
-                                writer.flush();
-                            });
+                    CompletableFuture.runAsync(() -> {
+                        IntStream.range(0, count).forEach(_ -> writer.send("SET", "k", value));
+                        writer.flush();
+                    });
             client.runUntil("INFO clients", info -> info.contains("parked_clients:1\r"));
             IntStream.range(0, 200).forEach(_ -> client.run("PING")); // the loop polls each time
             isCold = false;

@@ -97,17 +97,14 @@ final class ZstdBlockCompressorTest {
     @Test
     void decompress_failingInALibraryThatDoesNotWork_isAnErrorAndNoException() {
         var frames =
-                new Frames(
-                        () -> {
-                            throw new IllegalStateException("a valid frame fails too");
-                        });
+                new Frames(() -> {
+                    throw new IllegalStateException("a valid frame fails too");
+                });
         byte[] target = new byte[RECORD.length + 1];
 
         for (byte[] frame : List.of(RECORD, compress(compressor, RECORD))) {
-            assertThatThrownBy(
-                            () ->
-                                    frames.decompress(
-                                            frame, frame.length, target, target.length, null))
+            assertThatThrownBy(() ->
+                            frames.decompress(frame, frame.length, target, target.length, null))
                     .isInstanceOf(LinkageError.class)
                     .hasMessageContaining("a valid frame fails too");
         }

@@ -41,7 +41,8 @@ import picocli.CommandLine.Spec;
                 Stores:
                   logkv         default options, without the background sync
                   rocksdb       as its tuning guide advises: a large cache, no compression, bodies in blob files
-                  rocksdb-besu  as the Ethereum client Besu sets it up: LZ4, 32 KiB blocks, bodies in blob files""",
+                  rocksdb-besu  as the Ethereum client Besu sets it up: LZ4, 32 KiB blocks, bodies in blob files\
+                """,
         showDefaultValues = true,
         sortOptions = false)
 public final class ApplicationCommand implements Callable<Integer> {

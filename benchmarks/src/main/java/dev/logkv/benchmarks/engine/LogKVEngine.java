@@ -54,12 +54,11 @@ final class LogKVEngine implements Engine {
 
     @Override
     public void write(List<byte[]> keys, List<byte[]> values) {
-        db.write(
-                batch -> {
-                    for (int i = 0; i < keys.size(); i++) {
-                        batch.put(keys.get(i), values.get(i));
-                    }
-                });
+        db.write(batch -> {
+            for (int i = 0; i < keys.size(); i++) {
+                batch.put(keys.get(i), values.get(i));
+            }
+        });
     }
 
     @Override

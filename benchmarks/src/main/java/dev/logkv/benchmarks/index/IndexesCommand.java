@@ -38,7 +38,8 @@ import picocli.CommandLine.Spec;
                   typed   a typed bucket, with default options
                   manual  three buckets of bytes, with the least upkeep that is correct under concurrent writers
                   sqlite  JDBC with prepared statements, in WAL mode with synchronous=NORMAL, which like LogKV's
-                          default does not fsync a commit; its cache and mapping hold the whole database""",
+                          default does not fsync a commit; its cache and mapping hold the whole database\
+                """,
         showDefaultValues = true,
         sortOptions = false)
 public final class IndexesCommand implements Callable<Integer> {

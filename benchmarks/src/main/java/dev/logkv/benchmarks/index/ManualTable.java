@@ -39,13 +39,12 @@ final class ManualTable implements Table {
 
     @Override
     public void insert(long first, List<Trade> all) {
-        db.transact(
-                transaction -> {
-                    for (int i = 0; i < all.size(); i++) {
-                        put(transaction, LONGS.encode(first + i), all.get(i));
-                    }
-                    return true;
-                });
+        db.transact(transaction -> {
+            for (int i = 0; i < all.size(); i++) {
+                put(transaction, LONGS.encode(first + i), all.get(i));
+            }
+            return true;
+        });
     }
 
     @Override

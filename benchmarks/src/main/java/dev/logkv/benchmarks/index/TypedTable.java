@@ -29,14 +29,13 @@ final class TypedTable implements Table {
             trades.put(first, all.getFirst());
             return;
         }
-        db.transact(
-                transaction -> {
-                    TypedBucket<Long, Trade> view = trades.in(transaction);
-                    for (int i = 0; i < all.size(); i++) {
-                        view.put(first + i, all.get(i));
-                    }
-                    return true;
-                });
+        db.transact(transaction -> {
+            TypedBucket<Long, Trade> view = trades.in(transaction);
+            for (int i = 0; i < all.size(); i++) {
+                view.put(first + i, all.get(i));
+            }
+            return true;
+        });
     }
 
     @Override

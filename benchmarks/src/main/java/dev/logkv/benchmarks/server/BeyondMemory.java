@@ -208,18 +208,14 @@ final class BeyondMemory extends ServerPart {
         List<String> head = new ArrayList<>(List.of("metric"));
         kinds.forEach(kind -> head.add(kind.title()));
         rows.add(head);
-        results.forEach(
-                (metric, byKind) -> {
-                    List<String> row = new ArrayList<>(List.of(metric));
-                    for (ServerKind kind : kinds) {
-                        List<Double> values = byKind.get(kind);
-                        row.add(
-                                values == null
-                                        ? ""
-                                        : Figures.spread(Samples.median(values), values));
-                    }
-                    rows.add(row);
-                });
+        results.forEach((metric, byKind) -> {
+            List<String> row = new ArrayList<>(List.of(metric));
+            for (ServerKind kind : kinds) {
+                List<Double> values = byKind.get(kind);
+                row.add(values == null ? "" : Figures.spread(Samples.median(values), values));
+            }
+            rows.add(row);
+        });
         page.table(rows);
     }
 }

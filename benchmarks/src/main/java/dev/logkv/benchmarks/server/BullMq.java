@@ -125,18 +125,15 @@ final class BullMq extends ServerPart {
         var rows = new ArrayList<List<String>>();
         rows.add(List.of("server", "jobs/s", "LogKV / server", "server's CPU us/job"));
         List<Round> own = results.get(ServerKind.LOGKV);
-        results.forEach(
-                (kind, rounds) -> {
-                    double rate = median(rounds, Round::rate);
-                    rows.add(
-                            List.of(
-                                    kind.title(),
-                                    spread(rounds, Round::rate),
-                                    own == null
-                                            ? "-"
-                                            : Figures.speedUp(median(own, Round::rate) / rate),
-                                    spread(rounds, Round::cpuMicros)));
-                });
+        results.forEach((kind, rounds) -> {
+            double rate = median(rounds, Round::rate);
+            rows.add(
+                    List.of(
+                            kind.title(),
+                            spread(rounds, Round::rate),
+                            own == null ? "-" : Figures.speedUp(median(own, Round::rate) / rate),
+                            spread(rounds, Round::cpuMicros)));
+        });
         return rows;
     }
 
@@ -144,14 +141,13 @@ final class BullMq extends ServerPart {
         var header = new ArrayList<>(List.of("server"));
         IntStream.rangeClosed(1, TENTHS).forEach(tenth -> header.add(Integer.toString(tenth)));
         var rows = new ArrayList<List<String>>(List.of(header));
-        results.forEach(
-                (kind, rounds) -> {
-                    var row = new ArrayList<>(List.of(kind.title()));
-                    IntStream.range(0, TENTHS)
-                            .mapToDouble(tenth -> median(rounds, round -> round.rate(tenth)))
-                            .forEach(rate -> row.add(Figures.number(rate)));
-                    rows.add(row);
-                });
+        results.forEach((kind, rounds) -> {
+            var row = new ArrayList<>(List.of(kind.title()));
+            IntStream.range(0, TENTHS)
+                    .mapToDouble(tenth -> median(rounds, round -> round.rate(tenth)))
+                    .forEach(rate -> row.add(Figures.number(rate)));
+            rows.add(row);
+        });
         return rows;
     }
 

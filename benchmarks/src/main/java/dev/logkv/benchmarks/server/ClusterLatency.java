@@ -88,11 +88,10 @@ final class ClusterLatency extends ClusterPart {
         String id = LocalCluster.statusOf(successor).self();
         try (Connection connection = nodes.getFirst().connect()) {
             var request =
-                    new FutureTask<>(
-                            () -> {
-                                Thread.sleep(CONNECT_TIME.plusSeconds(pacing.seconds()));
-                                return connection.call("CLUSTER", "MOVELEADER", "0", id);
-                            });
+                    new FutureTask<>(() -> {
+                        Thread.sleep(CONNECT_TIME.plusSeconds(pacing.seconds()));
+                        return connection.call("CLUSTER", "MOVELEADER", "0", id);
+                    });
             Thread.ofPlatform().daemon().start(request);
             try {
                 Pacing.Measured measured = pacing.run(load, nodes);
@@ -118,11 +117,10 @@ final class ClusterLatency extends ClusterPart {
                 .filter(request -> request <= (second + HANDOVER_DELAY_SECONDS_MAX) * rate)
                 .mapToObj(request -> result.latencies().from(request, HANDOVER_SECONDS))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new IOException(
-                                        "the handover did not begin within "
-                                                + HANDOVER_DELAY_SECONDS_MAX
-                                                + " s"));
+                .orElseThrow(() ->
+                        new IOException(
+                                "the handover did not begin within "
+                                        + HANDOVER_DELAY_SECONDS_MAX
+                                        + " s"));
     }
 }

@@ -113,10 +113,8 @@ final class ClusterStart extends ClusterPart {
             windows.add(load.run(kind, targets, Workload.SET, depth, seconds));
         }
         List<Double> waits =
-                quiet.watch(
-                        () ->
-                                Handovers.measure(
-                                        group, handovers, AFTER_HANDOVER, sandbox.timeout()));
+                quiet.watch(() ->
+                        Handovers.measure(group, handovers, AFTER_HANDOVER, sandbox.timeout()));
         group.nodes().forEach(Server::kill);
         return new Round(windows, waits);
     }
@@ -130,18 +128,17 @@ final class ClusterStart extends ClusterPart {
                         "warm: to one that has, ms",
                         QuietRounds.PAUSE_COLUMN));
         int split = Math.min(handovers, Handovers.COLD);
-        kept.forEach(
-                (kind, attempts) -> {
-                    var cold = new ArrayList<Double>();
-                    var warm = new ArrayList<Double>();
-                    var pauses = new ArrayList<Double>();
-                    for (QuietRounds.Attempt<Round> attempt : attempts) {
-                        cold.addAll(attempt.result().waitMillis().subList(0, split));
-                        warm.addAll(attempt.result().waitMillis().subList(split, handovers));
-                        pauses.add(attempt.pauseMillis());
-                    }
-                    rows.add(List.of(kind.title(), spread(cold), spread(warm), spread(pauses)));
-                });
+        kept.forEach((kind, attempts) -> {
+            var cold = new ArrayList<Double>();
+            var warm = new ArrayList<Double>();
+            var pauses = new ArrayList<Double>();
+            for (QuietRounds.Attempt<Round> attempt : attempts) {
+                cold.addAll(attempt.result().waitMillis().subList(0, split));
+                warm.addAll(attempt.result().waitMillis().subList(split, handovers));
+                pauses.add(attempt.pauseMillis());
+            }
+            rows.add(List.of(kind.title(), spread(cold), spread(warm), spread(pauses)));
+        });
         return rows;
     }
 

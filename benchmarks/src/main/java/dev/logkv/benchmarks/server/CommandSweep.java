@@ -242,10 +242,8 @@ final class CommandSweep extends ServerPart {
                                 : pipeline;
             } while (secondsSince(began) < duration);
             return threadNanos(server).entrySet().stream()
-                            .mapToLong(
-                                    thread ->
-                                            thread.getValue()
-                                                    - before.getOrDefault(thread.getKey(), 0L))
+                            .mapToLong(thread ->
+                                    thread.getValue() - before.getOrDefault(thread.getKey(), 0L))
                             .sum()
                     / 1e3
                     / done;
@@ -258,24 +256,23 @@ final class CommandSweep extends ServerPart {
         long fresh = ++unique;
         return PLACEHOLDER
                 .matcher(step)
-                .replaceAll(
-                        match ->
-                                String.valueOf(
-                                        switch (match.group(1)) {
-                                            case "k" -> key;
-                                            case "i" -> index;
-                                            case "j" -> index + 19;
-                                            case "m" -> "m" + index;
-                                            case "u" -> fresh;
-                                            case "x" -> random.nextDouble(5, 15);
-                                            case "y" -> random.nextDouble(45, 55);
-                                            case "size" -> size;
-                                            case "last" -> size - 1;
-                                            case "value" -> "v".repeat(10 * size);
-                                            default ->
-                                                    throw new IllegalArgumentException(
-                                                            "unknown placeholder " + match.group());
-                                        }));
+                .replaceAll(match ->
+                        String.valueOf(
+                                switch (match.group(1)) {
+                                    case "k" -> key;
+                                    case "i" -> index;
+                                    case "j" -> index + 19;
+                                    case "m" -> "m" + index;
+                                    case "u" -> fresh;
+                                    case "x" -> random.nextDouble(5, 15);
+                                    case "y" -> random.nextDouble(45, 55);
+                                    case "size" -> size;
+                                    case "last" -> size - 1;
+                                    case "value" -> "v".repeat(10 * size);
+                                    default ->
+                                            throw new IllegalArgumentException(
+                                                    "unknown placeholder " + match.group());
+                                }));
     }
 
     /** Runs commands that semicolons separate, as one pipeline. */

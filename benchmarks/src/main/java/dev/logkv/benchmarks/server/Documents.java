@@ -208,12 +208,11 @@ final class Documents extends ServerPart {
             cells.forEach(cell -> row.add(Figures.spread(Samples.median(cell), cell)));
             cells.stream()
                     .skip(1)
-                    .forEach(
-                            cell ->
-                                    row.add(
-                                            Figures.number(
-                                                    Samples.median(cells.getFirst())
-                                                            / Samples.median(cell))));
+                    .forEach(cell ->
+                            row.add(
+                                    Figures.number(
+                                            Samples.median(cells.getFirst())
+                                                    / Samples.median(cell))));
             rows.add(row);
         }
         return rows;

@@ -298,9 +298,8 @@ final class Large extends ServerPart {
                         clients));
         var rows = new ArrayList<List<String>>();
         rows.add(List.of("metric", "median (range)"));
-        results.forEach(
-                (metric, values) ->
-                        rows.add(List.of(metric, Figures.spread(Samples.median(values), values))));
+        results.forEach((metric, values) ->
+                rows.add(List.of(metric, Figures.spread(Samples.median(values), values))));
         page.table(rows);
     }
 }

@@ -143,10 +143,9 @@ public final class LocalCluster implements AutoCloseable {
         }
         if (hashes.isEmpty()
                 || hashes.values().stream()
-                        .anyMatch(
-                                all ->
-                                        Collections.frequency(all, all.getFirst())
-                                                != ClusterPart.REPLICAS)) {
+                        .anyMatch(all ->
+                                Collections.frequency(all, all.getFirst())
+                                        != ClusterPart.REPLICAS)) {
             throw new IOException("a shard lacks three equal digests: " + hashes);
         }
     }

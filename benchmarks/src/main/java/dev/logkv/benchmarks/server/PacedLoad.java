@@ -322,10 +322,8 @@ final class PacedLoad {
                         ports.stream()
                                 .filter(known -> reply.endsWith(":" + known))
                                 .findFirst()
-                                .orElseThrow(
-                                        () ->
-                                                new IOException(
-                                                        "redirected to an unknown node: " + reply));
+                                .orElseThrow(() ->
+                                        new IOException("redirected to an unknown node: " + reply));
             }
             retryNanos = refused.get(firstUnanswered) ? now + RETRY_NANOS : now;
             refused.set(firstUnanswered);

@@ -28,7 +28,8 @@ import picocli.CommandLine.Option;
                 was due, also if it is redirected. The load begins as soon as new, empty processes are ready. A
                 single server and Redis fsync once a second, and Redis rewrites its append-only file as usual. The
                 client first warms up in its own process. Each GET must return that key's value, and a cluster's
-                replicas must end with equal digests.""")
+                replicas must end with equal digests.\
+                """)
 final class Pacing {
 
     static final String LATER = "later";

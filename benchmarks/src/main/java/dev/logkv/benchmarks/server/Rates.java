@@ -31,7 +31,8 @@ import picocli.CommandLine.Option;
                 values are checked.
 
                 Without pipelining, a run has a quarter of the requests. In the mix, Kvrocks omits SPOP, ZPOPMIN,
-                ZREVRANK and XADD, which would take it too long; name them in --tests with --seconds.""")
+                ZREVRANK and XADD, which would take it too long; name them in --tests with --seconds.\
+                """)
 final class Rates extends ServerPart {
 
     private static final Duration SETTLE_LIMIT = Duration.ofSeconds(2);

@@ -76,13 +76,12 @@ final class Searches extends ServerPart {
         }
         var table = new ArrayList<List<String>>(List.of(header));
         rows.values()
-                .forEach(
-                        row -> {
-                            while (row.size() < header.size()) {
-                                row.add("");
-                            }
-                            table.add(row);
-                        });
+                .forEach(row -> {
+                    while (row.size() < header.size()) {
+                        row.add("");
+                    }
+                    table.add(row);
+                });
         page.table(table);
     }
 

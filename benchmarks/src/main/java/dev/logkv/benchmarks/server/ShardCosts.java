@@ -138,14 +138,13 @@ final class ShardCosts extends ClusterPart {
         header.add("each further shard");
         int added = counts().getLast() - counts().getFirst();
         var rows = new ArrayList<List<String>>(List.of(header));
-        metrics.forEach(
-                (name, values) -> {
-                    var row = new ArrayList<>(List.of(name));
-                    values.forEach(value -> row.add(Figures.number(value)));
-                    double growth = values.getLast() - values.getFirst();
-                    row.add(added == 0 ? "-" : Figures.number(growth / added));
-                    rows.add(row);
-                });
+        metrics.forEach((name, values) -> {
+            var row = new ArrayList<>(List.of(name));
+            values.forEach(value -> row.add(Figures.number(value)));
+            double growth = values.getLast() - values.getFirst();
+            row.add(added == 0 ? "-" : Figures.number(growth / added));
+            rows.add(row);
+        });
         return rows;
     }
 

@@ -63,13 +63,12 @@ final class Pair {
         long began = System.nanoTime();
         together(Instance::start);
         Sample.Phase cold = phase(workload.coldSlices, Usage.NONE, Usage.NONE);
-        together(
-                instance -> {
-                    for (int i = 0; i < workload.warmUpSlices; i++) {
-                        instance.slice();
-                    }
-                    instance.settle();
-                });
+        together(instance -> {
+            for (int i = 0; i < workload.warmUpSlices; i++) {
+                instance.slice();
+            }
+            instance.settle();
+        });
         Sample.Phase warm = phase(workload.warmSlices, usage(checkout), usage(base));
         together(Instance::verify);
         return new Sample(workload, (System.nanoTime() - began) / 1e9, cold, warm);
@@ -106,11 +105,10 @@ final class Pair {
         var threads = new ArrayList<Thread>();
         for (Instance instance : order) {
             tasks.add(
-                    new FutureTask<>(
-                            () -> {
-                                action.run(instance);
-                                return instance;
-                            }));
+                    new FutureTask<>(() -> {
+                        action.run(instance);
+                        return instance;
+                    }));
             threads.add(Thread.ofPlatform().start(tasks.getLast()));
         }
         for (Thread thread : threads) {

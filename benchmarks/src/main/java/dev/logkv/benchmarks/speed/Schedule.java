@@ -39,10 +39,9 @@ record Schedule(List<Workload> workloads, double seconds) {
     Optional<Workload> next(List<Sample> samples) {
         double spent = samples.stream().mapToDouble(Sample::seconds).sum();
         return workloads.stream()
-                .filter(
-                        workload ->
-                                spent + pairSeconds(workload, samples)
-                                        <= seconds + need(workload, samples).overtimeSeconds)
+                .filter(workload ->
+                        spent + pairSeconds(workload, samples)
+                                <= seconds + need(workload, samples).overtimeSeconds)
                 .min(
                         Comparator.comparing((Workload workload) -> need(workload, samples))
                                 .thenComparingLong(workload -> pairs(workload, samples)));

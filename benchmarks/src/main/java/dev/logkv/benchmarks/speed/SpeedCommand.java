@@ -66,7 +66,8 @@ import picocli.CommandLine.Spec;
                   TOO NOISY   the time ended before a loss of 15 %% was shown or ruled out
 
                 Exit codes: 0 no loss was found; 1 a loss, a wrong result or a failed process; 2 invalid
-                arguments or a failed build.""",
+                arguments or a failed build.\
+                """,
         showDefaultValues = true,
         sortOptions = false)
 public final class SpeedCommand implements Callable<Integer> {

@@ -44,13 +44,8 @@ public final class EngineTables {
         }
         var settings = new ArrayList<List<String>>();
         settings.add(List.of("engines", "setting", "reason"));
-        users.forEach(
-                (setting, names) ->
-                        settings.add(
-                                List.of(
-                                        String.join(", ", names),
-                                        setting.name(),
-                                        setting.reason())));
+        users.forEach((setting, names) ->
+                settings.add(List.of(String.join(", ", names), setting.name(), setting.reason())));
         addVersionsTo(page, engines);
         page.table(settings);
     }

@@ -47,10 +47,8 @@ public final class Machine {
             return "-";
         }
         try (Stream<String> lines = Files.lines(Path.of(file))) {
-            return lines.filter(
-                            line ->
-                                    line.toLowerCase(Locale.ROOT)
-                                            .startsWith(name.toLowerCase(Locale.ROOT)))
+            return lines.filter(line ->
+                            line.toLowerCase(Locale.ROOT).startsWith(name.toLowerCase(Locale.ROOT)))
                     .map(line -> line.substring(line.indexOf(':') + 1).strip())
                     .findFirst()
                     .orElse("-");

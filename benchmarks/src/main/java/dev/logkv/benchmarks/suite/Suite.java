@@ -39,10 +39,9 @@ public final class Suite {
         this.out = out;
         this.families =
                 Families.all().stream()
-                        .filter(
-                                family ->
-                                        !Collections.disjoint(
-                                                family.workloads(), request.plan().workloads()))
+                        .filter(family ->
+                                !Collections.disjoint(
+                                        family.workloads(), request.plan().workloads()))
                         .filter(family -> !family.isLimited() || ChildProcess.canLimit())
                         .toList();
     }
@@ -56,10 +55,8 @@ public final class Suite {
     public static List<String> run(Request request, PrintWriter out) throws IOException {
         Suite suite = new Suite(request, out);
         if (suite.families.stream()
-                .noneMatch(
-                        family ->
-                                request.engines().stream()
-                                        .anyMatch(kind -> takesPart(kind, family)))) {
+                .noneMatch(family ->
+                        request.engines().stream().anyMatch(kind -> takesPart(kind, family)))) {
             throw new IllegalArgumentException(
                     "none of the selected engines can run the selected workloads");
         }

@@ -137,11 +137,10 @@ public final class Summary {
         return engines.stream()
                 .skip(1)
                 .map(peer -> samples.apply(peer.name()))
-                .map(
-                        other ->
-                                own.isEmpty() || other.isEmpty() || Samples.median(other) == 0
-                                        ? "-"
-                                        : format.apply(Samples.median(own) / Samples.median(other)))
+                .map(other ->
+                        own.isEmpty() || other.isEmpty() || Samples.median(other) == 0
+                                ? "-"
+                                : format.apply(Samples.median(own) / Samples.median(other)))
                 .toList();
     }
 

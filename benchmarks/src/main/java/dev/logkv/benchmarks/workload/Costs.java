@@ -27,9 +27,8 @@ record Costs(long cpuNanos, Map<String, Double> counters) {
         var figures = new TreeMap<String, Double>();
         figures.put(CPU, (cpuNanos - before.cpuNanos) / 1e3 / Math.max(1, operations));
         if (!counters.equals(before.counters)) {
-            counters.forEach(
-                    (name, value) ->
-                            figures.put(name, value - before.counters.getOrDefault(name, 0.0)));
+            counters.forEach((name, value) ->
+                    figures.put(name, value - before.counters.getOrDefault(name, 0.0)));
         }
         return figures;
     }

@@ -17,12 +17,11 @@ final class RandomBytes implements DataSet {
         var random = new SplittableRandom(plan.seed());
         return Stream.generate(() -> new Row(new byte[Keys.BYTES], new byte[Plan.VALUE_BYTES]))
                 .limit(plan.entries())
-                .map(
-                        row -> {
-                            random.nextBytes(row.key());
-                            random.nextBytes(row.value());
-                            return row;
-                        })
+                .map(row -> {
+                    random.nextBytes(row.key());
+                    random.nextBytes(row.value());
+                    return row;
+                })
                 .toList();
     }
 }

@@ -63,9 +63,8 @@ public final class Trades {
 
     /** Returns generated trades, which differ in every market. */
     static Trades generate(long seed) {
-        return new Trades(
-                market ->
-                        randomWalk(new SplittableRandom(Mix.of(seed) + market), TRADES_PER_MARKET));
+        return new Trades(market ->
+                randomWalk(new SplittableRandom(Mix.of(seed) + market), TRADES_PER_MARKET));
     }
 
     /** Returns a JSON array of consecutive generated trades, about 120 bytes for each. */

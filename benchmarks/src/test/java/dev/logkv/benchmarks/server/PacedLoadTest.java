@@ -34,11 +34,10 @@ class PacedLoadTest {
     void run_noReplyUntilTheLastRequest_keepsSending() throws IOException {
         var held = new StringBuilder();
         try (var server =
-                ScratchServer.start(
-                        (_, request, reply) -> {
-                            held.append(reply);
-                            return request == RATE ? held.toString() : "";
-                        })) {
+                ScratchServer.start((_, request, reply) -> {
+                    held.append(reply);
+                    return request == RATE ? held.toString() : "";
+                })) {
             assertThat(
                             load(1, Duration.ofSeconds(2))
                                     .run(List.of(server.port()))
@@ -52,11 +51,10 @@ class PacedLoadTest {
     void run_redirected_repeatsTheRequestsThereWithTheirDueTimes() throws IOException {
         var received = new AtomicInteger();
         try (var next =
-                        ScratchServer.start(
-                                (_, request, reply) -> {
-                                    received.accumulateAndGet(request, Math::max);
-                                    return reply;
-                                });
+                        ScratchServer.start((_, request, reply) -> {
+                            received.accumulateAndGet(request, Math::max);
+                            return reply;
+                        });
                 var old =
                         ScratchServer.start((_, _, _) -> ScratchServer.redirection(next.port()))) {
             PacedLoad.Result result =
@@ -87,11 +85,10 @@ class PacedLoadTest {
     void run_acknowledgedKeyIsMissing_throws() throws IOException {
         // The refusal makes the client send its remaining requests after those acknowledgements.
         try (var server =
-                ScratchServer.start(
-                        (_, request, reply) ->
-                                request == RATE / 2
-                                        ? "-TRYAGAIN\r\n"
-                                        : reply.startsWith("$") ? "$-1\r\n" : reply)) {
+                ScratchServer.start((_, request, reply) ->
+                        request == RATE / 2
+                                ? "-TRYAGAIN\r\n"
+                                : reply.startsWith("$") ? "$-1\r\n" : reply)) {
             assertThatIOException()
                     .isThrownBy(() -> load(1, Duration.ofSeconds(2)).run(List.of(server.port())))
                     .withMessageEndingWith(": $-1");

@@ -29,10 +29,8 @@ class PairTest {
 
         assertThat(sample.warm().operations()).isEqualTo(50L * Workload.PUT.warmSlices);
         assertThat(new Usage[] {sample.cold().checkout(), sample.cold().base()})
-                .allSatisfy(
-                        usage ->
-                                assertThat(usage.cpuSeconds())
-                                        .isGreaterThan(usage.compilerSeconds()))
+                .allSatisfy(usage ->
+                        assertThat(usage.cpuSeconds()).isGreaterThan(usage.compilerSeconds()))
                 .allSatisfy(usage -> assertThat(usage.compilerSeconds()).isPositive());
         assertThat(sample.warm().base().writtenBytes())
                 .isGreaterThan(116 * sample.warm().operations());

@@ -173,10 +173,8 @@ public final class RestoreCommand implements Callable<Integer> {
     private void restoreShards(Backup repository, List<Integer> shards) {
         List<Integer> kept =
                 shards.stream()
-                        .filter(
-                                shard ->
-                                        DiskStores.holdsFinishedStore(
-                                                NodeLayout.store(target, shard)))
+                        .filter(shard ->
+                                DiskStores.holdsFinishedStore(NodeLayout.store(target, shard)))
                         .toList();
         if (kept.equals(shards) || DiskStores.holdsStore(target)) {
             throw CommandFailure.usage(
@@ -226,11 +224,10 @@ public final class RestoreCommand implements Callable<Integer> {
                         .orElse(0);
         String others =
                 listing.spans().stream()
-                        .filter(
-                                span ->
-                                        span.line() != own
-                                                && span.firstSequence() <= sequence
-                                                && sequence <= span.lastSequence())
+                        .filter(span ->
+                                span.line() != own
+                                        && span.firstSequence() <= sequence
+                                        && sequence <= span.lastSequence())
                         .map(span -> "--line " + span.line())
                         .distinct()
                         .sorted()

@@ -54,16 +54,14 @@ record ShardRecovery(Watch watch, Streams streams) {
 
     private static Copy survivor(Shard shard) {
         return shard.copies().stream()
-                .filter(
-                        copy ->
-                                copy.role() != Role.DOWN
-                                        && (copy.role() != Role.COPYING || copy.bytes() > 0))
+                .filter(copy ->
+                        copy.role() != Role.DOWN
+                                && (copy.role() != Role.COPYING || copy.bytes() > 0))
                 .max(Comparator.comparingLong(Copy::appliedIndex))
-                .orElseThrow(
-                        () ->
-                                CommandFailure.unusable(
-                                        "no running node has a replica of shard "
-                                                + shard.index()
-                                                + "; start one, or recover the whole cluster with a backup and 'logkv serve --cluster-recover'"));
+                .orElseThrow(() ->
+                        CommandFailure.unusable(
+                                "no running node has a replica of shard "
+                                        + shard.index()
+                                        + "; start one, or recover the whole cluster with a backup and 'logkv serve --cluster-recover'"));
     }
 }

@@ -115,19 +115,18 @@ public final class Configuration {
         variables.check(flagNames, authenticates, streams::say);
         variables
                 .settings()
-                .forEach(
-                        (name, setting) -> {
-                            Setting line = settings.put(name, setting);
-                            // Warn if a variable overrides the file: a container image may have set
-                            // it without the user's knowledge.
-                            if (line != null
-                                    && !line.values().equals(setting.values())
-                                    && !flags.containsKey(name)) {
-                                streams.say(
-                                        "warning: %s overrides %s"
-                                                .formatted(setting.origin(), line.origin()));
-                            }
-                        });
+                .forEach((name, setting) -> {
+                    Setting line = settings.put(name, setting);
+                    // Warn if a variable overrides the file: a container image may have set
+                    // it without the user's knowledge.
+                    if (line != null
+                            && !line.values().equals(setting.values())
+                            && !flags.containsKey(name)) {
+                        streams.say(
+                                "warning: %s overrides %s"
+                                        .formatted(setting.origin(), line.origin()));
+                    }
+                });
         settings.putAll(flags);
         if (redis != null) {
             redis.complete(settings);
@@ -147,26 +146,21 @@ public final class Configuration {
     private Map<String, Setting> flags() {
         Map<String, Setting> flags = new HashMap<>();
         schema.arguments()
-                .forEach(
-                        (name, argument) -> {
-                            boolean isOn = Boolean.TRUE.equals(argument.getValue());
-                            // A global switch such as --debug may precede the subcommand's name, so
-                            // check its value too.
-                            if (!argument.originalStringValues().isEmpty()
-                                    || (argument.inherited() && isOn)) {
-                                List<String> values =
-                                        schema.isSwitch(name)
-                                                ? List.of(isOn ? Schema.YES : Schema.NO)
-                                                : List.copyOf(argument.originalStringValues());
-                                flags.put(
-                                        name,
-                                        new Setting(
-                                                name,
-                                                values,
-                                                Setting.Source.FLAG,
-                                                "the command line"));
-                            }
-                        });
+                .forEach((name, argument) -> {
+                    boolean isOn = Boolean.TRUE.equals(argument.getValue());
+                    // A global switch such as --debug may precede the subcommand's name, so
+                    // check its value too.
+                    if (!argument.originalStringValues().isEmpty()
+                            || (argument.inherited() && isOn)) {
+                        List<String> values =
+                                schema.isSwitch(name)
+                                        ? List.of(isOn ? Schema.YES : Schema.NO)
+                                        : List.copyOf(argument.originalStringValues());
+                        flags.put(
+                                name,
+                                new Setting(name, values, Setting.Source.FLAG, "the command line"));
+                    }
+                });
         return flags;
     }
 
@@ -203,13 +197,12 @@ public final class Configuration {
                 .args()
                 .forEach(argument -> values.put(argument, argument.getValue()));
         schema.arguments()
-                .forEach(
-                        (name, argument) -> {
-                            Setting setting = settings.get(name);
-                            if (setting != null && setting.source() != Setting.Source.FLAG) {
-                                values.put(argument, convert(setting, argument));
-                            }
-                        });
+                .forEach((name, argument) -> {
+                    Setting setting = settings.get(name);
+                    if (setting != null && setting.source() != Setting.Source.FLAG) {
+                        values.put(argument, convert(setting, argument));
+                    }
+                });
         values.forEach(ArgSpec::setValue);
     }
 

@@ -47,12 +47,11 @@ public final class SettingsReport {
         }
         lines.addAll(List.of("", "# Defaults:"));
         schema.arguments()
-                .forEach(
-                        (name, argument) -> {
-                            if (!settings.containsKey(name)) {
-                                lines.add("# " + name + ": " + defaultOf(name, argument));
-                            }
-                        });
+                .forEach((name, argument) -> {
+                    if (!settings.containsKey(name)) {
+                        lines.add("# " + name + ": " + defaultOf(name, argument));
+                    }
+                });
         return lines;
     }
 

@@ -64,13 +64,12 @@ final class Variables {
     Variables(Map<String, String> environment, Schema schema) {
         this.schema = schema;
         new TreeMap<>(environment)
-                .forEach(
-                        (variable, value) -> {
-                            if (variable.toUpperCase(Locale.ROOT).startsWith(PREFIX)
-                                    && !variable.equals(CONFIG)) {
-                                add(variable, value);
-                            }
-                        });
+                .forEach((variable, value) -> {
+                    if (variable.toUpperCase(Locale.ROOT).startsWith(PREFIX)
+                            && !variable.equals(CONFIG)) {
+                        add(variable, value);
+                    }
+                });
     }
 
     /** Returns the settings by name. */
@@ -95,36 +94,30 @@ final class Variables {
         }
         List<String> names = new ArrayList<>(schema.names());
         names.add(nameOf(CONFIG));
-        unknown.forEach(
-                (variable, value) -> {
-                    String name = nameOf(variable);
-                    Optional<String> meant =
-                            !authenticates && PASSWORD_LIKE.matcher(name).matches()
-                                    ? Optional.of(Schema.PASSWORD)
-                                    : Spelling.correction(name, names);
-                    if (meant.isPresent()
-                            && !flags.contains(meant.get())
-                            && isTypo(name, meant.get(), value)) {
-                        throw CommandFailure.usage(
-                                "unknown variable %s; did you mean %s? If not, unset it"
-                                        .formatted(variable, variableOf(meant.get())));
-                    }
-                    warnings.accept(
-                            variable
-                                    + " is not a setting and is ignored"
-                                    + RedisDirectives.advice(name)
-                                            .or(
-                                                    () ->
-                                                            Spelling.suggestion(name, names)
-                                                                    .map(
-                                                                            it ->
-                                                                                    "did you mean "
-                                                                                            + variableOf(
-                                                                                                    it)
-                                                                                            + "?"))
-                                            .map(hint -> "; " + hint)
-                                            .orElse(""));
-                });
+        unknown.forEach((variable, value) -> {
+            String name = nameOf(variable);
+            Optional<String> meant =
+                    !authenticates && PASSWORD_LIKE.matcher(name).matches()
+                            ? Optional.of(Schema.PASSWORD)
+                            : Spelling.correction(name, names);
+            if (meant.isPresent()
+                    && !flags.contains(meant.get())
+                    && isTypo(name, meant.get(), value)) {
+                throw CommandFailure.usage(
+                        "unknown variable %s; did you mean %s? If not, unset it"
+                                .formatted(variable, variableOf(meant.get())));
+            }
+            warnings.accept(
+                    variable
+                            + " is not a setting and is ignored"
+                            + RedisDirectives.advice(name)
+                                    .or(() ->
+                                            Spelling.suggestion(name, names)
+                                                    .map(it ->
+                                                            "did you mean " + variableOf(it) + "?"))
+                                    .map(hint -> "; " + hint)
+                                    .orElse(""));
+        });
     }
 
     private boolean isTypo(String name, String meant, String value) {

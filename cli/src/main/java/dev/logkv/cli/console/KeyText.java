@@ -126,16 +126,15 @@ public final class KeyText {
     private static String escape(String text) {
         var shown = new StringBuilder();
         text.codePoints()
-                .forEach(
-                        c -> {
-                            if (c < 0x80) {
-                                appendAscii(shown, c);
-                            } else if (Character.isISOControl(c)) {
-                                appendHex(shown, Character.toString(c));
-                            } else {
-                                shown.appendCodePoint(c);
-                            }
-                        });
+                .forEach(c -> {
+                    if (c < 0x80) {
+                        appendAscii(shown, c);
+                    } else if (Character.isISOControl(c)) {
+                        appendHex(shown, Character.toString(c));
+                    } else {
+                        shown.appendCodePoint(c);
+                    }
+                });
         return shown.toString();
     }
 

@@ -53,27 +53,25 @@ final class Accounts {
     /** Gives each account the same share. */
     void open() {
         byte[] share = new Balance(SUM / COUNT, 0).value();
-        db.write(
-                batch -> {
-                    for (int number = 0; number < COUNT; number++) {
-                        batch.put(accounts, key(number), share);
-                    }
-                });
+        db.write(batch -> {
+            for (int number = 0; number < COUNT; number++) {
+                batch.put(accounts, key(number), share);
+            }
+        });
     }
 
     /** Transfers money, and returns false if the payer has too little. */
     boolean move(int payer, int payee, long money) {
-        return db.transact(
-                transaction -> {
-                    Balance before = balance(transaction, payer);
-                    if (before.money() < money) {
-                        return false;
-                    }
-                    transaction.put(accounts, key(payer), before.after(-money).value());
-                    Balance other = balance(transaction, payee);
-                    transaction.put(accounts, key(payee), other.after(money).value());
-                    return true;
-                });
+        return db.transact(transaction -> {
+            Balance before = balance(transaction, payer);
+            if (before.money() < money) {
+                return false;
+            }
+            transaction.put(accounts, key(payer), before.after(-money).value());
+            Balance other = balance(transaction, payee);
+            transaction.put(accounts, key(payee), other.after(money).value());
+            return true;
+        });
     }
 
     private Balance balance(Transaction transaction, int number) {

@@ -116,19 +116,16 @@ final class ClusterDemo {
                 Stream.generate(feed::next)
                         .limit(2L * count)
                         .collect(
-                                Collectors.groupingBy(
-                                        trade ->
-                                                feed.symbols().indexOf(trade.symbol())
-                                                        % WRITERS_MAX));
+                                Collectors.groupingBy(trade ->
+                                        feed.symbols().indexOf(trade.symbol()) % WRITERS_MAX));
         long started = System.nanoTime();
         CompletableFuture<?> writers =
                 CompletableFuture.allOf(
                         shares.values().stream()
-                                .map(
-                                        trades ->
-                                                CompletableFuture.runAsync(
-                                                        () -> write(trades, count),
-                                                        Thread.ofPlatform().daemon()::start))
+                                .map(trades ->
+                                        CompletableFuture.runAsync(
+                                                () -> write(trades, count),
+                                                Thread.ofPlatform().daemon()::start))
                                 .toArray(CompletableFuture<?>[]::new));
         await(CompletableFuture.anyOf(killedNanos, writers));
         print(
@@ -168,10 +165,8 @@ final class ClusterDemo {
                 String value = new String(trade.value(), StandardCharsets.UTF_8);
                 String priceKey = "price:" + trade.symbol();
                 String price = trade.price().toPlainString();
-                client.call(
-                        connection ->
-                                String.valueOf(
-                                        connection.call("MSET", key, value, priceKey, price)));
+                client.call(connection ->
+                        String.valueOf(connection.call("MSET", key, value, priceKey, price)));
                 acknowledged.putAll(Map.of(key, value, priceKey, price));
                 Endpoint node = client.node();
                 if (killedNanos.isDone() && !node.equals(killed.get())) {

@@ -46,14 +46,13 @@ final class FollowingCopy implements AutoCloseable {
 
     private void copyAll(Snapshot snapshot, Bucket bucket) {
         Bucket target = copy.bucket(bucket.name());
-        target.load(
-                load -> {
-                    try (Cursor cursor = snapshot.scan(bucket, Range.all())) {
-                        while (cursor.next()) {
-                            load.put(cursor.key(), cursor.value(), cursor.expiry());
-                        }
-                    }
-                });
+        target.load(load -> {
+            try (Cursor cursor = snapshot.scan(bucket, Range.all())) {
+                while (cursor.next()) {
+                    load.put(cursor.key(), cursor.value(), cursor.expiry());
+                }
+            }
+        });
     }
 
     /** Returns how many entries the copy has, or -1 if it is not equal to the store. */

@@ -51,11 +51,8 @@ record Verdict(long found, long missing, long damaged, long afterGap, long wrong
         }
         long wrongPrices =
                 last.values().stream()
-                        .filter(
-                                trade ->
-                                        !trade.price()
-                                                .toPlainString()
-                                                .equals(market.price(trade.symbol())))
+                        .filter(trade ->
+                                !trade.price().toPlainString().equals(market.price(trade.symbol())))
                         .count();
         return new Verdict(found, missing, damaged, afterGap, wrongPrices);
     }

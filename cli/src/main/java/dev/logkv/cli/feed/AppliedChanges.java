@@ -258,11 +258,10 @@ public final class AppliedChanges {
     /** Records that the store is about to be emptied, and is incomplete from now on. */
     void beginSnapshot() {
         Bucket bucket = db.bucket(BUCKET);
-        db.write(
-                batch -> {
-                    batch.deleteRange(bucket, Range.all());
-                    partial = update(batch, PARTIAL_KEY, null, SNAPSHOT);
-                });
+        db.write(batch -> {
+            batch.deleteRange(bucket, Range.all());
+            partial = update(batch, PARTIAL_KEY, null, SNAPSHOT);
+        });
         position = null;
         hasBegunSnapshot = true;
         isCopy = true;

@@ -73,11 +73,10 @@ public final class BatchLineWriter {
         int from = 0;
         for (; value.length - from > partBytes; from += partBytes) {
             byte[] part = Arrays.copyOfRange(value, from, from + partBytes);
-            line(
-                    json -> {
-                        begin(json, "part", "");
-                        bytes(json, "value", part, BucketText.RAW);
-                    });
+            line(json -> {
+                begin(json, "part", "");
+                bytes(json, "value", part, BucketText.RAW);
+            });
         }
         return from == 0
                 ? put
@@ -90,28 +89,27 @@ public final class BatchLineWriter {
 
     private void operation(Change change) throws IOException {
         BucketText types = texts.apply(change.bucket());
-        line(
-                json -> {
-                    switch (change) {
-                        case Change.Put put -> {
-                            begin(json, "put", change.bucket());
-                            bytes(json, "key", put.key(), types);
-                            bytes(json, "value", put.value(), types);
-                            if (put.expiry() != null) {
-                                json.writeStringProperty("expires", put.expiry().toString());
-                            }
-                        }
-                        case Change.Delete delete -> {
-                            begin(json, "delete", change.bucket());
-                            bytes(json, "key", delete.key(), types);
-                        }
-                        case Change.DeleteRange delete -> {
-                            begin(json, "deleteRange", change.bucket());
-                            range(json, delete.range(), types);
-                        }
-                        case Change.DropBucket _ -> begin(json, "dropBucket", change.bucket());
+        line(json -> {
+            switch (change) {
+                case Change.Put put -> {
+                    begin(json, "put", change.bucket());
+                    bytes(json, "key", put.key(), types);
+                    bytes(json, "value", put.value(), types);
+                    if (put.expiry() != null) {
+                        json.writeStringProperty("expires", put.expiry().toString());
                     }
-                });
+                }
+                case Change.Delete delete -> {
+                    begin(json, "delete", change.bucket());
+                    bytes(json, "key", delete.key(), types);
+                }
+                case Change.DeleteRange delete -> {
+                    begin(json, "deleteRange", change.bucket());
+                    range(json, delete.range(), types);
+                }
+                case Change.DropBucket _ -> begin(json, "dropBucket", change.bucket());
+            }
+        });
     }
 
     /**
@@ -125,13 +123,12 @@ public final class BatchLineWriter {
 
     /** Writes the operation that deletes all data. It must be alone in its batch. */
     public void clear(boolean isExport) throws IOException {
-        line(
-                json -> {
-                    begin(json, "clear", "");
-                    if (isExport) {
-                        json.writeBooleanProperty("export", true);
-                    }
-                });
+        line(json -> {
+            begin(json, "clear", "");
+            if (isExport) {
+                json.writeBooleanProperty("export", true);
+            }
+        });
     }
 
     /** Ends a batch that has no sequence number. */
@@ -155,20 +152,19 @@ public final class BatchLineWriter {
             @Nullable UUID store,
             @Nullable FeedPosition position)
             throws IOException {
-        line(
-                json -> {
-                    json.writeNumberProperty("commit", sequence);
-                    json.writeNumberProperty("after", after);
-                    if (store != null) {
-                        json.writeStringProperty("store", store.toString());
-                    }
-                    if (position != null) {
-                        json.writeStringProperty("position", position.toString());
-                    }
-                    if (isContinued) {
-                        json.writeBooleanProperty("more", true);
-                    }
-                });
+        line(json -> {
+            json.writeNumberProperty("commit", sequence);
+            json.writeNumberProperty("after", after);
+            if (store != null) {
+                json.writeStringProperty("store", store.toString());
+            }
+            if (position != null) {
+                json.writeStringProperty("position", position.toString());
+            }
+            if (isContinued) {
+                json.writeBooleanProperty("more", true);
+            }
+        });
     }
 
     /** Returns the number of bytes written. */

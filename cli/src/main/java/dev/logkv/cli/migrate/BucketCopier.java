@@ -65,10 +65,9 @@ final class BucketCopier {
 
     private void createEmpty() {
         Writes writes =
-                target.writes(
-                        (_, refusal) -> {
-                            throw refusal;
-                        });
+                target.writes((_, refusal) -> {
+                    throw refusal;
+                });
         writes.add(Request.of("KV.PUT", bucket, "", ""));
         writes.add(Request.of("KV.DEL", bucket, ""));
         writes.flush();

@@ -209,9 +209,8 @@ final class Cutover {
         reconciler.catchUp();
         boolean wasIdle = replayer.changeCount(isPaused) == before;
         if (wasIdle && !target.report.hasProblems()) {
-            differences.forEach(
-                    (database, how) ->
-                            target.report.add(Kind.DIFFERS, Subject.database(database), how));
+            differences.forEach((database, how) ->
+                    target.report.add(Kind.DIFFERS, Subject.database(database), how));
         }
         return wasIdle;
     }

@@ -175,11 +175,9 @@ final class Deployment implements AutoCloseable {
         IntStream.range(0, slots.length)
                 .boxed()
                 .sorted(Comparator.comparingInt(i -> slots[i]))
-                .forEach(
-                        i ->
-                                indexes.computeIfAbsent(
-                                                known.owner(slots[i]), _ -> new ArrayList<>())
-                                        .add(i));
+                .forEach(i ->
+                        indexes.computeIfAbsent(known.owner(slots[i]), _ -> new ArrayList<>())
+                                .add(i));
         Map<Endpoint, List<Request>> parts = new LinkedHashMap<>();
         indexes.forEach((node, part) -> parts.put(node, part.stream().map(requests::get).toList()));
         Iterator<Reply> received = exchange(parts, pager).iterator();

@@ -72,14 +72,9 @@ final class Follower {
         for (int snapshots = 1; ; snapshots++) {
             try (var link = new ReplicaLink(login, migration.timeout, progress);
                     var probe =
-                            progress.retry(
-                                    () ->
-                                            new SourceProbe(
-                                                    login,
-                                                    migration.timeout,
-                                                    source,
-                                                    link,
-                                                    progress));
+                            progress.retry(() ->
+                                    new SourceProbe(
+                                            login, migration.timeout, source, link, progress));
                     var changed = new ChangedKeys(CHANGED_KEYS_BYTES)) {
                 follow(link, probe, changed);
                 return;

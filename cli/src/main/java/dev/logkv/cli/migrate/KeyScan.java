@@ -86,18 +86,15 @@ final class KeyScan {
         if (!deployment.topology().masters().contains(master)) {
             return Optional.empty();
         }
-        return pager.next(
-                count -> {
-                    Object[] scan =
-                            pattern == null
-                                    ? new Object[] {"SCAN", cursor, "COUNT", count}
-                                    : new Object[] {
-                                        "SCAN", cursor, "COUNT", count, "MATCH", pattern
-                                    };
-                    Reply reply = deployment.call(master, pager, scan);
-                    reply.check();
-                    return Optional.of(reply);
-                });
+        return pager.next(count -> {
+            Object[] scan =
+                    pattern == null
+                            ? new Object[] {"SCAN", cursor, "COUNT", count}
+                            : new Object[] {"SCAN", cursor, "COUNT", count, "MATCH", pattern};
+            Reply reply = deployment.call(master, pager, scan);
+            reply.check();
+            return Optional.of(reply);
+        });
     }
 
     private long visit(List<byte[]> names, ToLongFunction<List<byte[]>> visitor) {

@@ -49,9 +49,8 @@ final class KeyVerifier {
     /** Reports the keys that differ, and returns the others. */
     static List<KeyState> verify(Destination target, int database, List<KeyState> keys) {
         Map<KeyState, String> differences = differences(target, keys);
-        differences.forEach(
-                (key, how) ->
-                        target.report.add(Kind.DIFFERS, Subject.key(database, key.origin()), how));
+        differences.forEach((key, how) ->
+                target.report.add(Kind.DIFFERS, Subject.key(database, key.origin()), how));
         return keys.stream().filter(key -> !differences.containsKey(key)).toList();
     }
 
@@ -141,12 +140,11 @@ final class KeyVerifier {
                 List.of(elements.type().length(key.name())),
                 replies -> replies.getFirst().number() == length);
         elements.pages()
-                .accept(
-                        page -> {
-                            if (!differences.containsKey(key)) {
-                                comparePage(key, elements.type(), page);
-                            }
-                        });
+                .accept(page -> {
+                    if (!differences.containsKey(key)) {
+                        comparePage(key, elements.type(), page);
+                    }
+                });
     }
 
     /**
@@ -173,13 +171,12 @@ final class KeyVerifier {
                     List.of(FieldDeadlines.ask(name, page)),
                     replies ->
                             IntStream.range(0, page.deadlines().size())
-                                    .allMatch(
-                                            i ->
-                                                    target.clocks.matches(
-                                                            name,
-                                                            page.deadline(i),
-                                                            replies.getFirst().at(i).number(),
-                                                            true)));
+                                    .allMatch(i ->
+                                            target.clocks.matches(
+                                                    name,
+                                                    page.deadline(i),
+                                                    replies.getFirst().at(i).number(),
+                                                    true)));
         }
     }
 

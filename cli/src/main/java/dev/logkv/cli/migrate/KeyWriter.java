@@ -54,15 +54,14 @@ final class KeyWriter {
      * the caller compares the keys afterwards.
      */
     void adjust(List<KeyState> keys) {
-        sendUnchecked(
-                writes -> {
-                    for (KeyState key : keys) {
-                        if (key.value() instanceof KeyState.Stream(StreamView stream)) {
-                            copier(key, stream, writes).adjustGroups();
-                        }
-                        expire(key, writes);
-                    }
-                });
+        sendUnchecked(writes -> {
+            for (KeyState key : keys) {
+                if (key.value() instanceof KeyState.Stream(StreamView stream)) {
+                    copier(key, stream, writes).adjustGroups();
+                }
+                expire(key, writes);
+            }
+        });
     }
 
     /** Reports a loss if the key is a stream with {@code XADD IDMP} ids, which cannot be copied. */
@@ -168,12 +167,11 @@ final class KeyWriter {
     }
 
     private void sendUnchecked(Consumer<Writes> work) {
-        target.progress.repeat(
-                () -> {
-                    Writes writes = target.writes((_, _) -> {});
-                    work.accept(writes);
-                    writes.flush();
-                });
+        target.progress.repeat(() -> {
+            Writes writes = target.writes((_, _) -> {});
+            work.accept(writes);
+            writes.flush();
+        });
     }
 
     private void report(Kind kind, KeyState key, String reason) {

@@ -111,13 +111,12 @@ final class MissingCommands {
         if (calls.isEmpty() && source.topology().masters().contains(node)) {
             throw new Refusal("the source has no INFO commandstats");
         }
-        calls.forEach(
-                (written, count) -> {
-                    String name = written.toLowerCase(Locale.ROOT);
-                    if (count > 0 && !IGNORED.matcher(name).matches()) {
-                        sums.merge(name, count, Long::sum);
-                    }
-                });
+        calls.forEach((written, count) -> {
+            String name = written.toLowerCase(Locale.ROOT);
+            if (count > 0 && !IGNORED.matcher(name).matches()) {
+                sums.merge(name, count, Long::sum);
+            }
+        });
     }
 
     /** Looks commands up in the target, and returns the reason for each that it cannot run. */

@@ -132,11 +132,10 @@ final class ProgressReporter implements AutoCloseable {
 
     /** Like {@link #retry}, for work without a result. */
     void repeat(Runnable work) {
-        retry(
-                () -> {
-                    work.run();
-                    return true;
-                });
+        retry(() -> {
+            work.run();
+            return true;
+        });
     }
 
     @Override

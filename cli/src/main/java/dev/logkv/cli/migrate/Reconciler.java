@@ -53,13 +53,12 @@ final class Reconciler {
         if (replayer.takeDefinitionChange()) {
             copyDefinitions.run();
         }
-        changed.drain(
-                batch ->
-                        batch.stream()
-                                .distinct()
-                                .collect(Collectors.groupingBy(KeyName::database))
-                                .values()
-                                .forEach(this::verify));
+        changed.drain(batch ->
+                batch.stream()
+                        .distinct()
+                        .collect(Collectors.groupingBy(KeyName::database))
+                        .values()
+                        .forEach(this::verify));
         checkTarget.run();
         return Duration.ofNanos(Pace.REAL.nanos() - startNanos);
     }
@@ -88,16 +87,15 @@ final class Reconciler {
                 target.select(database);
                 reconcile(database, sample.keys());
                 sample.lengths()
-                        .forEach(
-                                (key, length) -> {
-                                    var name = new KeyName(database, key.name());
-                                    if (target.progress.retry(
-                                            () -> hasOutline(name, key.deadline(), length))) {
-                                        lengthCheckedCount++;
-                                    } else {
-                                        suspects.add(name);
-                                    }
-                                });
+                        .forEach((key, length) -> {
+                            var name = new KeyName(database, key.name());
+                            if (target.progress.retry(
+                                    () -> hasOutline(name, key.deadline(), length))) {
+                                lengthCheckedCount++;
+                            } else {
+                                suspects.add(name);
+                            }
+                        });
             }
             if (!suspects.isEmpty()) {
                 suspects.forEach(changed::distrust);

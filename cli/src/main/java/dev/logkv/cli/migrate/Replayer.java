@@ -269,13 +269,12 @@ final class Replayer {
                 requests.forEach(this::distrust);
                 jsonEffects.forgetAll();
                 // Waits for the target, so that the following commands are not lost too.
-                target.progress.retry(
-                        () ->
-                                target.deployment.run(
-                                        requests.stream()
-                                                .map(lost -> Request.of("EXISTS", lost.route))
-                                                .toList(),
-                                        null));
+                target.progress.retry(() ->
+                        target.deployment.run(
+                                requests.stream()
+                                        .map(lost -> Request.of("EXISTS", lost.route))
+                                        .toList(),
+                                null));
             }
         }
         pipeline.clear();

@@ -41,10 +41,9 @@ final class SavedCommands {
         this.clock = clock;
         target = migration.destination(null);
         writes =
-                target.writes(
-                        (start, refusal) -> {
-                            throw failure(start, refusal);
-                        });
+                target.writes((start, refusal) -> {
+                    throw failure(start, refusal);
+                });
         json = new LoggedJson(target, isFromRedis8);
     }
 

@@ -90,9 +90,8 @@ final class ScanCopy {
 
         progress.begin("copying", keyCount);
         report.copiedKeys =
-                eachDatabase(
-                        index ->
-                                keys(copy, index).forEach(null, new KeyWriter(copy, index)::write));
+                eachDatabase(index ->
+                        keys(copy, index).forEach(null, new KeyWriter(copy, index)::write));
         progress.begin("copying buckets", ProgressBar.UNKNOWN);
         report.copiedEntries =
                 eachBucket(
@@ -204,10 +203,8 @@ final class ScanCopy {
                             return verifier.applyAsLong(batch);
                         });
         long expiring =
-                progress.retry(
-                        () ->
-                                from.mortalCount(database)
-                                        + to.mortalCount(databases.inTarget(database)));
+                progress.retry(() ->
+                        from.mortalCount(database) + to.mortalCount(databases.inTarget(database)));
         long expected = progress.retry(from::keyCount);
         long actual = progress.retry(to::keyCount);
         long tolerance = expiring + (counter == null ? 0 : 1);
@@ -232,11 +229,10 @@ final class ScanCopy {
      */
     private void forEachPossibleExtra(NameSums sums, ToLongFunction<List<byte[]>> visitor) {
         var scan = new KeyScan(target, null, progress);
-        scan.run(
-                names -> {
-                    names.forEach(name -> sums.add(name, -1));
-                    return 0;
-                });
+        scan.run(names -> {
+            names.forEach(name -> sums.add(name, -1));
+            return 0;
+        });
         if (sums.hasDifferences()) {
             scan.run(names -> visitor.applyAsLong(names.stream().filter(sums::mayDiffer).toList()));
         }

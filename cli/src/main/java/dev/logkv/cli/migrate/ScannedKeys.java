@@ -171,14 +171,11 @@ final class ScannedKeys {
             }
         }
         Iterator<Reply> replies = source.run(requests, null).iterator();
-        hashes.forEach(
-                (i, page) -> {
-                    Reply reply = replies.next();
-                    Page whole = reply.refusal() == null ? FieldDeadlines.with(page, reply) : null;
-                    previews.set(
-                            i,
-                            new Preview(previews.get(i).key(), whole, previews.get(i).deadline()));
-                });
+        hashes.forEach((i, page) -> {
+            Reply reply = replies.next();
+            Page whole = reply.refusal() == null ? FieldDeadlines.with(page, reply) : null;
+            previews.set(i, new Preview(previews.get(i).key(), whole, previews.get(i).deadline()));
+        });
     }
 
     private boolean isDocument(TypedKey key) {

@@ -75,10 +75,8 @@ final class SearchIndexes {
     void copy() {
         // Redis indexes only database 0, but lists those indexes in every database.
         boolean hasOthers =
-                target.progress.retry(
-                        () ->
-                                new Inventory(source).isLogKV()
-                                        && source.topology().masters().size() == 1);
+                target.progress.retry(() ->
+                        new Inventory(source).isLogKV() && source.topology().masters().size() == 1);
         for (int database = 0; database < (hasOthers ? DATABASES : 1); database++) {
             if (target.databases.includes(database)) {
                 copy(database);
@@ -92,25 +90,21 @@ final class SearchIndexes {
     static List<String> definition(Reply info) {
         var words = new ArrayList<String>();
         Map<String, Reply> definition = info.field("index_definition").fields();
-        OPTIONS.forEach(
-                (name, option) -> {
-                    Reply value = definition.get(name);
-                    if (value != null && !DEFAULT_FIELDS.contains(word(value))) {
-                        words.addAll(List.of(option, word(value)));
-                    }
-                });
+        OPTIONS.forEach((name, option) -> {
+            Reply value = definition.get(name);
+            if (value != null && !DEFAULT_FIELDS.contains(word(value))) {
+                words.addAll(List.of(option, word(value)));
+            }
+        });
         addList(words, "PREFIX", definition.get("prefixes"));
         addList(words, "STOPWORDS", info.fields().get("stopwords_list"));
         words.add("SCHEMA");
         info.field("attributes")
                 .list()
-                .forEach(
-                        attribute ->
-                                addField(
-                                        words,
-                                        attribute.list().stream()
-                                                .map(SearchIndexes::word)
-                                                .iterator()));
+                .forEach(attribute ->
+                        addField(
+                                words,
+                                attribute.list().stream().map(SearchIndexes::word).iterator()));
         return words;
     }
 

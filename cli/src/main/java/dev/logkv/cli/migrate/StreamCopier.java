@@ -139,9 +139,8 @@ final class StreamCopier {
 
     private void createConsumers(Group group) {
         source.consumers(group)
-                .forEach(
-                        consumer ->
-                                group("CREATECONSUMER", group.name().array(), consumer.array()));
+                .forEach(consumer ->
+                        group("CREATECONSUMER", group.name().array(), consumer.array()));
     }
 
     private void copyGroup(Group group) {

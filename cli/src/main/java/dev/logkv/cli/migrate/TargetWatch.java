@@ -67,18 +67,14 @@ final class TargetWatch {
     /** Returns whether any master has run one of {@link #WIPING_COMMANDS} since the last call. */
     private boolean countWipes() {
         Map<Endpoint, Long> now =
-                target.progress.retry(
-                        () ->
-                                target.deployment.topology().masters().stream()
-                                        .collect(
-                                                Collectors.toMap(master -> master, this::wipesOf)));
+                target.progress.retry(() ->
+                        target.deployment.topology().masters().stream()
+                                .collect(Collectors.toMap(master -> master, this::wipesOf)));
         boolean hasGrown =
                 now.entrySet().stream()
-                        .anyMatch(
-                                count ->
-                                        count.getValue()
-                                                > wipes.getOrDefault(
-                                                        count.getKey(), Long.MAX_VALUE));
+                        .anyMatch(count ->
+                                count.getValue()
+                                        > wipes.getOrDefault(count.getKey(), Long.MAX_VALUE));
         wipes.putAll(now);
         return hasGrown;
     }

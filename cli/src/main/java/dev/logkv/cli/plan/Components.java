@@ -79,10 +79,8 @@ record Components(List<String> header, List<Column> columns, boolean fillsKey) {
         }
         List<StoredCodecs.Type> types = values.isRecord() ? values.components() : List.of(values);
         var columns = new ArrayList<Column>();
-        found.forEach(
-                (name, component) ->
-                        columns.add(
-                                new Column(name, component, types.get(known.indexOf(component)))));
+        found.forEach((name, component) ->
+                columns.add(new Column(name, component, types.get(known.indexOf(component)))));
         boolean fillsKey =
                 known.contains(KEY)
                         && !found.containsValue(KEY)

@@ -64,10 +64,9 @@ final class KeyOrder {
         // One similar name is weak evidence: a part 'id' resembles many columns.
         long improved =
                 IntStream.range(0, parts.size())
-                        .filter(
-                                i ->
-                                        sharedWords(ordered.get(i), parts.get(i))
-                                                > sharedWords(columns.get(i), parts.get(i)))
+                        .filter(i ->
+                                sharedWords(ordered.get(i), parts.get(i))
+                                        > sharedWords(columns.get(i), parts.get(i)))
                         .count();
         return improved > 1 ? ordered : columns;
     }

@@ -77,12 +77,9 @@ final class TypedRows {
         }
         ignoresExpiry =
                 options.ignored.stream()
-                        .anyMatch(
-                                name ->
-                                        columns.expiryName()
-                                                .equals(
-                                                        Components.find(
-                                                                name, components.header())));
+                        .anyMatch(name ->
+                                columns.expiryName()
+                                        .equals(Components.find(name, components.header())));
     }
 
     /**

@@ -46,11 +46,10 @@ public record Columns(List<String> names, List<String> values) {
         var row = new Columns(new ArrayList<>(), new ArrayList<>());
         try {
             FlatJson.members(bytes)
-                    .forEach(
-                            (name, text) -> {
-                                row.names.add(name);
-                                row.values.add(text == null ? ABSENT : text);
-                            });
+                    .forEach((name, text) -> {
+                        row.names.add(name);
+                        row.values.add(text == null ? ABSENT : text);
+                    });
         } catch (IllegalArgumentException e) {
             return null;
         }

@@ -107,13 +107,11 @@ public final class SpreadsheetText {
         }
         return FORMULA_PART
                 .matcher(field)
-                .replaceAll(
-                        part ->
-                                Matcher.quoteReplacement(
-                                        part.group(1) == null
-                                                ? part.group(2).replace("\"\"", "\"")
-                                                : Character.toString(
-                                                        Integer.parseInt(part.group(1)))));
+                .replaceAll(part ->
+                        Matcher.quoteReplacement(
+                                part.group(1) == null
+                                        ? part.group(2).replace("\"\"", "\"")
+                                        : Character.toString(Integer.parseInt(part.group(1)))));
     }
 
     /**

@@ -33,10 +33,9 @@ record CsvHeader(List<String> names, int required) {
     /** The accepted headers if no key columns are named: a key column, then a value column. */
     private static final List<List<String>> PAIRS =
             BytesName.spellings(BytesName.KEY).stream()
-                    .flatMap(
-                            key ->
-                                    BytesName.spellings(BytesName.VALUE).stream()
-                                            .map(value -> List.of(key, value)))
+                    .flatMap(key ->
+                            BytesName.spellings(BytesName.VALUE).stream()
+                                    .map(value -> List.of(key, value)))
                     .toList();
 
     /** Returns whether names include the key columns or, if none are named, those of an export. */

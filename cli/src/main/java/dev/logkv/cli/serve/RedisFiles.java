@@ -73,11 +73,10 @@ final class RedisFiles {
         System.getenv()
                 .getOrDefault(OTHER_VOLUMES, "")
                 .lines()
-                .forEach(
-                        directory ->
-                                ServerLog.warn(
-                                        "%s seems to hold data of Redis, which this server has not loaded. To load it, mount that directory at /data before clients write here"
-                                                .formatted(directory)));
+                .forEach(directory ->
+                        ServerLog.warn(
+                                "%s seems to hold data of Redis, which this server has not loaded. To load it, mount that directory at /data before clients write here"
+                                        .formatted(directory)));
     }
 
     /**

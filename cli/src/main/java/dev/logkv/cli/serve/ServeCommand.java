@@ -122,10 +122,9 @@ public final class ServeCommand implements Callable<Integer> {
         if (redisArguments != null
                 && !ProcessTitle.eraseAfter("--as-redis-server")
                 && redisArguments.stream()
-                        .anyMatch(
-                                word ->
-                                        word.matches(
-                                                "(?is)--(requirepass|password|user|masterauth)(\\s.*)?"))) {
+                        .anyMatch(word ->
+                                word.matches(
+                                        "(?is)--(requirepass|password|user|masterauth)(\\s.*)?"))) {
             context.streams()
                     .say(
                             "warning: other users can see the password in the process list; use a configuration file or LOGKV_PASSWORD");

@@ -149,10 +149,8 @@ final class ServerRun {
         }
         Optional.ofNullable(given.find(BACKUP, BackupLocation.class))
                 .flatMap(BackupLocation::missingDirectory)
-                .ifPresent(
-                        path ->
-                                ServerLog.info(
-                                        "the backup directory " + path + " does not exist yet"));
+                .ifPresent(path ->
+                        ServerLog.info("the backup directory " + path + " does not exist yet"));
         var run = new ServerRun(given, store, settings, stop);
         if (redis != null && !isNode) {
             try (FirstStart start = run.firstStart) {
@@ -277,11 +275,10 @@ final class ServerRun {
     /** Passes Redis's parameters to a new standalone server, and lets a signal stop it. */
     private void configure(LogKVServer server, WarmUp warmUp) {
         setParameters(server);
-        stop.onSignal(
-                () -> {
-                    warmUp.stop();
-                    close(server);
-                });
+        stop.onSignal(() -> {
+            warmUp.stop();
+            close(server);
+        });
     }
 
     private void serveUntilStopped(LogKVServer server, LogKV db, WarmUp warmUp) {
@@ -307,11 +304,10 @@ final class ServerRun {
         CountDownLatch stopping = limitStop();
         try (LogKVServer server =
                 store.whenClosed(() -> LogKVServer.start(store.directory(), settings.options()))) {
-            stop.onSignal(
-                    () -> {
-                        stopping.countDown();
-                        close(server);
-                    });
+            stop.onSignal(() -> {
+                stopping.countDown();
+                close(server);
+            });
             if (server.isRemoved()) {
                 ServerLog.warn(
                         "this directory belongs to a node that was removed from its cluster. Delete it; with an empty directory, the node can join again");
@@ -356,21 +352,19 @@ final class ServerRun {
         Thread.ofPlatform()
                 .daemon()
                 .name("logkv-stop-limit")
-                .start(
-                        () -> {
-                            try {
-                                stopping.await();
-                                Thread.sleep(TimeUnit.SECONDS.toMillis(NODE_STOP_SECONDS));
-                                ServerLog.warn(
-                                        "not stopped after " + NODE_STOP_SECONDS + " s; halting");
-                            } catch (InterruptedException _) {
-                                Thread.currentThread().interrupt();
-                            } finally {
-                                if (stopping.getCount() == 0) {
-                                    runtime.halt(ExitCodes.UNUSABLE);
-                                }
-                            }
-                        });
+                .start(() -> {
+                    try {
+                        stopping.await();
+                        Thread.sleep(TimeUnit.SECONDS.toMillis(NODE_STOP_SECONDS));
+                        ServerLog.warn("not stopped after " + NODE_STOP_SECONDS + " s; halting");
+                    } catch (InterruptedException _) {
+                        Thread.currentThread().interrupt();
+                    } finally {
+                        if (stopping.getCount() == 0) {
+                            runtime.halt(ExitCodes.UNUSABLE);
+                        }
+                    }
+                });
         return stopping;
     }
 
@@ -400,28 +394,22 @@ final class ServerRun {
 
     private void setParameters(LogKVServer server) {
         given.redis()
-                .ifPresent(
-                        redis ->
-                                redis.parameters()
-                                        .forEach((name, value) -> set(server, name, value)));
+                .ifPresent(redis ->
+                        redis.parameters().forEach((name, value) -> set(server, name, value)));
     }
 
     private void reportReady(LogKVServer server) {
         given.repository()
-                .ifPresent(
-                        repository ->
-                                ServerLog.info(
-                                        "backing up continuously to " + repository.location()));
+                .ifPresent(repository ->
+                        ServerLog.info("backing up continuously to " + repository.location()));
         if (given.has(UNIX_SOCKET)) {
             ServerLog.info("Unix socket at " + given.get(UNIX_SOCKET, Path.class).toAbsolutePath());
         }
         String scheme = given.has(TLS_KEY) ? "https://" : "http://";
         server.httpAddress()
                 .map(address -> scheme + format(address))
-                .ifPresent(
-                        url ->
-                                ServerLog.info(
-                                        "status page at " + url + "/, with /metrics and /health"));
+                .ifPresent(url ->
+                        ServerLog.info("status page at " + url + "/, with /metrics and /health"));
         ServerLog.info(
                 "ready for Redis clients on %s (%s)"
                         .formatted(format(server.address()), settings.protection()));

@@ -191,11 +191,10 @@ final class WarmUp implements AutoCloseable {
         long endNanos = System.nanoTime() + timeMax.toNanos();
         try (TemporaryPath scratch = TemporaryPath.directory(PREFIX)) {
             var unused = new CompletableFuture<Boolean>();
-            scratch.beforeDeleting(
-                    () -> {
-                        stop();
-                        await(unused, STOP_WAIT_MAX);
-                    });
+            scratch.beforeDeleting(() -> {
+                stop();
+                await(unused, STOP_WAIT_MAX);
+            });
             var beside = CompletableFuture.runAsync(() -> raft.accept(scratch.path()), THREADS);
             try {
                 scratch.deleteAbandoned(PREFIX, Instant.now().minus(ABANDONED_AFTER));

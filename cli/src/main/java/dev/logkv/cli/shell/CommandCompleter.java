@@ -79,9 +79,8 @@ final class CommandCompleter implements Completer {
 
     private void addCommands(List<Candidate> candidates) {
         commands.getSubcommands()
-                .forEach(
-                        (name, command) ->
-                                candidates.add(candidate(name, summary(command.getCommandSpec()))));
+                .forEach((name, command) ->
+                        candidates.add(candidate(name, summary(command.getCommandSpec()))));
     }
 
     private static @Nullable String summary(CommandSpec command) {

@@ -22,13 +22,12 @@ final class ScriptDefaults {
     /** Applies the defaults to all subcommands. */
     static void set(CommandLine commands) {
         commands.getSubcommands()
-                .forEach(
-                        (name, command) -> {
-                            String flag = FLAGS.get(name);
-                            if (flag != null) {
-                                command.setDefaultValueProvider(setting(flag));
-                            }
-                        });
+                .forEach((name, command) -> {
+                    String flag = FLAGS.get(name);
+                    if (flag != null) {
+                        command.setDefaultValueProvider(setting(flag));
+                    }
+                });
     }
 
     private static IDefaultValueProvider setting(String flag) {

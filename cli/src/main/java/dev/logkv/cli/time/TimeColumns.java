@@ -51,12 +51,7 @@ public final class TimeColumns {
     private Stream<String> lines(String link, Function<TimeKey, @Nullable String> note) {
         return columns.entrySet().stream()
                 .filter(column -> note.apply(column.getValue()) != null)
-                .map(
-                        column ->
-                                "column '"
-                                        + column.getKey()
-                                        + "' "
-                                        + link
-                                        + note.apply(column.getValue()));
+                .map(column ->
+                        "column '" + column.getKey() + "' " + link + note.apply(column.getValue()));
     }
 }

@@ -203,14 +203,11 @@ class ClusterDrillTest {
                 () -> {
                     try {
                         return ports.stream()
-                                        .allMatch(
-                                                port ->
-                                                        call(port, "INFO", "persistence")
-                                                                        .contains(
-                                                                                "backup_status:ok")
-                                                                && call(port, "CLUSTER", "STATUS")
-                                                                        .contains(
-                                                                                "health=healthy ready=1"))
+                                        .allMatch(port ->
+                                                call(port, "INFO", "persistence")
+                                                                .contains("backup_status:ok")
+                                                        && call(port, "CLUSTER", "STATUS")
+                                                                .contains("health=healthy ready=1"))
                                 && figures("stores").stream().mapToDouble(count -> count).sum()
                                         == shards;
                     } catch (UncheckedIOException starting) {
@@ -251,10 +248,9 @@ class ClusterDrillTest {
     /** Returns a {@code backup_} field of each node. */
     private List<Double> figures(String name) {
         return ports.stream()
-                .map(
-                        port ->
-                                call(port, "INFO", "persistence")
-                                        .replaceAll("(?s).*backup_" + name + ":([\\d.]+).*", "$1"))
+                .map(port ->
+                        call(port, "INFO", "persistence")
+                                .replaceAll("(?s).*backup_" + name + ":([\\d.]+).*", "$1"))
                 .map(Double::valueOf)
                 .toList();
     }

@@ -266,12 +266,11 @@ class S3DisasterTest {
                         Stream.of(servers)
                                         .map(S3DisasterTest::info)
                                         .filter(info -> info.contains("backup_status:ok"))
-                                        .mapToInt(
-                                                info ->
-                                                        Integer.parseInt(
-                                                                info.replaceAll(
-                                                                        "(?s).*backup_stores:(\\d+).*",
-                                                                        "$1")))
+                                        .mapToInt(info ->
+                                                Integer.parseInt(
+                                                        info.replaceAll(
+                                                                "(?s).*backup_stores:(\\d+).*",
+                                                                "$1")))
                                         .sum()
                                 == stores);
     }

@@ -57,14 +57,13 @@ class S3SpeedTest {
     void transfer_besideRclone() throws Exception {
         var random = new SplittableRandom(1);
         try (LogKV db = LogKV.open(root.resolve("store"))) {
-            db.load(
-                    load -> {
-                        byte[] value = new byte[480];
-                        for (long key = 0; key < MEGABYTES * 2_000L; key++) {
-                            random.nextBytes(value);
-                            load.put(ByteBuffer.allocate(8).putLong(key).array(), value);
-                        }
-                    });
+            db.load(load -> {
+                byte[] value = new byte[480];
+                for (long key = 0; key < MEGABYTES * 2_000L; key++) {
+                    random.nextBytes(value);
+                    load.put(ByteBuffer.allocate(8).putLong(key).array(), value);
+                }
+            });
             System.out.println("store of " + db.stats().diskBytes() + " bytes");
         }
         String key = "--backup-key-file=" + site.keyFile();

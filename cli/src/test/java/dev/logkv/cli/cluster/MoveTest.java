@@ -153,11 +153,10 @@ class MoveTest {
                 status(2, four, shard("abd", "")));
         var replies = List.of(MockNode.bulk("moving shard 0"), "$-1").iterator();
         List<Long> requestSeconds = Collections.synchronizedList(new ArrayList<>());
-        a.answers(
-                _ -> {
-                    requestSeconds.add(seconds.get());
-                    return replies.next();
-                });
+        a.answers(_ -> {
+            requestSeconds.add(seconds.get());
+            return replies.next();
+        });
 
         assertThat(rebalance()).isZero();
 
@@ -206,11 +205,10 @@ class MoveTest {
     @Test
     void rebalance_interrupted_asksForNoFurtherMove() {
         a.reports(status(1, four, shard("abc", "")), status(2, four, shard("abd", "")));
-        a.answers(
-                _ -> {
-                    streams.interrupt();
-                    return MockNode.bulk("moving shard 0");
-                });
+        a.answers(_ -> {
+            streams.interrupt();
+            return MockNode.bulk("moving shard 0");
+        });
 
         assertThat(rebalance()).isEqualTo(130);
 
@@ -222,13 +220,12 @@ class MoveTest {
     void split_forgottenByANewLeader_isRepeatedAndShowsProgress() {
         var statuses = new ArrayList<>(Collections.nCopies(6, status(1, three, shard("abc", ""))));
         IntStream.range(0, 20)
-                .forEach(
-                        keys ->
-                                statuses.add(
-                                        status(
-                                                1,
-                                                three,
-                                                shard("abc", "settled=0 split_progress=" + keys))));
+                .forEach(keys ->
+                        statuses.add(
+                                status(
+                                        1,
+                                        three,
+                                        shard("abc", "settled=0 split_progress=" + keys))));
         statuses.add(status(2, three, shard("abc", ""), shard("abc", "index=1")));
         a.reports(statuses.toArray(String[]::new));
         a.answers(_ -> MockNode.bulk("splitting shard 0"));

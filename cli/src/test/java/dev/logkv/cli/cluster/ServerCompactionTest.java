@@ -50,14 +50,13 @@ class ServerCompactionTest {
         var err = new ByteArrayOutputStream();
         Streams streams = Streams.of(InputStream.nullInputStream(), err, err);
         try (var node = new MockNode()) {
-            node.answers(
-                    request -> {
-                        if (request.endsWith("STATUS")) {
-                            streams.interrupt();
-                            return status(7, "waiting", "");
-                        }
-                        return request.endsWith("START") ? ":7" : ":1";
-                    });
+            node.answers(request -> {
+                if (request.endsWith("STATUS")) {
+                    streams.interrupt();
+                    return status(7, "waiting", "");
+                }
+                return request.endsWith("START") ? ":7" : ":1";
+            });
 
             int exitCode =
                     ServerCompaction.run(

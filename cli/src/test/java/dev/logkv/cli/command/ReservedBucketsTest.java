@@ -40,10 +40,8 @@ class ReservedBucketsTest {
                                 Cli.run("get", store, "n"),
                                 Cli.run("scan", store),
                                 Cli.run("delete", store, "n")))
-                .allSatisfy(
-                        result ->
-                                assertThat(result.err())
-                                        .contains("Redis keys are stored in other buckets"))
+                .allSatisfy(result ->
+                        assertThat(result.err()).contains("Redis keys are stored in other buckets"))
                 .map(Cli.Result::exitCode)
                 .containsExactly(ExitCodes.ABSENT, ExitCodes.OK, ExitCodes.OK);
     }

@@ -144,28 +144,28 @@ class ConfigurationTest {
             quoteCharacter = '`',
             textBlock =
                     """
-            prot 1                    | did you mean 'port'?
-            maxclients 1              | use 'max-clients'
-            LOGKV_PORT=1              | did you mean 'port'?
-            requirepass hunter2       | use 'password'
-            hunter2                   | unknown setting
-            [server]                  | expected a name and a value
-            port                      | needs a value
-            port x                    | invalid value for port: 'x'
-            sync maybe                | neither yes nor no
-            max-disk 999999999T       | too large
-            password "hunter2         | closing quote
-            password hunter2 #x       | needs quotes
-            password #hunter2         | begins with # needs quotes
-            backup ~/backups          | not expanded
-            backup s3://b/node-$(POD) | not expanded
-            acl-file ${HOME}/acl      | not expanded
-            password ""               | is empty
-            port 70000                | between 0 and 65535
-            election-timeout 1ms      | between 200
-            acl-file missing.acl      | there is no file
-            backup-every 1h           | need --backup
-            """)
+                    prot 1                    | did you mean 'port'?
+                    maxclients 1              | use 'max-clients'
+                    LOGKV_PORT=1              | did you mean 'port'?
+                    requirepass hunter2       | use 'password'
+                    hunter2                   | unknown setting
+                    [server]                  | expected a name and a value
+                    port                      | needs a value
+                    port x                    | invalid value for port: 'x'
+                    sync maybe                | neither yes nor no
+                    max-disk 999999999T       | too large
+                    password "hunter2         | closing quote
+                    password hunter2 #x       | needs quotes
+                    password #hunter2         | begins with # needs quotes
+                    backup ~/backups          | not expanded
+                    backup s3://b/node-$(POD) | not expanded
+                    acl-file ${HOME}/acl      | not expanded
+                    password ""               | is empty
+                    port 70000                | between 0 and 65535
+                    election-timeout 1ms      | between 200
+                    acl-file missing.acl      | there is no file
+                    backup-every 1h           | need --backup
+                    """)
     void badLine_isNamed_withoutSecrets(String line, String problem) {
         Cli.Result result =
                 check(
@@ -212,10 +212,9 @@ class ConfigurationTest {
                         "LOGKV_CONFIG: there is no file",
                         "PORT=x",
                         "LOGKV_PORT: invalid value")
-                .forEach(
-                        (variable, problem) ->
-                                assertThatThrownBy(() -> apply("", variable))
-                                        .hasMessageContaining(problem));
+                .forEach((variable, problem) ->
+                        assertThatThrownBy(() -> apply("", variable))
+                                .hasMessageContaining(problem));
     }
 
     @Test

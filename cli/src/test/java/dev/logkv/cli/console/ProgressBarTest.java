@@ -97,9 +97,9 @@ class ProgressBarTest {
         assertThat(shown())
                 .isEqualTo(
                         """
-                logkv: work  100 of 250   40%  10/s  0:15 left
-                logkv: work  200 of 250   80%  10/s  0:05 left
-                """);
+                        logkv: work  100 of 250   40%  10/s  0:15 left
+                        logkv: work  200 of 250   80%  10/s  0:05 left
+                        """);
     }
 
     private ProgressBar bar(boolean isWatched, long total) {

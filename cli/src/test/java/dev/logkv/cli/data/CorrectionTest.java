@@ -51,18 +51,18 @@ class CorrectionTest {
             quoteCharacter = '`',
             textBlock =
                     """
-            put k {'name':'Ada'}                 | ``
-            put k - --json                       | {'name':'Ada'}
-            cas k {'name':'Ada'} --expect {'id':'k','name':'Adda','cents':5} | ``
-            write -                              | {'op':'put','bucket':'b','key':'k','value':{'name':'Ada'}}
-            import -                             | {'key':'k','value':{'name':'Ada'}}
-            import - --bulk                      | {'key':'k','value':{'name':'Ada'}}
-            import - --key id                    | [{'id':'k','name':'Ada'}]
-            import -                             | key,value~k,'{''name'':''Ada''}'
-            import - --key id                    | id,name~k,Ada
-            import - --key id --format tsv       | id\tname\tcents~k\tAda\t\\N
-            import - --key id --short-rows       | id,name,cents~k,Ada
-            """)
+                    put k {'name':'Ada'}                 | ``
+                    put k - --json                       | {'name':'Ada'}
+                    cas k {'name':'Ada'} --expect {'id':'k','name':'Adda','cents':5} | ``
+                    write -                              | {'op':'put','bucket':'b','key':'k','value':{'name':'Ada'}}
+                    import -                             | {'key':'k','value':{'name':'Ada'}}
+                    import - --bulk                      | {'key':'k','value':{'name':'Ada'}}
+                    import - --key id                    | [{'id':'k','name':'Ada'}]
+                    import -                             | key,value~k,'{''name'':''Ada''}'
+                    import - --key id                    | id,name~k,Ada
+                    import - --key id --format tsv       | id\tname\tcents~k\tAda\t\\N
+                    import - --key id --short-rows       | id,name,cents~k,Ada
+                    """)
     void everyWrite_keepsOmittedComponentsAndTheExpiry(String command, String input) {
         store(named(User.class), ADDA);
 
@@ -262,11 +262,11 @@ class CorrectionTest {
             quoteCharacter = '`',
             textBlock =
                     """
-            put k {'id':'k','name':'Ada','cents':5} | ``
-            import - --key id                       | id,name,cents~k,Ada,5
-            import - --key id --no-merge            | id,name~k,Ada
-            write - | {'op':'put','bucket':'b','key':'k','value':{'id':'k','name':'Ada','cents':5}}
-            """)
+                    put k {'id':'k','name':'Ada','cents':5} | ``
+                    import - --key id                       | id,name,cents~k,Ada,5
+                    import - --key id --no-merge            | id,name~k,Ada
+                    write - | {'op':'put','bucket':'b','key':'k','value':{'id':'k','name':'Ada','cents':5}}
+                    """)
     void completeValue_replacesTheExpiry_unlessItIsKept(String command, String input) {
         for (boolean keeps : List.of(false, true)) {
             store(named(User.class), ADDA);

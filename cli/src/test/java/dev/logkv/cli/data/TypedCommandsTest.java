@@ -423,29 +423,23 @@ class TypedCommandsTest {
         ok("counts", "put", "a", 1);
         Migration<String> failing =
                 Migration.<Long, String>step(1, Codec.ofLong(), Codec.ofString(), String::valueOf)
-                        .withProgress(
-                                (done, total) -> {
-                                    if (2 * done > total) {
-                                        throw new IllegalStateException("pause");
-                                    }
-                                });
+                        .withProgress((done, total) -> {
+                            if (2 * done > total) {
+                                throw new IllegalStateException("pause");
+                            }
+                        });
         try (LogKV db = LogKV.open(store)) {
             var counts = db.bucket("counts", KeyCodec.ofString(), Codec.ofLong());
             for (int i = 0; i < 3000; i++) {
                 counts.put("b" + i, 1L);
             }
-            assertThatThrownBy(
-                    () ->
-                            db.bucket(
-                                    "counts",
-                                    KeyCodec.ofString(),
-                                    Codec.ofString(),
-                                    List.of(
-                                            Index.of(
-                                                    "text",
-                                                    KeyCodec.ofString(),
-                                                    (String text) -> text)),
-                                    List.of(failing)));
+            assertThatThrownBy(() ->
+                    db.bucket(
+                            "counts",
+                            KeyCodec.ofString(),
+                            Codec.ofString(),
+                            List.of(Index.of("text", KeyCodec.ofString(), (String text) -> text)),
+                            List.of(failing)));
         }
 
         assertThat(refused("counts", "put", "a", 2)).contains("unfinished", "--hex");

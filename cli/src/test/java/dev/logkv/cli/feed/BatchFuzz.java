@@ -34,7 +34,8 @@ public final class BatchFuzz {
                                     {"op":"deleteRange","prefix":"a","fromHex":"61","to":"b"}\r
                                     {"op":"deleteRange","all":true}\r
                                     {"commit":1e3}\r
-                                    {"op":"dropBucket","bucket":"b"}""")));
+                                    {"op":"dropBucket","bucket":"b"}\
+                                    """)));
 
     private BatchFuzz() {}
 

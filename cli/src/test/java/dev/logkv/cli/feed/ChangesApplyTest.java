@@ -247,13 +247,10 @@ class ChangesApplyTest {
         apply(changes("--name", "copy", "--positions"));
         try (LogKV db = LogKV.open(store)) {
             db.bucket(bucket)
-                    .load(
-                            load -> {
-                                load.put(
-                                        "large".getBytes(UTF_8),
-                                        "x".repeat(1 << 20).getBytes(UTF_8));
-                                load.put("small".getBytes(UTF_8), new byte[1]);
-                            });
+                    .load(load -> {
+                        load.put("large".getBytes(UTF_8), "x".repeat(1 << 20).getBytes(UTF_8));
+                        load.put("small".getBytes(UTF_8), new byte[1]);
+                    });
         }
         String all = changes("--from", last()).out();
         String firstPiece = all.substring(0, all.indexOf('\n', all.indexOf("\"more\"")) + 1);

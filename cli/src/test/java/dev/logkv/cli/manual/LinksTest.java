@@ -39,12 +39,12 @@ class LinksTest {
                 Files.writeString(
                         temp.resolve("a.md"),
                         """
-                # A `b.c`
-                ```
-                # code
-                ```
-                [good](a.md#a-bc) [bad](#code) [`bad`](b.md) `[code](c.md)`
-                """);
+                        # A `b.c`
+                        ```
+                        # code
+                        ```
+                        [good](a.md#a-bc) [bad](#code) [`bad`](b.md) `[code](c.md)`
+                        """);
 
         assertThat(broken(List.of(page))).containsExactly(page + ": #code", page + ": b.md");
     }

@@ -27,7 +27,8 @@ final class Operator {
     private static final String FUNCTIONS =
             """
             stopped() { [ ! -f $1.pid ] || wait $(cat $1.pid); } 2>/dev/null
-            crash() { kill -9 $(cat $1.pid); stopped $1; }""";
+            crash() { kill -9 $(cat $1.pid); stopped $1; }\
+            """;
 
     private final Terminal terminal;
     private final Map<String, String> samples = new HashMap<>();

@@ -163,12 +163,11 @@ class TasksTest {
                 .containsExactlyInAnyOrderElementsOf(alerts);
         assertThat(Page.find("runbook: (\\S+)", rules))
                 .hasSameSizeAs(alerts)
-                .allSatisfy(
-                        runbook -> {
-                            List<String> parts = List.of(runbook.split("#", 2));
-                            assertThat(Page.read(ROOT.resolve(parts.getFirst())).anchors())
-                                    .containsAll(parts.subList(1, parts.size()));
-                        });
+                .allSatisfy(runbook -> {
+                    List<String> parts = List.of(runbook.split("#", 2));
+                    assertThat(Page.read(ROOT.resolve(parts.getFirst())).anchors())
+                            .containsAll(parts.subList(1, parts.size()));
+                });
     }
 
     /** A directory stands in for the bucket. */

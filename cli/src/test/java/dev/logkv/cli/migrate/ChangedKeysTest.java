@@ -18,11 +18,10 @@ class ChangedKeysTest {
             keys.forEach(changed::add);
             for (int pass = 0; pass < 2; pass++) {
                 List<KeyName> visited = new ArrayList<>();
-                changed.drain(
-                        batch -> {
-                            visited.addAll(batch);
-                            batch.forEach(changed::add);
-                        });
+                changed.drain(batch -> {
+                    visited.addAll(batch);
+                    batch.forEach(changed::add);
+                });
                 assertThat(visited).isEqualTo(keys);
             }
         }

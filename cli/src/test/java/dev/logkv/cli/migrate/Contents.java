@@ -34,11 +34,8 @@ record Contents(Map<String, List<Object>> values) {
 
     void assertEqualTo(Contents expected, String description) {
         assertThat(values.keySet()).as(description).isEqualTo(expected.values.keySet());
-        expected.values.forEach(
-                (key, value) ->
-                        assertThat(values.get(key))
-                                .as("%s: %s", description, key)
-                                .isEqualTo(value));
+        expected.values.forEach((key, value) ->
+                assertThat(values.get(key)).as("%s: %s", description, key).isEqualTo(value));
     }
 
     private static List<Object> value(Server server, String key) {

@@ -30,11 +30,10 @@ final class FollowRun {
 
     /** Waits for a condition, and fails if the command ends first. */
     void await(BooleanSupplier condition) throws InterruptedException {
-        Servers.await(
-                () -> {
-                    assertThat(result.getNow(null)).isNull();
-                    return condition.getAsBoolean();
-                });
+        Servers.await(() -> {
+            assertThat(result.getNow(null)).isNull();
+            return condition.getAsBoolean();
+        });
     }
 
     Cli.Result cutOver() throws IOException {

@@ -176,15 +176,14 @@ final class Servers implements AfterEachCallback {
                         .start();
         started.push(() -> process.destroyForcibly().waitFor());
         Server server = keep(new Server(port));
-        await(
-                () -> {
-                    assertThat(process.isAlive()).as("%s is running", command).isTrue();
-                    try {
-                        return server.text("PING").equals("PONG");
-                    } catch (UncheckedIOException _) {
-                        return false;
-                    }
-                });
+        await(() -> {
+            assertThat(process.isAlive()).as("%s is running", command).isTrue();
+            try {
+                return server.text("PING").equals("PONG");
+            } catch (UncheckedIOException _) {
+                return false;
+            }
+        });
         return server;
     }
 

@@ -20,7 +20,8 @@ class JsonConverterTest {
                                 """
                                 {"id":7, "at":"eu","x":{"id":1},"y":[1,2]}\r
 
-                                {"at":"us","id":1.50}""",
+                                {"at":"us","id":1.50}\
+                                """,
                                 "at",
                                 "id"))
                 .containsExactly(

@@ -143,10 +143,8 @@ class MemoryLimitTest {
         var builder = new ProcessBuilder(command).directory(temp.toFile());
         builder.environment()
                 .keySet()
-                .removeIf(
-                        name ->
-                                name.matches(
-                                        "LOGKV_(?!CGROUP|JDK_DIRS|JAVA_OPTIONS).*|JAVA_TOOL_OPTIONS"));
+                .removeIf(name ->
+                        name.matches("LOGKV_(?!CGROUP|JDK_DIRS|JAVA_OPTIONS).*|JAVA_TOOL_OPTIONS"));
         builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
         return builder.redirectErrorStream(true)
                 .redirectOutput(temp.resolve("log").toFile())

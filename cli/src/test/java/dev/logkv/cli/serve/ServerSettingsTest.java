@@ -226,16 +226,15 @@ class ServerSettingsTest {
                         "--join h:1 --bind 0.0.0.0 --password-file FILE --advertise db1",
                                 "nodes must authenticate");
 
-        reasons.forEach(
-                (arguments, reason) ->
-                        fails(
-                                () ->
-                                        settings(
-                                                Stream.of(arguments.split(" "))
-                                                        .map(word -> word.replace("FILE", file))
-                                                        .toArray(String[]::new)),
-                                ExitCodes.USAGE,
-                                reason));
+        reasons.forEach((arguments, reason) ->
+                fails(
+                        () ->
+                                settings(
+                                        Stream.of(arguments.split(" "))
+                                                .map(word -> word.replace("FILE", file))
+                                                .toArray(String[]::new)),
+                        ExitCodes.USAGE,
+                        reason));
         fails(
                 () ->
                         settings(

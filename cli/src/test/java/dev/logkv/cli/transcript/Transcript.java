@@ -80,10 +80,9 @@ record Transcript(String name, List<Step> steps) {
 
     private static String unescape(String line) {
         return BYTE.matcher(bytes(line.replace(EOF + "\n", "")))
-                .replaceAll(
-                        hex ->
-                                Matcher.quoteReplacement(
-                                        Character.toString(Integer.parseInt(hex.group(1), 16))));
+                .replaceAll(hex ->
+                        Matcher.quoteReplacement(
+                                Character.toString(Integer.parseInt(hex.group(1), 16))));
     }
 
     /** Returns the lines of a step, without its output. */
@@ -97,11 +96,8 @@ record Transcript(String name, List<Step> steps) {
             case Step.Ls() -> "$ ls\n";
             case Step.Run(List<String> arguments, String input) ->
                     arguments.stream()
-                                    .map(
-                                            word ->
-                                                    word.matches("[-\\w.,:/=]+")
-                                                            ? word
-                                                            : "'" + word + "'")
+                                    .map(word ->
+                                            word.matches("[-\\w.,:/=]+") ? word : "'" + word + "'")
                                     .collect(joining(" ", "$ logkv ", "\n"))
                             + block("> ", input);
         };

@@ -94,10 +94,8 @@ class InputLimitsTest {
                         .redirectOutput(said.toFile())
                         .start();
         try {
-            assertThatThrownBy(
-                            () ->
-                                    endless("id,v~0,ok~1,", "x")
-                                            .transferTo(process.getOutputStream()))
+            assertThatThrownBy(() ->
+                            endless("id,v~0,ok~1,", "x").transferTo(process.getOutputStream()))
                     .isInstanceOf(IOException.class);
             assertThat(process.waitFor()).as(Files.readString(said)).isEqualTo(4);
         } finally {

@@ -29,13 +29,12 @@ class SeenKeysTest {
 
     private static Match[] addAll(SeenKeys seen, int first, String value) {
         return IntStream.range(first, first + 5000)
-                .mapToObj(
-                        i ->
-                                seen.add(
-                                        new Entry(
-                                                ("a key of some length/" + i).getBytes(UTF_8),
-                                                value.getBytes(UTF_8),
-                                                null)))
+                .mapToObj(i ->
+                        seen.add(
+                                new Entry(
+                                        ("a key of some length/" + i).getBytes(UTF_8),
+                                        value.getBytes(UTF_8),
+                                        null)))
                 .toArray(Match[]::new);
     }
 }

@@ -166,19 +166,16 @@ final class Administration {
      * Requests for both halves wait until then.
      */
     void recordSplit() {
-        change(
-                planner ->
-                        view.reports()
-                                .unrecordedSplit(planner.current())
-                                .ifPresent(
-                                        split -> {
-                                            Reports.Leader leader =
-                                                    view.reports().leader(split.shard());
-                                            planner.recordSplit(
-                                                    split.shard(),
-                                                    split.lastSlot(),
-                                                    leader == null ? null : leader.id());
-                                        }));
+        change(planner ->
+                view.reports()
+                        .unrecordedSplit(planner.current())
+                        .ifPresent(split -> {
+                            Reports.Leader leader = view.reports().leader(split.shard());
+                            planner.recordSplit(
+                                    split.shard(),
+                                    split.lastSlot(),
+                                    leader == null ? null : leader.id());
+                        }));
     }
 
     Optional<String> rebalance() {
@@ -276,10 +273,8 @@ final class Administration {
     private boolean hasNoVote(String id, Placement placement) {
         return IntStream.range(0, placement.replicas().size())
                 .mapToObj(shard -> Optional.ofNullable(view.reports().leader(shard)))
-                .allMatch(
-                        leader ->
-                                leader.isPresent()
-                                        && leader.get().copy().configuration().excludes(id));
+                .allMatch(leader ->
+                        leader.isPresent() && leader.get().copy().configuration().excludes(id));
     }
 
     private static Encoder joinRequest(
@@ -344,12 +339,11 @@ final class Administration {
                             + " and is running");
         }
         try {
-            change(
-                    planner -> {
-                        // The format may have risen since the first check.
-                        checkMayJoin(formatMax, planner.current());
-                        planner.join(id, address, zone);
-                    });
+            change(planner -> {
+                // The format may have risen since the first check.
+                checkMayJoin(formatMax, planner.current());
+                planner.join(id, address, zone);
+            });
         } catch (IllegalStateException e) {
             // Let the joining node retry: the refusal may end when unreachable members return.
             throw new RetryException(String.valueOf(e.getMessage()));

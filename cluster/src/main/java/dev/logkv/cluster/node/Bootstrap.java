@@ -140,14 +140,13 @@ final class Bootstrap {
         var asked = new LinkedHashMap<NodeAddress, CompletableFuture<Hello>>();
         given.peers().forEach(peer -> asked.put(peer, Hello.ask(network, peer.forNodes())));
         var answers = new LinkedHashMap<NodeAddress, Hello>();
-        asked.forEach(
-                (peer, answer) -> {
-                    try {
-                        answers.put(peer, answer.join());
-                    } catch (CompletionException e) {
-                        silences.add(Problems.rootMessage(e));
-                    }
-                });
+        asked.forEach((peer, answer) -> {
+            try {
+                answers.put(peer, answer.join());
+            } catch (CompletionException e) {
+                silences.add(Problems.rootMessage(e));
+            }
+        });
         return answers;
     }
 
@@ -261,17 +260,16 @@ final class Bootstrap {
      */
     private void checkDistinct(Map<NodeAddress, Hello> answers) {
         var seen = new LinkedHashMap<String, NodeAddress>();
-        answers.forEach(
-                (peer, hello) -> {
-                    NodeAddress twin = seen.put(hello.id(), peer);
-                    if (twin != null) {
-                        network.disconnect(twin.forNodes());
-                        network.disconnect(peer.forNodes());
-                        throw new RetryException(
-                                "the peers %s and %s are the same node"
-                                        .formatted(twin.forClients(), peer.forClients()));
-                    }
-                });
+        answers.forEach((peer, hello) -> {
+            NodeAddress twin = seen.put(hello.id(), peer);
+            if (twin != null) {
+                network.disconnect(twin.forNodes());
+                network.disconnect(peer.forNodes());
+                throw new RetryException(
+                        "the peers %s and %s are the same node"
+                                .formatted(twin.forClients(), peer.forClients()));
+            }
+        });
     }
 
     /** Keeps a node that would serve anyone from getting the data of nodes that do not. */

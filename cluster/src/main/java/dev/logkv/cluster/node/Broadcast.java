@@ -47,12 +47,11 @@ final class Broadcast {
         peers.serve(
                 PeerNetwork.Method.PUBLISH,
                 (request, _) ->
-                        request.getAll(
-                                        () ->
-                                                new Cluster.Publication(
-                                                        request.getArray(),
-                                                        request.getArray(),
-                                                        request.getBoolean()))
+                        request.getAll(() ->
+                                        new Cluster.Publication(
+                                                request.getArray(),
+                                                request.getArray(),
+                                                request.getBoolean()))
                                 .forEach(receiver));
     }
 

@@ -510,12 +510,11 @@ final class ClusterNode implements Cluster, ReplicaListener {
     private boolean awaitsSuccessor(ShardReplica replica) {
         return (replica.leads() || replica.isSuspended())
                 && replica.configuration().voters().stream()
-                        .flatMap(
-                                voter ->
-                                        Stream.ofNullable(
-                                                voter.equals(view.id())
-                                                        ? null
-                                                        : view.reports().recent(voter)))
+                        .flatMap(voter ->
+                                Stream.ofNullable(
+                                        voter.equals(view.id())
+                                                ? null
+                                                : view.reports().recent(voter)))
                         .anyMatch(Report::mayLead);
     }
 

@@ -241,22 +241,20 @@ final class ClusterRestore {
         Map<Integer, Instant> ends = new TreeMap<>();
         parts.forEach((shard, part) -> ends.put(shard, ShardSurvey.lastUse(part.source, null)));
         Instant limit = Collections.max(ends.values()).minus(AGE_MAX);
-        ends.forEach(
-                (shard, end) -> {
-                    if (end.isBefore(limit)) {
-                        warnings.accept(
-                                "the backup of shard %s ends at %s, long before the backup of another shard; its later writes are missing"
-                                        .formatted(shard, end));
-                    }
-                });
+        ends.forEach((shard, end) -> {
+            if (end.isBefore(limit)) {
+                warnings.accept(
+                        "the backup of shard %s ends at %s, long before the backup of another shard; its later writes are missing"
+                                .formatted(shard, end));
+            }
+        });
     }
 
     private int firstMissingSlot() {
         return IntStream.range(0, Topology.SLOTS)
-                .filter(
-                        slot ->
-                                parts.values().stream()
-                                        .noneMatch(part -> part.state.slots().contains(slot)))
+                .filter(slot ->
+                        parts.values().stream()
+                                .noneMatch(part -> part.state.slots().contains(slot)))
                 .findFirst()
                 .orElse(Topology.SLOTS);
     }

@@ -119,10 +119,8 @@ final class FoundingStores {
     private static SlotRange withoutLaterStates(SlotRange slots, List<SlotRange> all) {
         return new SlotRange(
                 all.stream()
-                        .filter(
-                                other ->
-                                        other.first() == slots.first()
-                                                && other.last() < slots.last())
+                        .filter(other ->
+                                other.first() == slots.first() && other.last() < slots.last())
                         .mapToInt(other -> other.last() + 1)
                         .max()
                         .orElse(slots.first()),
@@ -185,10 +183,8 @@ final class FoundingStores {
     private static boolean hasKeys(LogKV store) {
         return store.first() != null
                 || store.bucketNames().stream()
-                        .filter(
-                                name ->
-                                        !name.equals(SERVER_STATE)
-                                                && !name.equals(Replica.STATE_BUCKET))
+                        .filter(name ->
+                                !name.equals(SERVER_STATE) && !name.equals(Replica.STATE_BUCKET))
                         .anyMatch(name -> store.bucket(name).first() != null);
     }
 }

@@ -125,30 +125,24 @@ final class Gossip {
         CompletableFuture<?>[] asked =
                 known.members().stream()
                         .filter(member -> !member.id().equals(self.id()))
-                        .map(
-                                member ->
-                                        network.send(
-                                                        member.address().forNodes(),
-                                                        PeerNetwork.Method.REPORT,
-                                                        request)
-                                                .thenAccept(
-                                                        reply -> {
-                                                            var _ = Report.readFrom(reply);
-                                                            first.complete(
-                                                                    reply.getOptionalArray());
-                                                        }))
+                        .map(member ->
+                                network.send(
+                                                member.address().forNodes(),
+                                                PeerNetwork.Method.REPORT,
+                                                request)
+                                        .thenAccept(reply -> {
+                                            var _ = Report.readFrom(reply);
+                                            first.complete(reply.getOptionalArray());
+                                        }))
                         .toArray(CompletableFuture<?>[]::new);
         var _ = CompletableFuture.allOf(asked).whenComplete((_, _) -> first.complete(null));
         return first.completeOnTimeout(null, START_MILLIS_MAX, TimeUnit.MILLISECONDS)
                 .<@Nullable Placement>thenApply(
                         bytes -> bytes == null ? null : Placement.decode(bytes))
-                .<@Nullable Placement>handle(
-                        (newer, _) ->
-                                newer != null
-                                                && newer.version() > known.version()
-                                                && known.fits(newer)
-                                        ? newer
-                                        : null)
+                .<@Nullable Placement>handle((newer, _) ->
+                        newer != null && newer.version() > known.version() && known.fits(newer)
+                                ? newer
+                                : null)
                 .join();
     }
 

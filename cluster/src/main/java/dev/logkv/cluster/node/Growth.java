@@ -119,12 +119,10 @@ final class Growth {
         active(placement)
                 .filter(member -> !view.reports().works(member.id()))
                 .findAny()
-                .ifPresent(
-                        member -> {
-                            throw new IllegalStateException(
-                                    member
-                                            + " is unreachable; start it or remove it before splitting");
-                        });
+                .ifPresent(member -> {
+                    throw new IllegalStateException(
+                            member + " is unreachable; start it or remove it before splitting");
+                });
         Survey survey = survey(placement);
         if (survey.isSplitting()) {
             throw new RetryException("a split or another change is in progress");
@@ -137,11 +135,9 @@ final class Growth {
                         .filter(index -> placement.slots(index).count() > 1)
                         .boxed()
                         .max(
-                                Comparator.comparingLong(
-                                        index ->
-                                                survey.bytesOf(index)
-                                                        + SLOT_BYTES
-                                                                * placement.slots(index).count()))
+                                Comparator.comparingLong(index ->
+                                        survey.bytesOf(index)
+                                                + SLOT_BYTES * placement.slots(index).count()))
                         .orElseThrow();
         List<Placement.Member> holders =
                 active(placement)
@@ -244,10 +240,8 @@ final class Growth {
             List<Placement.Member> members, PeerNetwork.Method method, Encoder request) {
         List<CompletableFuture<Decoder>> replies =
                 members.stream()
-                        .map(
-                                member ->
-                                        peers.network()
-                                                .send(member.address().forNodes(), method, request))
+                        .map(member ->
+                                peers.network().send(member.address().forNodes(), method, request))
                         .toList();
         try {
             return replies.stream().map(CompletableFuture::join).toList();

@@ -71,10 +71,8 @@ final class Reporter {
                                         ShardReplica::shard,
                                         replica -> replica.group().startIndex())),
                 running.stream()
-                        .flatMap(
-                                replica ->
-                                        Stream.ofNullable(
-                                                replica.splitting().report(view.placement())))
+                        .flatMap(replica ->
+                                Stream.ofNullable(replica.splitting().report(view.placement())))
                         .toList(),
                 running.stream()
                         .map(ShardReplica::shard)

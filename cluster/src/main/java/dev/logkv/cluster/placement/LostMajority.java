@@ -18,11 +18,9 @@ public final class LostMajority {
         if (!reports.isComplete(placement)
                 || placement.members().stream()
                         .map(member -> reports.recent(member.id()))
-                        .anyMatch(
-                                report ->
-                                        report != null
-                                                && report.placementVersion()
-                                                        != placement.version())) {
+                        .anyMatch(report ->
+                                report != null
+                                        && report.placementVersion() != placement.version())) {
             throw new RetryException("the nodes have not yet learned of each other's state");
         }
         Report report = reports.recent(survivor);

@@ -74,12 +74,11 @@ public record Placement(
     public Placement forNewCluster() {
         var kept = new TreeMap<>(settings);
         kept.keySet()
-                .removeIf(
-                        name ->
-                                isOrphan(name)
-                                        || name.startsWith(GENERATION_PREFIX)
-                                        || name.startsWith(PARENT_PREFIX)
-                                        || name.startsWith(SURVIVOR_PREFIX));
+                .removeIf(name ->
+                        isOrphan(name)
+                                || name.startsWith(GENERATION_PREFIX)
+                                || name.startsWith(PARENT_PREFIX)
+                                || name.startsWith(SURVIVOR_PREFIX));
         kept.put(Topology.FORMAT, Integer.toString(Math.max(format(), Encoder.DEFAULT_FORMAT)));
         kept.put(TABLES, Integer.toString(Encoder.TABLES_FORMAT));
         return new Placement(cluster, 1, members, replicas, kept);
@@ -112,12 +111,10 @@ public record Placement(
                         .allMatch(shard -> slots(shard).first() == other.slots(shard).first())
                 && other.settings.getOrDefault(Topology.FORMAT, "1").matches("\\d{1,9}")
                 && other.replicas.stream()
-                        .allMatch(
-                                ids ->
-                                        !ids.isEmpty()
-                                                && new HashSet<>(ids).size() == ids.size()
-                                                && ids.stream()
-                                                        .allMatch(id -> other.member(id) != null));
+                        .allMatch(ids ->
+                                !ids.isEmpty()
+                                        && new HashSet<>(ids).size() == ids.size()
+                                        && ids.stream().allMatch(id -> other.member(id) != null));
     }
 
     /** Returns whether a setting is the zone of a node that is not a member. */

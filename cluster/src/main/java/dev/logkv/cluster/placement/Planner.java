@@ -168,11 +168,9 @@ public final class Planner {
                 Optional<String> spare =
                         candidates(assigned, lost)
                                 .filter(isReachable)
-                                .filter(
-                                        id ->
-                                                roomBytes.applyAsLong(id)
-                                                                - taken.getOrDefault(id, 0L)
-                                                        > bytes)
+                                .filter(id ->
+                                        roomBytes.applyAsLong(id) - taken.getOrDefault(id, 0L)
+                                                > bytes)
                                 .findFirst();
                 if (assigned.contains(lost)
                         && spare.isPresent()
@@ -393,10 +391,8 @@ public final class Planner {
         String zone = settings.get(Placement.ZONE_PREFIX + id);
         return assigned.stream()
                 .filter(other -> !other.equals(id) && !other.equals(except))
-                .filter(
-                        other ->
-                                zone != null
-                                        && zone.equals(settings.get(Placement.ZONE_PREFIX + other)))
+                .filter(other ->
+                        zone != null && zone.equals(settings.get(Placement.ZONE_PREFIX + other)))
                 .count();
     }
 
@@ -456,10 +452,8 @@ public final class Planner {
                 .filter(shard -> mayMove(replicas.get(shard), from, to))
                 .boxed()
                 .min(
-                        Comparator.comparing(
-                                shard ->
-                                        replicas.get(shard).getFirst().equals(from)
-                                                != movesLeader));
+                        Comparator.comparing(shard ->
+                                replicas.get(shard).getFirst().equals(from) != movesLeader));
     }
 
     private boolean mayMove(List<String> assigned, String from, String to) {

@@ -147,10 +147,8 @@ public record Report(
      */
     public Optional<Split> split(ShardId shard) {
         return details.splits().stream()
-                .filter(
-                        split ->
-                                split.shard() == shard.index()
-                                        && split.generation() == shard.generation())
+                .filter(split ->
+                        split.shard() == shard.index() && split.generation() == shard.generation())
                 .findAny();
     }
 
@@ -174,13 +172,8 @@ public record Report(
                         in.getAll(in::getString),
                         in.getAll(in::getInt),
                         byShard(in, in::getLong),
-                        in.getAll(
-                                () ->
-                                        new Split(
-                                                in.getInt(),
-                                                in.getInt(),
-                                                in.getInt(),
-                                                in.getLong())),
+                        in.getAll(() ->
+                                new Split(in.getInt(), in.getInt(), in.getInt(), in.getLong())),
                         byShard(in, () -> BackupState.of(in.getString())));
         return new Report(
                 id,
@@ -240,21 +233,18 @@ public record Report(
                 in.getLong(),
                 in.getLong(),
                 in.getBoolean(),
-                in.getAll(
-                        () ->
-                                new Copy(
-                                        in.getInt(),
-                                        in.getBoolean(),
-                                        in.getBoolean(),
-                                        in.getLong(),
-                                        in.getLong(),
-                                        new Configuration(
-                                                in.getLong(),
-                                                in.getBoolean(),
-                                                in.getAll(in::getString)),
-                                        in.getMap(in::getLong),
-                                        in.getLong(),
-                                        in.getLong())),
+                in.getAll(() ->
+                        new Copy(
+                                in.getInt(),
+                                in.getBoolean(),
+                                in.getBoolean(),
+                                in.getLong(),
+                                in.getLong(),
+                                new Configuration(
+                                        in.getLong(), in.getBoolean(), in.getAll(in::getString)),
+                                in.getMap(in::getLong),
+                                in.getLong(),
+                                in.getLong())),
                 Report.Details.NONE);
     }
 }

@@ -151,13 +151,11 @@ public final class Reports {
     public Optional<Report.Split> unrecordedSplit(Placement placement) {
         return latest.values().stream()
                 .flatMap(received -> received.report.details().splits().stream())
-                .filter(
-                        split ->
-                                split.shard() >= 0
-                                        && split.shard() < placement.replicas().size()
-                                        && split.generation()
-                                                == placement.shard(split.shard()).generation()
-                                        && split.lastSlot() < placement.slots(split.shard()).last())
+                .filter(split ->
+                        split.shard() >= 0
+                                && split.shard() < placement.replicas().size()
+                                && split.generation() == placement.shard(split.shard()).generation()
+                                && split.lastSlot() < placement.slots(split.shard()).last())
                 .findAny();
     }
 

@@ -132,18 +132,15 @@ public final class PeerNetwork implements Closeable {
             service.addMethod(
                     descriptor(method),
                     method == Method.TERM
-                            ? ServerCalls.asyncBidiStreamingCall(
-                                    replies ->
-                                            PeerStream.answering(
-                                                    replies,
-                                                    (request, reply) ->
-                                                            answer(method, request, reply)))
-                            : ServerCalls.asyncUnaryCall(
-                                    (request, reply) -> {
-                                        if (answer(method, request, reply)) {
-                                            reply.onCompleted();
-                                        }
-                                    }));
+                            ? ServerCalls.asyncBidiStreamingCall(replies ->
+                                    PeerStream.answering(
+                                            replies,
+                                            (request, reply) -> answer(method, request, reply)))
+                            : ServerCalls.asyncUnaryCall((request, reply) -> {
+                                if (answer(method, request, reply)) {
+                                    reply.onCompleted();
+                                }
+                            }));
         }
         return service.build();
     }
@@ -264,12 +261,11 @@ public final class PeerNetwork implements Closeable {
         draining.add(channel);
         channels.remove(address, channel);
         channel.shutdown();
-        streams.forEach(
-                (each, stream) -> {
-                    if (each.isShutdown() && streams.remove(each, stream)) {
-                        stream.close();
-                    }
-                });
+        streams.forEach((each, stream) -> {
+            if (each.isShutdown() && streams.remove(each, stream)) {
+                stream.close();
+            }
+        });
     }
 
     private boolean answer(Method method, byte[] request, StreamObserver<byte[]> observer) {

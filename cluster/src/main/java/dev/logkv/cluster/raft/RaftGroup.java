@@ -113,10 +113,9 @@ public final class RaftGroup {
                         .build();
         // Submit directly to the division (Ratis's group member). RaftServer's method of the same
         // name would hand the request to another thread.
-        return attempt(
-                        () ->
-                                ((RaftClientAsynchronousProtocol) division)
-                                        .submitClientRequestAsync(request))
+        return attempt(() ->
+                        ((RaftClientAsynchronousProtocol) division)
+                                .submitClientRequestAsync(request))
                 .thenApply(RatisStateMachine::isAccepted);
     }
 
@@ -205,11 +204,10 @@ public final class RaftGroup {
     /** Returns this leader's followers, or an empty list if this member is not the leader. */
     public List<Follower> followers() {
         return division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
-                .map(
-                        each ->
-                                new Follower(
-                                        each.getId().getId().toStringUtf8(),
-                                        each.getLastRpcElapsedTimeMs()))
+                .map(each ->
+                        new Follower(
+                                each.getId().getId().toStringUtf8(),
+                                each.getLastRpcElapsedTimeMs()))
                 .toList();
     }
 

@@ -162,13 +162,10 @@ public final class RaftHost implements Closeable {
 
     /** Replaces Ratis's connections to a node, in the background. */
     public void reconnect(String id) {
-        Thread.startVirtualThread(
-                () ->
-                        server.getServerRpc()
-                                .handleException(
-                                        RaftPeerId.valueOf(id),
-                                        new IOException("reconnect"),
-                                        true));
+        Thread.startVirtualThread(() ->
+                server.getServerRpc()
+                        .handleException(
+                                RaftPeerId.valueOf(id), new IOException("reconnect"), true));
     }
 
     /**

@@ -162,23 +162,20 @@ final class CatchUp {
                 continue;
             }
             var _ =
-                    asked.thenAccept(
-                            answer -> {
-                                if (answer.readIndex() >= 0) {
-                                    attempt.hasLeader = true;
-                                }
-                                if (answer.term() != term) {
-                                    return;
-                                }
-                                if (answer.readIndex() >= 0) {
-                                    readIndex.set(answer.readIndex());
-                                }
-                                if (agreeing.incrementAndGet() >= majority) {
-                                    aim(
-                                            attempt,
-                                            new Target(readIndex.get(), configuration.index()));
-                                }
-                            });
+                    asked.thenAccept(answer -> {
+                        if (answer.readIndex() >= 0) {
+                            attempt.hasLeader = true;
+                        }
+                        if (answer.term() != term) {
+                            return;
+                        }
+                        if (answer.readIndex() >= 0) {
+                            readIndex.set(answer.readIndex());
+                        }
+                        if (agreeing.incrementAndGet() >= majority) {
+                            aim(attempt, new Target(readIndex.get(), configuration.index()));
+                        }
+                    });
         }
     }
 

@@ -95,17 +95,14 @@ final class Leadership {
             Optional<String> successor =
                     successors().stream()
                             .filter(id -> leaves || id.equals(preferred))
-                            .filter(
-                                    id ->
-                                            assigned.contains(id)
-                                                    || assigned.contains(view.id())
-                                                    || !view.mayLead())
+                            .filter(id ->
+                                    assigned.contains(id)
+                                            || assigned.contains(view.id())
+                                            || !view.mayLead())
                             .min(
-                                    Comparator.comparingInt(
-                                            id ->
-                                                    Math.floorMod(
-                                                            assigned.indexOf(id),
-                                                            assigned.size() + 1)));
+                                    Comparator.comparingInt(id ->
+                                            Math.floorMod(
+                                                    assigned.indexOf(id), assigned.size() + 1)));
             if (successor.isPresent()) {
                 handOver(successor.get());
                 return;

@@ -21,16 +21,15 @@ public final class LogReplay {
         var isStale = new AtomicBoolean();
         try {
             if (raft.exists()) {
-                raft.readLog(
-                        entry -> {
-                            if (entry.index() == before.index()) {
-                                // If the terms differ, the store came from a snapshot that
-                                // supersedes this log, so skip the remaining entries.
-                                isStale.set(entry.term() != before.term());
-                            } else if (entry.index() > before.index() && !isStale.get()) {
-                                store.apply(entry, clones);
-                            }
-                        });
+                raft.readLog(entry -> {
+                    if (entry.index() == before.index()) {
+                        // If the terms differ, the store came from a snapshot that
+                        // supersedes this log, so skip the remaining entries.
+                        isStale.set(entry.term() != before.term());
+                    } else if (entry.index() > before.index() && !isStale.get()) {
+                        store.apply(entry, clones);
+                    }
+                });
             }
         } catch (IOException e) {
             throw new IOException(

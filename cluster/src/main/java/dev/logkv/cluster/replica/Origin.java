@@ -142,13 +142,12 @@ final class Origin {
      * and clones of its slots that an earlier generation of the group has left.
      */
     void discardClone() throws IOException {
-        clones.discardIf(
-                name ->
-                        name.firstSlot() == firstSlot
-                                || (name.parentGeneration() < shard.generation()
-                                        && view.placement()
-                                                .slots(shard.index())
-                                                .contains(name.firstSlot())));
+        clones.discardIf(name ->
+                name.firstSlot() == firstSlot
+                        || (name.parentGeneration() < shard.generation()
+                                && view.placement()
+                                        .slots(shard.index())
+                                        .contains(name.firstSlot())));
     }
 
     private void takeUpperHalf(ReplicaStore store, LogEntry logged) {

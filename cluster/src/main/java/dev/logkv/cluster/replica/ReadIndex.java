@@ -101,19 +101,18 @@ final class ReadIndex {
         for (Voter voter : voters) {
             var _ =
                     terms.ask(voter, shard)
-                            .thenAccept(
-                                    answer -> {
-                                        boolean agrees = answer.term() == term;
-                                        if (agrees
-                                                && agreeing.add(voter)
-                                                && agreeing.size() >= needed
-                                                && !result.isDone()) {
-                                            fastest = List.copyOf(agreeing);
-                                            result.complete(true);
-                                        } else if (!agrees && spare.decrementAndGet() < 0) {
-                                            result.complete(false);
-                                        }
-                                    });
+                            .thenAccept(answer -> {
+                                boolean agrees = answer.term() == term;
+                                if (agrees
+                                        && agreeing.add(voter)
+                                        && agreeing.size() >= needed
+                                        && !result.isDone()) {
+                                    fastest = List.copyOf(agreeing);
+                                    result.complete(true);
+                                } else if (!agrees && spare.decrementAndGet() < 0) {
+                                    result.complete(false);
+                                }
+                            });
         }
         checkTimeout(); // After stop(), the periodic timeout check no longer runs, so check here.
         return result;

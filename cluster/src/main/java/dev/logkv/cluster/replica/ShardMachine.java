@@ -102,13 +102,12 @@ final class ShardMachine implements StateMachine {
         proposal = next;
         var _ =
                 group.propose(next.call, entry)
-                        .whenComplete(
-                                (_, _) -> {
-                                    // An appended entry may commit, whatever the group replies.
-                                    if (!next.isAppended) {
-                                        next.fail("this node no longer leads " + shard, false);
-                                    }
-                                });
+                        .whenComplete((_, _) -> {
+                            // An appended entry may commit, whatever the group replies.
+                            if (!next.isAppended) {
+                                next.fail("this node no longer leads " + shard, false);
+                            }
+                        });
         return next.outcome;
     }
 

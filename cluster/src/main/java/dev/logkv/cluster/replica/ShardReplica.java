@@ -264,13 +264,12 @@ public final class ShardReplica implements Replica {
     private CompletableFuture<@Nullable Void> confirm(Entry.Basis begun, Entry round) {
         var done = CompletableFuture.<@Nullable Void>completedFuture(null);
         return reads.confirm(read, begun.term())
-                .<@Nullable Void>thenCompose(
-                        isConfirmed ->
-                                isConfirmed
-                                        ? done
-                                        : done.<@Nullable Void>thenComposeAsync(
-                                                _ -> machine.propose(group, begun, round.encode()),
-                                                OWN_THREAD));
+                .<@Nullable Void>thenCompose(isConfirmed ->
+                        isConfirmed
+                                ? done
+                                : done.<@Nullable Void>thenComposeAsync(
+                                        _ -> machine.propose(group, begun, round.encode()),
+                                        OWN_THREAD));
     }
 
     /** Proposes a round that exceeds one log entry as a series of fragments, one at a time. */

@@ -213,10 +213,8 @@ final class SnapshotFetch {
                 || (name.endsWith(".log")
                         && files.stream()
                                 .map(RemoteFile::name)
-                                .anyMatch(
-                                        other ->
-                                                other.endsWith(".log")
-                                                        && other.compareTo(name) > 0));
+                                .anyMatch(other ->
+                                        other.endsWith(".log") && other.compareTo(name) > 0));
     }
 
     /**

@@ -85,18 +85,14 @@ final class Stalemate {
         return reports.copies(shard).stream()
                 .filter(copy -> copy.applied() >= 0)
                 .map(copy -> copy.configuration().voters())
-                .allMatch(
-                        voters ->
-                                voters.isEmpty()
-                                        || voters.stream()
-                                                        .filter(id -> !id.equals(empty))
-                                                        .map(id -> reports.copy(id, shard))
-                                                        .filter(
-                                                                copy ->
-                                                                        copy != null
-                                                                                && copy.isRunning())
-                                                        .count()
-                                                > voters.size() / 2);
+                .allMatch(voters ->
+                        voters.isEmpty()
+                                || voters.stream()
+                                                .filter(id -> !id.equals(empty))
+                                                .map(id -> reports.copy(id, shard))
+                                                .filter(copy -> copy != null && copy.isRunning())
+                                                .count()
+                                        > voters.size() / 2);
     }
 
     private void startVoting(String voter) {

@@ -18,22 +18,21 @@ final class StoreDigest {
     /** Returns the SHA-256, in hexadecimal, of the entries that are live at a time. */
     static String of(Snapshot snapshot, NavigableMap<String, Bucket> buckets, long millis) {
         MessageDigest digest = sha256();
-        buckets.forEach(
-                (name, bucket) -> {
-                    try (Cursor cursor = snapshot.scan(bucket, Range.all())) {
-                        while (cursor.next()) {
-                            if (!hasExpired(cursor, millis)) {
-                                digest.update(
-                                        new Encoder()
-                                                .putString(name)
-                                                .putArray(cursor.key())
-                                                .putArray(cursor.value())
-                                                .putLong(deadline(cursor))
-                                                .toBytes());
-                            }
-                        }
+        buckets.forEach((name, bucket) -> {
+            try (Cursor cursor = snapshot.scan(bucket, Range.all())) {
+                while (cursor.next()) {
+                    if (!hasExpired(cursor, millis)) {
+                        digest.update(
+                                new Encoder()
+                                        .putString(name)
+                                        .putArray(cursor.key())
+                                        .putArray(cursor.value())
+                                        .putLong(deadline(cursor))
+                                        .toBytes());
                     }
-                });
+                }
+            }
+        });
         return HexFormat.of().formatHex(digest.digest());
     }
 

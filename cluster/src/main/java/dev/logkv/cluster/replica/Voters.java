@@ -89,19 +89,16 @@ final class Voters {
         String name = view.placement().name(changed.id());
         return leader.group()
                 .reconfigure(current, next)
-                .thenAccept(
-                        isChanged -> {
-                            if (isChanged) {
-                                Problems.info(
-                                        "shard "
-                                                + leader.shard()
-                                                + ": "
-                                                + name
-                                                + (adds
-                                                        ? " has become a voter"
-                                                        : " is no longer a voter"));
-                            }
-                        });
+                .thenAccept(isChanged -> {
+                    if (isChanged) {
+                        Problems.info(
+                                "shard "
+                                        + leader.shard()
+                                        + ": "
+                                        + name
+                                        + (adds ? " has become a voter" : " is no longer a voter"));
+                    }
+                });
     }
 
     private static boolean runs(ClusterView view, int shard, String id) {

@@ -76,14 +76,10 @@ class BadPeerTest {
                         .putByte(format)
                         .putBoolean(true)
                         .putString("");
-        assertThatThrownBy(
-                        () ->
-                                member.peers()
-                                        .network()
-                                        .call(
-                                                member.address.forNodes(),
-                                                PeerNetwork.Method.JOIN,
-                                                request))
+        assertThatThrownBy(() ->
+                        member.peers()
+                                .network()
+                                .call(member.address.forNodes(), PeerNetwork.Method.JOIN, request))
                 .hasMessageContaining(reason);
     }
 }

@@ -103,15 +103,12 @@ class BootstrapTest {
             assertWaitsBecause(
                     "still has a member at this address",
                     () ->
-                            TestNode.await(
-                                    () ->
-                                            Hello.of(
-                                                                    member.peers().network(),
-                                                                    nodes.getLast()
-                                                                            .address
-                                                                            .forNodes())
-                                                            .state()
-                                                    == Hello.State.JOINING));
+                            TestNode.await(() ->
+                                    Hello.of(
+                                                            member.peers().network(),
+                                                            nodes.getLast().address.forNodes())
+                                                    .state()
+                                            == Hello.State.JOINING));
         }
     }
 
@@ -199,14 +196,12 @@ class BootstrapTest {
                 new NodeSettings.Bootstrap(List.of(node.address), SHARDS, null, false, _ -> false);
         Thread test = Thread.currentThread();
         Logger log = Logger.getLogger(Problems.LOG.getName());
-        log.setFilter(
-                line -> {
-                    if (line.getMessage()
-                            .contains("cannot create a cluster with only one address")) {
-                        test.interrupt();
-                    }
-                    return false;
-                });
+        log.setFilter(line -> {
+            if (line.getMessage().contains("cannot create a cluster with only one address")) {
+                test.interrupt();
+            }
+            return false;
+        });
         try {
             for (int i = 0; i < Effort.of(10, 2_000); i++) {
                 assertThatThrownBy(() -> node.start(peers)).hasMessageContaining("interrupted");
@@ -279,11 +274,8 @@ class BootstrapTest {
     private boolean mayWipe(TestNode victim) {
         List<TestNode> others = nodes.stream().filter(node -> node != victim).toList();
         return others.stream()
-                        .noneMatch(
-                                node ->
-                                        has(node, "draft")
-                                                || has(node, "charter")
-                                                || has(node, "identity"))
+                        .noneMatch(node ->
+                                has(node, "draft") || has(node, "charter") || has(node, "identity"))
                 || others.stream().allMatch(node -> has(node, "charter") && has(node, "identity"));
     }
 
@@ -292,27 +284,18 @@ class BootstrapTest {
     }
 
     private void assertFormsOneCluster() throws IOException {
-        awaitWhileAllStart(
-                () ->
-                        nodes.stream()
-                                .allMatch(
-                                        node ->
-                                                node.isRunning()
-                                                        && isHealthy(node.cluster().topology())));
+        awaitWhileAllStart(() ->
+                nodes.stream()
+                        .allMatch(
+                                node -> node.isRunning() && isHealthy(node.cluster().topology())));
         assertThat(clusters()).hasSize(1);
         for (int shard = 0; shard < SHARDS; shard++) {
             int index = shard;
-            TestNode.await(
-                    () ->
-                            nodes.stream()
-                                    .anyMatch(
-                                            node ->
-                                                    node.tryCommit(
-                                                            index,
-                                                            TestNode.put(
-                                                                    "key",
-                                                                    TestNode.bytes("v"),
-                                                                    -1))));
+            TestNode.await(() ->
+                    nodes.stream()
+                            .anyMatch(node ->
+                                    node.tryCommit(
+                                            index, TestNode.put("key", TestNode.bytes("v"), -1))));
             TestNode.await(() -> nodes.stream().allMatch(node -> node.get(index, "key") != null));
             assertThat(
                             nodes.stream()
@@ -325,22 +308,19 @@ class BootstrapTest {
 
     /** Fails instead of waiting for a node whose start has failed. */
     private void awaitWhileAllStart(BooleanSupplier condition) {
-        TestNode.await(
-                () -> {
-                    assertThat(nodes)
-                            .allMatch(node -> starting.get(node).isAlive() || node.isRunning());
-                    return condition.getAsBoolean();
-                });
+        TestNode.await(() -> {
+            assertThat(nodes).allMatch(node -> starting.get(node).isAlive() || node.isRunning());
+            return condition.getAsBoolean();
+        });
     }
 
     private boolean isHealthy(Topology topology) {
         return topology.members().size() == nodes.size()
                 && topology.shards().stream()
-                        .allMatch(
-                                shard ->
-                                        shard.isSettled()
-                                                && shard.copies().stream()
-                                                        .allMatch(Topology.Copy::isCurrent));
+                        .allMatch(shard ->
+                                shard.isSettled()
+                                        && shard.copies().stream()
+                                                .allMatch(Topology.Copy::isCurrent));
     }
 
     private Set<UUID> clusters() throws IOException {

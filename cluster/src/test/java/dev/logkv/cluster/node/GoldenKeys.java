@@ -87,10 +87,8 @@ final class GoldenKeys {
                 Stream.concat(
                                 Stream.of("string", "pages", LONG, "sparse"),
                                 Stream.of("hash", "set", "zset", "list", "stream")
-                                        .flatMap(
-                                                type ->
-                                                        Stream.of(
-                                                                "small-" + type, "large-" + type)))
+                                        .flatMap(type ->
+                                                Stream.of("small-" + type, "large-" + type)))
                         .toList();
         for (String name : names) {
             boolean expires = name.equals("string") || name.equals("large-hash");

@@ -122,12 +122,11 @@ class GrowthTest {
     }
 
     private static void recover(TestCluster cluster, TestNode survivor) {
-        cluster.await(
-                () ->
-                        survivor.cluster()
-                                .recover(0, survivor.id())
-                                .handle((_, failure) -> failure == null)
-                                .join());
+        cluster.await(() ->
+                survivor.cluster()
+                        .recover(0, survivor.id())
+                        .handle((_, failure) -> failure == null)
+                        .join());
     }
 
     private static long entriesOf(TestNode leader, Effects effects) {

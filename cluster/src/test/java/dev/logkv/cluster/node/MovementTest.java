@@ -59,13 +59,9 @@ class MovementTest {
             assertThat(topology.member(judge.id()).zone()).isEqualTo("rack");
 
             judge.cluster().remove(lostId).join();
-            cluster.await(
-                    () ->
-                            cluster.running().stream()
-                                    .allMatch(
-                                            node ->
-                                                    node.view().placement().member(lostId)
-                                                            == null));
+            cluster.await(() ->
+                    cluster.running().stream()
+                            .allMatch(node -> node.view().placement().member(lostId) == null));
             assertThat(lost.restart().ended.join()).isEqualTo("removed");
             assertThat(lost.replica(0)).isNull();
         }

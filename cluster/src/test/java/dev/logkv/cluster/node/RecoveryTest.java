@@ -112,14 +112,13 @@ class RecoveryTest {
 
             assertThat(cluster.leader(0)).isSameAs(survivor);
             assertThat(survivor.get(0, "key")).isEqualTo(bytes("acknowledged"));
-            assertThatThrownBy(
-                            () ->
-                                    other.peers()
-                                            .network()
-                                            .call(
-                                                    survivor.address.forNodes(),
-                                                    PeerNetwork.Method.REPORT,
-                                                    other.peers().request()))
+            assertThatThrownBy(() ->
+                            other.peers()
+                                    .network()
+                                    .call(
+                                            survivor.address.forNodes(),
+                                            PeerNetwork.Method.REPORT,
+                                            other.peers().request()))
                     .hasMessageContaining("belongs to another cluster");
         }
     }
@@ -167,10 +166,8 @@ class RecoveryTest {
         assertThat(node.id()).isNotEqualTo(lost.id());
         for (int i = 0; i < values.length; i++) {
             int shard = i;
-            TestNode.await(
-                    () ->
-                            node.tryCommit(
-                                    shard, TestNode.put("new", bytes("v"), Write.NO_DEADLINE)));
+            TestNode.await(() ->
+                    node.tryCommit(shard, TestNode.put("new", bytes("v"), Write.NO_DEADLINE)));
             assertThat(node.get(shard, "new")).isEqualTo(bytes("v"));
             assertThat(node.get(shard, "key"))
                     .isEqualTo(values[i] == null ? null : bytes(values[i]));

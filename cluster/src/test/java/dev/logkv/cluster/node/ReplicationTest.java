@@ -51,10 +51,8 @@ class ReplicationTest {
         Options compressed = Options.builder().compression(Compression.LZ4).build();
         try (LogKV store = LogKV.open(root.resolve("0"), compressed)) {
             IntStream.range(0, IMPORTED_KEYS)
-                    .forEach(
-                            i ->
-                                    store.bucket(TestNode.BUCKET)
-                                            .put(bytes("old" + i), bytes("v" + i)));
+                    .forEach(i ->
+                            store.bucket(TestNode.BUCKET).put(bytes("old" + i), bytes("v" + i)));
             store.flush();
         }
         cluster = new TestCluster(root, 0).grow(2);
@@ -297,11 +295,9 @@ class ReplicationTest {
 
         leader.replica(0).commitAndWait(new Entry.Place(planner.result()));
 
-        cluster.await(
-                () ->
-                        cluster.nodes.stream()
-                                .allMatch(
-                                        node -> node.view().placement().equals(planner.result())));
+        cluster.await(() ->
+                cluster.nodes.stream()
+                        .allMatch(node -> node.view().placement().equals(planner.result())));
     }
 
     @Test
@@ -427,10 +423,8 @@ class ReplicationTest {
         TestNode sender = cluster.nodes.getFirst();
         List<String> sent = IntStream.range(0, 500).mapToObj(Integer::toString).toList();
 
-        sent.forEach(
-                text ->
-                        sender.cluster()
-                                .publish(new Cluster.Publication(bytes("c"), bytes(text), false)));
+        sent.forEach(text ->
+                sender.cluster().publish(new Cluster.Publication(bytes("c"), bytes(text), false)));
 
         for (TestNode receiver : cluster.nodes.subList(1, 3)) {
             cluster.await(() -> receiver.publications.size() >= sent.size());

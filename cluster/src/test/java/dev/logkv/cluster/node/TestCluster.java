@@ -40,33 +40,28 @@ public final class TestCluster implements AutoCloseable {
 
     /** Waits until all running nodes see the newest placement in effect. */
     void awaitSettled() {
-        await(
-                () ->
-                        running().stream()
-                                                .map(node -> node.cluster().topology().version())
-                                                .distinct()
-                                                .count()
-                                        == 1
-                                && running().stream()
-                                        .allMatch(
-                                                node ->
-                                                        node.cluster().topology().shards().stream()
-                                                                .allMatch(
-                                                                        Topology.Shard
-                                                                                ::isSettled)));
+        await(() ->
+                running().stream()
+                                        .map(node -> node.cluster().topology().version())
+                                        .distinct()
+                                        .count()
+                                == 1
+                        && running().stream()
+                                .allMatch(node ->
+                                        node.cluster().topology().shards().stream()
+                                                .allMatch(Topology.Shard::isSettled)));
     }
 
     /** Commits effects on the leader, and returns that. */
     public TestNode commit(int shard, Effects effects) {
         var leader = new AtomicReference<TestNode>();
-        await(
-                () -> {
-                    running().stream()
-                            .filter(node -> node.tryCommit(shard, effects))
-                            .findFirst()
-                            .ifPresent(leader::set);
-                    return leader.get() != null;
-                });
+        await(() -> {
+            running().stream()
+                    .filter(node -> node.tryCommit(shard, effects))
+                    .findFirst()
+                    .ifPresent(leader::set);
+            return leader.get() != null;
+        });
         return leader.get();
     }
 
@@ -86,20 +81,16 @@ public final class TestCluster implements AutoCloseable {
     /** Waits until all running nodes have applied the same entries, and compares their data. */
     public void assertConverges(int shard) {
         leader(shard);
-        await(
-                () ->
-                        running().stream()
-                                        .map(node -> node.shard(shard))
-                                        .map(
-                                                replica ->
-                                                        replica == null
-                                                                ? -2
-                                                                : replica.replicaStore()
-                                                                        .applied()
-                                                                        .accepted())
-                                        .distinct()
-                                        .count()
-                                == 1);
+        await(() ->
+                running().stream()
+                                .map(node -> node.shard(shard))
+                                .map(replica ->
+                                        replica == null
+                                                ? -2
+                                                : replica.replicaStore().applied().accepted())
+                                .distinct()
+                                .count()
+                        == 1);
         assertThat(
                         running().stream()
                                 .map(node -> node.shard(shard).replicaStore().digest())
@@ -109,15 +100,11 @@ public final class TestCluster implements AutoCloseable {
 
     /** Waits for a condition, and fails if a node does meanwhile. */
     public void await(BooleanSupplier condition) {
-        TestNode.await(
-                () -> {
-                    running()
-                            .forEach(
-                                    node ->
-                                            assertThat(node.ended.getNow("removed"))
-                                                    .isEqualTo("removed"));
-                    return condition.getAsBoolean();
-                });
+        TestNode.await(() -> {
+            running()
+                    .forEach(node -> assertThat(node.ended.getNow("removed")).isEqualTo("removed"));
+            return condition.getAsBoolean();
+        });
     }
 
     @Override

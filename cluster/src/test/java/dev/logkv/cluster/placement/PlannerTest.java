@@ -276,10 +276,9 @@ class PlannerTest {
                         .count();
         assertThat(placement.replicas())
                 .as("%s", placement)
-                .allMatch(
-                        assigned ->
-                                assigned.stream().map(placement::zone).distinct().count()
-                                        == Math.min(3, zones));
+                .allMatch(assigned ->
+                        assigned.stream().map(placement::zone).distinct().count()
+                                == Math.min(3, zones));
     }
 
     private void grow(int shards, int nodes) {
@@ -307,11 +306,10 @@ class PlannerTest {
     private static List<Long> counts(
             Placement placement, java.util.function.BiPredicate<List<String>, String> counts) {
         return placement.members().stream()
-                .map(
-                        member ->
-                                placement.replicas().stream()
-                                        .filter(assigned -> counts.test(assigned, member.id()))
-                                        .count())
+                .map(member ->
+                        placement.replicas().stream()
+                                .filter(assigned -> counts.test(assigned, member.id()))
+                                .count())
                 .toList();
     }
 

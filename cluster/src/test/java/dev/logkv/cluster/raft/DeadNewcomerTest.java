@@ -23,11 +23,10 @@ class DeadNewcomerTest {
 
             CompletableFuture<Boolean> change =
                     group.reconfigure(voters, List.of(voters.getFirst(), dead));
-            cluster.await(
-                    () -> {
-                        cluster.put(0, "key", "v");
-                        return change.isDone();
-                    });
+            cluster.await(() -> {
+                cluster.put(0, "key", "v");
+                return change.isDone();
+            });
 
             assertThat(group.configuration().voters()).isEqualTo(voters);
         }

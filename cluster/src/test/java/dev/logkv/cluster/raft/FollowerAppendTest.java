@@ -43,10 +43,9 @@ class FollowerAppendTest {
         try (var cluster = new TestCluster(root, 1)) {
             RaftGroup group = settledGroup(cluster);
             long term = group.term() + 1;
-            duringOwnAppend(
-                    () -> {
-                        throw new IllegalStateException("injected");
-                    });
+            duringOwnAppend(() -> {
+                throw new IllegalStateException("injected");
+            });
 
             assertThatThrownBy(() -> append(group, term)).hasMessageContaining("injected");
 
@@ -61,13 +60,11 @@ class FollowerAppendTest {
             RaftGroup group = settledGroup(cluster);
             long term = group.term() + 1;
             var second = new FutureTask<>(() -> append(group, term));
-            duringOwnAppend(
-                    () -> {
-                        Thread stream = Thread.ofPlatform().start(second);
-                        cluster.await(
-                                () -> second.isDone() || stream.getState() == Thread.State.BLOCKED);
-                        assertThat(second).isNotDone();
-                    });
+            duringOwnAppend(() -> {
+                Thread stream = Thread.ofPlatform().start(second);
+                cluster.await(() -> second.isDone() || stream.getState() == Thread.State.BLOCKED);
+                assertThat(second).isNotDone();
+            });
 
             assertThat(append(group, term)).isEqualTo(AppendResult.SUCCESS);
             assertThat(second.get()).isEqualTo(AppendResult.SUCCESS);

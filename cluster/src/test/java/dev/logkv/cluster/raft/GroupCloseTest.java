@@ -82,17 +82,12 @@ class GroupCloseTest {
                     synchronized (division) {
                         List<Voter> voters = group.configuration().voters();
                         Thread.ofPlatform().daemon().start(() -> group.reconfigure(voters, voters));
-                        await(
-                                () ->
-                                        Thread.getAllStackTraces().keySet().stream()
-                                                .anyMatch(
-                                                        each ->
-                                                                waitsIn(
-                                                                                each,
-                                                                                "setConfigurationAsync")
-                                                                        && each.getState()
-                                                                                == Thread.State
-                                                                                        .BLOCKED));
+                        await(() ->
+                                Thread.getAllStackTraces().keySet().stream()
+                                        .anyMatch(each ->
+                                                waitsIn(each, "setConfigurationAsync")
+                                                        && each.getState()
+                                                                == Thread.State.BLOCKED));
                         division.close();
                     }
                 };

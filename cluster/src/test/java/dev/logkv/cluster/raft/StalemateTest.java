@@ -52,13 +52,11 @@ class StalemateTest {
             cluster.assertConverges(0);
             RaftGroup leader = cluster.leader(0).shard(0).group();
             TermIndex last = leader.division().getRaftLog().getLastEntryTermIndex();
-            cluster.await(
-                    () ->
-                            cluster.nodes.stream()
-                                    .allMatch(
-                                            node ->
-                                                    node.shard(0).replicaStore().applied().index()
-                                                            == last.getIndex()));
+            cluster.await(() ->
+                    cluster.nodes.stream()
+                            .allMatch(node ->
+                                    node.shard(0).replicaStore().applied().index()
+                                            == last.getIndex()));
             var peers =
                     new ArrayList<>(
                             leader.configuration().voters().stream()

@@ -56,12 +56,11 @@ class WatchdogTest {
                 var _ =
                         replica.commit(
                                 TestNode.put("stuck", TestNode.bytes("v"), Write.NO_DEADLINE));
-                cluster.await(
-                        () -> {
-                            leader.skip(Duration.ofMillis(50));
-                            return cluster.nodes.stream()
-                                    .anyMatch(node -> node != leader && node.shard(0).leads());
-                        });
+                cluster.await(() -> {
+                    leader.skip(Duration.ofMillis(50));
+                    return cluster.nodes.stream()
+                            .anyMatch(node -> node != leader && node.shard(0).leads());
+                });
                 assertThat(replica.leads()).isFalse();
             }
             cluster.assertConverges(0);

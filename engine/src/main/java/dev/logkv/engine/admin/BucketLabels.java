@@ -110,11 +110,8 @@ final class BucketLabels {
 
     private static String printable(String name) {
         return name.codePoints()
-                .mapToObj(
-                        c ->
-                                Character.isISOControl(c)
-                                        ? "\\x%02x".formatted(c)
-                                        : Character.toString(c))
+                .mapToObj(c ->
+                        Character.isISOControl(c) ? "\\x%02x".formatted(c) : Character.toString(c))
                 .collect(Collectors.joining());
     }
 }

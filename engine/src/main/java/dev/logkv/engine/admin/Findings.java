@@ -89,11 +89,8 @@ final class Findings {
     /** Returns whether a problem was found in a range of a file. */
     boolean isCorrupt(String file, long from, long to) {
         return problems.keySet().stream()
-                .anyMatch(
-                        place ->
-                                place.file().equals(file)
-                                        && place.offset() >= from
-                                        && place.offset() < to);
+                .anyMatch(place ->
+                        place.file().equals(file) && place.offset() >= from && place.offset() < to);
     }
 
     Verification result() {

@@ -179,12 +179,10 @@ record Inventory(
         return counts.entrySet().stream()
                 .max(Map.Entry.comparingByValue())
                 .map(Map.Entry::getKey)
-                .orElseThrow(
-                        () ->
-                                new LogKVException.Corruption(
-                                        names.getFirst(),
-                                        0,
-                                        "no file has an intact header, so nothing can"
-                                                + " be repaired"));
+                .orElseThrow(() ->
+                        new LogKVException.Corruption(
+                                names.getFirst(),
+                                0,
+                                "no file has an intact header, so nothing can" + " be repaired"));
     }
 }

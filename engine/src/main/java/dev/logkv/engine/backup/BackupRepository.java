@@ -187,12 +187,11 @@ public final class BackupRepository {
 
     /** See {@link Backup#isEmpty}. */
     public boolean isEmpty() {
-        return inspect(
-                (from, ignored) -> {
-                    try (Repository repository = from.openIfPresent(false)) {
-                        return repository == null || repository.contents().isEmpty();
-                    }
-                });
+        return inspect((from, ignored) -> {
+            try (Repository repository = from.openIfPresent(false)) {
+                return repository == null || repository.contents().isEmpty();
+            }
+        });
     }
 
     /**
@@ -422,12 +421,11 @@ public final class BackupRepository {
 
     /** See {@link Backup#list}. */
     public Backup.Listing list() {
-        return inspect(
-                (from, ignored) -> {
-                    try (Repository repository = from.open()) {
-                        return Reports.listing(repository.contents());
-                    }
-                });
+        return inspect((from, ignored) -> {
+            try (Repository repository = from.open()) {
+                return Reports.listing(repository.contents());
+            }
+        });
     }
 
     /** See {@link Backup#verify}. */

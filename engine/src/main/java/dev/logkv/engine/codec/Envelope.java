@@ -123,11 +123,10 @@ public final class Envelope {
             int versionMax,
             int kindBytes,
             long fileNumber) {
-        MappedReads.settled(
-                () -> {
-                    checkMapped(bytes, base, file, kind, versionMax, kindBytes, fileNumber);
-                    return file;
-                });
+        MappedReads.settled(() -> {
+            checkMapped(bytes, base, file, kind, versionMax, kindBytes, fileNumber);
+            return file;
+        });
     }
 
     private static void checkMapped(

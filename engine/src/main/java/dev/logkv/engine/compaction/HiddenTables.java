@@ -99,11 +99,10 @@ public final class HiddenTables {
             return false;
         }
         return deletionsOf(run, table, tables).stream()
-                .anyMatch(
-                        deletion ->
-                                deletion.sequence() > newerThan
-                                        && deletion.sequence() <= snapshot
-                                        && deletion.from().compareTo(older.first()) <= 0
-                                        && deletion.to().compareTo(older.last()) > 0);
+                .anyMatch(deletion ->
+                        deletion.sequence() > newerThan
+                                && deletion.sequence() <= snapshot
+                                && deletion.from().compareTo(older.first()) <= 0
+                                && deletion.to().compareTo(older.last()) > 0);
     }
 }

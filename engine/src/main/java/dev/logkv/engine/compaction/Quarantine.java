@@ -58,11 +58,10 @@ public final class Quarantine {
         }
         return version.runs().stream()
                 .filter(run -> run.level() != LEVEL)
-                .map(
-                        run ->
-                                run.level() == ACTIVE_BOTTOM
-                                        ? new Run(run.id(), Version.BOTTOM, 0, run.tables())
-                                        : run)
+                .map(run ->
+                        run.level() == ACTIVE_BOTTOM
+                                ? new Run(run.id(), Version.BOTTOM, 0, run.tables())
+                                : run)
                 .toList();
     }
 
@@ -141,14 +140,13 @@ public final class Quarantine {
             }
             byIndex.computeIfAbsent(index, ignored -> new ArrayList<>()).add(table);
         }
-        byIndex.forEach(
-                (index, tables) -> {
-                    if (index < older.size()) {
-                        tables.addAll(older.remove((int) index).tables());
-                        tables.sort(Comparator.comparing(TableMeta::first));
-                    }
-                    older.add(index, new Run(run.id(), run.level(), 0, tables));
-                });
+        byIndex.forEach((index, tables) -> {
+            if (index < older.size()) {
+                tables.addAll(older.remove((int) index).tables());
+                tables.sort(Comparator.comparing(TableMeta::first));
+            }
+            older.add(index, new Run(run.id(), run.level(), 0, tables));
+        });
     }
 
     private static Run filter(Run run, Predicate<TableMeta> kept) {

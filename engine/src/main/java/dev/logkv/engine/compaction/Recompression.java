@@ -55,11 +55,9 @@ public record Recompression(Set<Long> tables, Set<Long> segments) {
     private static boolean shrinks(ValueSegment segment, CompressionTrial trial) {
         MemorySegment file = segment.bytes();
         try {
-            return MappedReads.settled(
-                    () ->
-                            anySampleShrinks(file, trial)
-                                    && (SegmentId.isOfLog(segment.id())
-                                            || anyValueShrinks(file, trial)));
+            return MappedReads.settled(() ->
+                    anySampleShrinks(file, trial)
+                            && (SegmentId.isOfLog(segment.id()) || anyValueShrinks(file, trial)));
         } catch (InternalError unreadable) {
             return false; // The manual compaction's checksum pass (the scrub) reports the error.
         }

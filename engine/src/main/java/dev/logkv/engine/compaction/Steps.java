@@ -68,11 +68,10 @@ final class Steps {
         List<Run> runs = tree.underWay().isEmpty() ? backlog.sourcesIn(tree.upper()) : List.of();
         TableMeta table = backlog.nextTable(tree, input.nowMillis());
         return (runs.isEmpty() ? sweep(backlog) : of(new Compaction(runs, tree.bottomTarget())))
-                .or(
-                        () ->
-                                table != null
-                                        ? toRewrite(table)
-                                        : toEmpty(backlog.dueSegments(version, input.freeBytes())));
+                .or(() ->
+                        table != null
+                                ? toRewrite(table)
+                                : toEmpty(backlog.dueSegments(version, input.freeBytes())));
     }
 
     /** Returns the rewrite of a table in the bottom level. */

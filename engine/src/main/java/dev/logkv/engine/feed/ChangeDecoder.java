@@ -71,11 +71,10 @@ final class ChangeDecoder {
         }
         CatalogLayout.decode(key(operation), value(operation))
                 .filter(entry -> !entry.isNextId())
-                .ifPresent(
-                        entry -> {
-                            names.created(entry.id(), entry.name());
-                            created.add(entry.name());
-                        });
+                .ifPresent(entry -> {
+                    names.created(entry.id(), entry.name());
+                    created.add(entry.name());
+                });
         return null;
     }
 

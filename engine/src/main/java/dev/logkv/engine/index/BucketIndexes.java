@@ -66,13 +66,11 @@ final class BucketIndexes {
         synchronized (bucket) {
             Map<String, IndexRow> undeclared = undeclared(layout.indexes());
             UniqueIndexes.checkNone(bucket.name(), undeclared);
-            bucket.write(
-                    batch ->
-                            undeclared.forEach(
-                                    (name, row) -> {
-                                        batch.delete(bucket.types(), bucket.rowKey(name));
-                                        deleteEntries(batch, row);
-                                    }));
+            bucket.write(batch ->
+                    undeclared.forEach((name, row) -> {
+                        batch.delete(bucket.types(), bucket.rowKey(name));
+                        deleteEntries(batch, row);
+                    }));
             layout = new Layout(layout.indexes(), false);
             if (!undeclared.isEmpty()) {
                 host.warn(
@@ -92,14 +90,13 @@ final class BucketIndexes {
         indexes.forEach(active -> declared.put(active.name(), active.declared()));
         Map<String, IndexRow> rows = bucket.rows();
         rows.entrySet()
-                .removeIf(
-                        row ->
-                                IndexPolicy.decide(
-                                                declared.get(row.getKey()),
-                                                row.getValue(),
-                                                host.token(),
-                                                Evidence.NONE)
-                                        != Action.DROP);
+                .removeIf(row ->
+                        IndexPolicy.decide(
+                                        declared.get(row.getKey()),
+                                        row.getValue(),
+                                        host.token(),
+                                        Evidence.NONE)
+                                != Action.DROP);
         return rows;
     }
 
@@ -216,29 +213,24 @@ final class BucketIndexes {
         old.keySet().retainAll(indexes.stream().map(IndexDeclaration::name).toList());
         // Revoke the old indexes' tokens first. Writers stop maintaining these indexes before they
         // are deleted, and a crash in between must not leave them trusted.
-        bucket.write(
-                batch ->
-                        old.forEach(
-                                (name, row) ->
-                                        bucket.putRow(batch, name, row.withToken(Host.NO_TOKEN))));
+        bucket.write(batch ->
+                old.forEach(
+                        (name, row) -> bucket.putRow(batch, name, row.withToken(Host.NO_TOKEN))));
         List<ActiveIndex> fresh =
                 indexes.stream()
-                        .map(
-                                each ->
-                                        new ActiveIndex(
-                                                each,
-                                                each.newRow(bucket.system.newIndexId(), token)))
+                        .map(each ->
+                                new ActiveIndex(
+                                        each, each.newRow(bucket.system.newIndexId(), token)))
                         .toList();
         fresh.forEach(active -> publish(layout.with(active).indexes()));
-        bucket.write(
-                batch -> {
-                    bucket.fence(batch);
-                    old.values().forEach(row -> deleteEntries(batch, row));
-                    for (ActiveIndex active : fresh) {
-                        deleteEntries(batch, active.row());
-                        bucket.putRow(batch, active.name(), active.row());
-                    }
-                });
+        bucket.write(batch -> {
+            bucket.fence(batch);
+            old.values().forEach(row -> deleteEntries(batch, row));
+            for (ActiveIndex active : fresh) {
+                deleteEntries(batch, active.row());
+                bucket.putRow(batch, active.name(), active.row());
+            }
+        });
     }
 
     private void deleteEntries(Batch batch, IndexRow row) {
@@ -299,10 +291,8 @@ final class BucketIndexes {
         synchronized (bucket) {
             publish(
                     layout.indexes().stream()
-                            .filter(
-                                    active ->
-                                            active.row().isBuilt()
-                                                    || before.contains(active.name()))
+                            .filter(active ->
+                                    active.row().isBuilt() || before.contains(active.name()))
                             .toList());
             if (layout.indexes().isEmpty()) {
                 bucket.system.revoke(bucket.name());
@@ -321,11 +311,10 @@ final class BucketIndexes {
             }
             IndexRow row = bucket.rows().get(name);
             if (row != null) {
-                bucket.write(
-                        batch -> {
-                            batch.delete(bucket.types(), bucket.rowKey(name));
-                            deleteEntries(batch, row);
-                        });
+                bucket.write(batch -> {
+                    batch.delete(bucket.types(), bucket.rowKey(name));
+                    deleteEntries(batch, row);
+                });
                 publish(layout.indexes());
             }
             return row != null;

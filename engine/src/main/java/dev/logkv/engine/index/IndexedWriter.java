@@ -147,36 +147,25 @@ final class IndexedWriter {
      */
     private List<Write> findEntries(Map<ActiveIndex, Set<ByteBuffer>> lost) {
         var writes = new ArrayList<Write>();
-        lost.forEach(
-                (active, keys) -> {
-                    try (Cursor cursor = bucket.entries().scan(Range.prefix(active.prefix()))) {
-                        while (cursor.next()) {
-                            byte[] entryKey = cursor.key();
-                            byte[] value = cursor.value();
-                            if (keys.contains(
-                                            ByteBuffer.wrap(
-                                                    active.declared().recordKey(entryKey, value)))
-                                    && Arrays.equals(
-                                            transaction.get(bucket.entries(), entryKey), value)) {
-                                writes.add(new Write(entryKey, null));
-                            }
-                        }
+        lost.forEach((active, keys) -> {
+            try (Cursor cursor = bucket.entries().scan(Range.prefix(active.prefix()))) {
+                while (cursor.next()) {
+                    byte[] entryKey = cursor.key();
+                    byte[] value = cursor.value();
+                    if (keys.contains(ByteBuffer.wrap(active.declared().recordKey(entryKey, value)))
+                            && Arrays.equals(transaction.get(bucket.entries(), entryKey), value)) {
+                        writes.add(new Write(entryKey, null));
                     }
-                });
+                }
+            }
+        });
         return writes;
     }
 
     private void writeEntries(List<Write> writes, @Nullable Instant expiry) {
-        closingOnFailure(
-                () ->
-                        writes.forEach(
-                                write ->
-                                        write(
-                                                transaction,
-                                                bucket.entries(),
-                                                write.key,
-                                                write.value,
-                                                expiry)));
+        closingOnFailure(() ->
+                writes.forEach(write ->
+                        write(transaction, bucket.entries(), write.key, write.value, expiry)));
     }
 
     /**
@@ -224,12 +213,9 @@ final class IndexedWriter {
     /** Deletes a range of records. If there are indexes, it must be the range of all records. */
     void deleteRange(Range range) {
         transaction.deleteRange(bucket.writable(), range);
-        closingOnFailure(
-                () ->
-                        indexes.forEach(
-                                active ->
-                                        transaction.deleteRange(
-                                                bucket.entries(), Range.prefix(active.prefix()))));
+        closingOnFailure(() ->
+                indexes.forEach(active ->
+                        transaction.deleteRange(bucket.entries(), Range.prefix(active.prefix()))));
     }
 
     /** Returns the put of a record's index entry. Throws if it would violate a unique index. */

@@ -45,13 +45,10 @@ record Layout(List<ActiveIndex> indexes, boolean hasUndeclared) {
     /** Returns whether all these indexes are still active under the same ids, and are not built. */
     boolean isBuilding(List<ActiveIndex> planned) {
         return planned.stream()
-                .allMatch(
-                        each -> {
-                            ActiveIndex now = find(each.name());
-                            return now != null
-                                    && now.row().id() == each.row().id()
-                                    && !now.row().isBuilt();
-                        });
+                .allMatch(each -> {
+                    ActiveIndex now = find(each.name());
+                    return now != null && now.row().id() == each.row().id() && !now.row().isBuilt();
+                });
     }
 
     /** Returns this layout with one index added or replaced. */

@@ -85,14 +85,9 @@ final class LoadCheck implements Load, AutoCloseable {
 
     private void flush() {
         bucket.host()
-                .write(
-                        batch ->
-                                pending.forEach(
-                                        entry ->
-                                                batch.put(
-                                                        bucket.entries(),
-                                                        entry.getKey(),
-                                                        entry.getValue())));
+                .write(batch ->
+                        pending.forEach(entry ->
+                                batch.put(bucket.entries(), entry.getKey(), entry.getValue())));
         pending.clear();
     }
 
@@ -150,14 +145,11 @@ final class LoadCheck implements Load, AutoCloseable {
 
     private void clear() {
         bucket.host()
-                .write(
-                        batch -> {
-                            batch.deleteRange(bucket.entries(), Range.prefix(positions));
-                            indexes.forEach(
-                                    terms ->
-                                            batch.deleteRange(
-                                                    bucket.entries(), Range.prefix(terms.prefix)));
-                        });
+                .write(batch -> {
+                    batch.deleteRange(bucket.entries(), Range.prefix(positions));
+                    indexes.forEach(terms ->
+                            batch.deleteRange(bucket.entries(), Range.prefix(terms.prefix)));
+                });
     }
 
     @Override

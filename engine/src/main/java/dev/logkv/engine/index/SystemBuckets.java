@@ -86,10 +86,8 @@ final class SystemBuckets {
         Map<List<Object>, IndexRow> clashing = Rows.indexes(rows);
         clashing.values().removeIf(row -> ids.add(row.id()));
         ids.forEach(id -> lastId.accumulateAndGet(id, Math::max));
-        host.write(
-                batch ->
-                        clashing.keySet()
-                                .forEach(names -> batch.delete(rows, Rows.KEYS.encode(names))));
+        host.write(batch ->
+                clashing.keySet().forEach(names -> batch.delete(rows, Rows.KEYS.encode(names))));
     }
 
     private Bucket internal(String name) {
@@ -111,17 +109,15 @@ final class SystemBuckets {
         Bucket rows = host.unguarded(stored);
         Map<List<Object>, IndexRow> trusted = Rows.indexes(rows, name);
         trusted.values().removeIf(row -> !row.hasToken(token));
-        host.write(
-                batch -> {
-                    // the bypassing write may be a delete on a full disk
-                    batch.useDeletionReserve();
-                    trusted.forEach(
-                            (names, row) ->
-                                    batch.put(
-                                            rows,
-                                            Rows.KEYS.encode(names),
-                                            Rows.INDEXES.encode(row.withToken(Host.NO_TOKEN))));
-                });
+        host.write(batch -> {
+            // the bypassing write may be a delete on a full disk
+            batch.useDeletionReserve();
+            trusted.forEach((names, row) ->
+                    batch.put(
+                            rows,
+                            Rows.KEYS.encode(names),
+                            Rows.INDEXES.encode(row.withToken(Host.NO_TOKEN))));
+        });
         return !trusted.isEmpty();
     }
 

@@ -254,66 +254,60 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
     public @Nullable V putIfAbsent(K key, V value) {
         byte[] encoded = encode(key);
         RecordValue next = RecordValue.of(codecs, encoded, requireNonNull(value, "value"));
-        return access.<@Nullable V>update(
-                writer -> {
-                    Entry old = writer.entry(encoded);
-                    if (old == null) {
-                        replace(writer, encoded, null, next, true);
-                    }
-                    return valueOf(old);
-                });
+        return access.<@Nullable V>update(writer -> {
+            Entry old = writer.entry(encoded);
+            if (old == null) {
+                replace(writer, encoded, null, next, true);
+            }
+            return valueOf(old);
+        });
     }
 
     @Override
     public boolean compareAndSet(K key, @Nullable V expected, @Nullable V next) {
         byte[] encoded = encode(key);
         byte[] wanted = expected == null ? null : codecs.values.encode(expected);
-        return access.update(
-                writer -> {
-                    Entry old = writer.entry(encoded);
-                    // Re-encode the stored value for the comparison, because another
-                    // version of the record class may have written different bytes for it.
-                    V present = valueOf(old);
-                    if (!Arrays.equals(
-                            present == null ? null : codecs.values.encode(present), wanted)) {
-                        return false;
-                    }
-                    replace(
-                            writer,
-                            encoded,
-                            old,
-                            next == null ? null : RecordValue.of(codecs, encoded, next),
-                            false);
-                    return true;
-                });
+        return access.update(writer -> {
+            Entry old = writer.entry(encoded);
+            // Re-encode the stored value for the comparison, because another
+            // version of the record class may have written different bytes for it.
+            V present = valueOf(old);
+            if (!Arrays.equals(present == null ? null : codecs.values.encode(present), wanted)) {
+                return false;
+            }
+            replace(
+                    writer,
+                    encoded,
+                    old,
+                    next == null ? null : RecordValue.of(codecs, encoded, next),
+                    false);
+            return true;
+        });
     }
 
     @Override
     public @Nullable V compute(K key, UnaryOperator<@Nullable V> function) {
         byte[] encoded = encode(key);
-        return access.<@Nullable V>update(
-                writer -> {
-                    Entry old = writer.entry(encoded);
-                    int writes = writer.transaction().count();
-                    // Decode a copy: the decoded value may share the array, and the function may
-                    // modify the value.
-                    V next =
-                            function.apply(
-                                    old == null
-                                            ? null
-                                            : codecs.decode(encoded, old.value().clone()));
-                    if (writer.transaction().count() != writes) {
-                        throw new IllegalStateException(
-                                "the function of compute must not write to the transaction");
-                    }
-                    replace(
-                            writer,
-                            encoded,
-                            old,
-                            next == null ? null : RecordValue.of(codecs, encoded, next),
-                            false);
-                    return next;
-                });
+        return access.<@Nullable V>update(writer -> {
+            Entry old = writer.entry(encoded);
+            int writes = writer.transaction().count();
+            // Decode a copy: the decoded value may share the array, and the function may
+            // modify the value.
+            V next =
+                    function.apply(
+                            old == null ? null : codecs.decode(encoded, old.value().clone()));
+            if (writer.transaction().count() != writes) {
+                throw new IllegalStateException(
+                        "the function of compute must not write to the transaction");
+            }
+            replace(
+                    writer,
+                    encoded,
+                    old,
+                    next == null ? null : RecordValue.of(codecs, encoded, next),
+                    false);
+            return next;
+        });
     }
 
     private void replace(
@@ -346,16 +340,15 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
                             .formatted(name()));
         }
         Long sum =
-                access.writeDirectly(
-                        precondition ->
-                                bucket.host()
-                                        .addIf(
-                                                precondition,
-                                                bucket.writable(),
-                                                encode(key),
-                                                delta,
-                                                requireNonNullElse(expiry, Expiry.keep()),
-                                                access.durability));
+                access.writeDirectly(precondition ->
+                        bucket.host()
+                                .addIf(
+                                        precondition,
+                                        bucket.writable(),
+                                        encode(key),
+                                        delta,
+                                        requireNonNullElse(expiry, Expiry.keep()),
+                                        access.durability));
         if (sum != null) {
             return sum;
         }
@@ -446,14 +439,13 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
         return access.lifecycle.load(
                 codecs,
                 load ->
-                        entries.forEachOrdered(
-                                entry ->
-                                        load.put(
-                                                encode(entry.key()),
-                                                loaded(entry),
-                                                entry.expiry() == null
-                                                        ? expiryAfter(null, true)
-                                                        : entry.expiry())));
+                        entries.forEachOrdered(entry ->
+                                load.put(
+                                        encode(entry.key()),
+                                        loaded(entry),
+                                        entry.expiry() == null
+                                                ? expiryAfter(null, true)
+                                                : entry.expiry())));
     }
 
     private byte[] loaded(TypedEntry<K, V> entry) {

@@ -291,12 +291,11 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
      */
     private <T> Stream<T> streamOf(Function<Scan<K, V>, T> element) {
         return Stream.of(view)
-                .flatMap(
-                        where -> {
-                            Scan<K, V> scan = open(where);
-                            return StreamSupport.stream(elements(scan, element), false)
-                                    .onClose(scan::close);
-                        });
+                .flatMap(where -> {
+                    Scan<K, V> scan = open(where);
+                    return StreamSupport.stream(elements(scan, element), false)
+                            .onClose(scan::close);
+                });
     }
 
     private <T> Spliterator<T> elements(Scan<K, V> scan, Function<Scan<K, V>, T> element) {
@@ -359,16 +358,15 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
 
     @Override
     public @Nullable TypedEntry<K, V> takeFirst() {
-        return view.<@Nullable TypedEntry<K, V>>update(
-                writer -> {
-                    try (Scan<K, V> scan = open(view.in(writer.transaction()))) {
-                        TypedEntry<K, V> first = scan.next() ? scan.entry() : null;
-                        if (first != null) {
-                            writer.deleteAll(List.of(scan.encodedKey()));
-                        }
-                        return first;
-                    }
-                });
+        return view.<@Nullable TypedEntry<K, V>>update(writer -> {
+            try (Scan<K, V> scan = open(view.in(writer.transaction()))) {
+                TypedEntry<K, V> first = scan.next() ? scan.entry() : null;
+                if (first != null) {
+                    writer.deleteAll(List.of(scan.encodedKey()));
+                }
+                return first;
+            }
+        });
     }
 
     @Override
@@ -473,11 +471,8 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
         return (condition == null || condition.test(value))
                 && (index == null
                         || index.terms(value).stream()
-                                .anyMatch(
-                                        term ->
-                                                isSelected(
-                                                        index.entryKey(new byte[0], term, key),
-                                                        term)));
+                                .anyMatch(term ->
+                                        isSelected(index.entryKey(new byte[0], term, key), term)));
     }
 
     private boolean isSelected(byte[] at, byte[] term) {

@@ -109,34 +109,32 @@ final class LoadTables implements AutoCloseable {
 
         /** Adds sorted entries whose keys are greater than all earlier ones. */
         Boolean addOrdered(EntryBuffer entries) {
-            return guard.run(
-                    () -> {
-                        TableOutputs outputs = ordered == null ? outputs() : ordered;
-                        ordered = outputs;
-                        Operation operation = new Operation();
-                        long at = EntryBuffer.FROM;
-                        while (at < entries.end()) {
-                            operation.at(entries.bytes(), at);
-                            outputs.add(operation, sequence);
-                            at = operation.end();
-                        }
-                        entries.clear();
-                        return Boolean.TRUE;
-                    });
+            return guard.run(() -> {
+                TableOutputs outputs = ordered == null ? outputs() : ordered;
+                ordered = outputs;
+                Operation operation = new Operation();
+                long at = EntryBuffer.FROM;
+                while (at < entries.end()) {
+                    operation.at(entries.bytes(), at);
+                    outputs.add(operation, sequence);
+                    at = operation.end();
+                }
+                entries.clear();
+                return Boolean.TRUE;
+            });
         }
 
         /** Finishes the current table. */
         Boolean end() {
-            return guard.run(
-                    () -> {
-                        TableOutputs outputs = ordered;
-                        if (outputs != null) {
-                            finish(outputs);
-                            outputs.close();
-                            ordered = null;
-                        }
-                        return Boolean.TRUE;
-                    });
+            return guard.run(() -> {
+                TableOutputs outputs = ordered;
+                if (outputs != null) {
+                    finish(outputs);
+                    outputs.close();
+                    ordered = null;
+                }
+                return Boolean.TRUE;
+            });
         }
 
         /**
@@ -146,12 +144,11 @@ final class LoadTables implements AutoCloseable {
          * @param first the sequence number of the first entry
          */
         Boolean addAny(EntryBuffer entries, long first) {
-            return guard.run(
-                    () -> {
-                        sort(entries, first);
-                        entries.clear();
-                        return Boolean.TRUE;
-                    });
+            return guard.run(() -> {
+                sort(entries, first);
+                entries.clear();
+                return Boolean.TRUE;
+            });
         }
 
         Boolean close() throws IOException {
@@ -235,11 +232,10 @@ final class LoadTables implements AutoCloseable {
 
     /** Merges one key range into final tables. Several threads may call this concurrently. */
     Boolean write(LoadMerge merge, LoadMerge.Range range, LongConsumer progress) {
-        return guard.run(
-                () -> {
-                    merge(merge, range, progress);
-                    return Boolean.TRUE;
-                });
+        return guard.run(() -> {
+            merge(merge, range, progress);
+            return Boolean.TRUE;
+        });
     }
 
     /** Finishes the merge by deleting its input tables. */

@@ -49,14 +49,13 @@ final class LoadWorker {
             begun.await(scheduler);
         }
         Answer<T> done = new Answer<>();
-        next.set(
-                () -> {
-                    try {
-                        done.complete(work.call());
-                    } catch (Throwable t) {
-                        done.fail(t);
-                    }
-                });
+        next.set(() -> {
+            try {
+                done.complete(work.call());
+            } catch (Throwable t) {
+                done.fail(t);
+            }
+        });
         begun = done;
         worker.wake();
         return done;

@@ -203,14 +203,13 @@ public final class Loads {
 
     /** Runs work that needs disk space, and translates its failures to public exceptions. */
     private <T> T guarded(Callable<T> work) {
-        return explained(
-                () -> {
-                    health.checkWritable();
-                    if (installer.isSpaceShort()) {
-                        throw outOfSpace(null);
-                    }
-                    return work.call();
-                });
+        return explained(() -> {
+            health.checkWritable();
+            if (installer.isSpaceShort()) {
+                throw outOfSpace(null);
+            }
+            return work.call();
+        });
     }
 
     private <T> T explained(Callable<T> work) {

@@ -130,11 +130,10 @@ final class OpenLoad implements LoadInput.Target, AutoCloseable {
             workers.get(i).end(parts.get(i)::close);
         }
         workers.getFirst()
-                .end(
-                        () -> {
-                            parts.getFirst().close();
-                            tables.close();
-                            return true;
-                        });
+                .end(() -> {
+                    parts.getFirst().close();
+                    tables.close();
+                    return true;
+                });
     }
 }

@@ -137,11 +137,10 @@ public record SegmentHeader(
      * as a header.
      */
     static boolean isRecycled(MemorySegment bytes) {
-        return MappedReads.settled(
-                () ->
-                        bytes.get(Layouts.U64, 0) == RECYCLED_MAGIC
-                                && bytes.get(Layouts.U32, RECYCLED_CHECKSUM)
-                                        == Envelope.checksum(bytes, RECYCLED_CHECKSUM));
+        return MappedReads.settled(() ->
+                bytes.get(Layouts.U64, 0) == RECYCLED_MAGIC
+                        && bytes.get(Layouts.U32, RECYCLED_CHECKSUM)
+                                == Envelope.checksum(bytes, RECYCLED_CHECKSUM));
     }
 
     /** Returns whether the log restarts here, see {@link LogAnchor#isAfterLoad}. */

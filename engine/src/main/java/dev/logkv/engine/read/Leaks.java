@@ -146,13 +146,12 @@ public final class Leaks {
     /** Counts the open objects of some kinds. */
     public Census census(Set<String> kinds) {
         var opened = new LongSummaryStatistics();
-        readers.visit(
-                pin -> {
-                    Watch watch = pin.watch;
-                    if (watch != null && kinds.contains(watch.what)) {
-                        opened.accept(watch.openedMillis);
-                    }
-                });
+        readers.visit(pin -> {
+            Watch watch = pin.watch;
+            if (watch != null && kinds.contains(watch.what)) {
+                opened.accept(watch.openedMillis);
+            }
+        });
         int count = (int) opened.getCount();
         return new Census(count, count == 0 ? 0 : scheduler.millis() - opened.getMin());
     }

@@ -223,14 +223,13 @@ public final class Readers {
     public long[] sequences() {
         long visible = state.visibleSequence();
         LongStream.Builder all = LongStream.builder().add(visible);
-        visit(
-                pin -> {
-                    if (pin.sequence != Pin.NONE) {
-                        pin.wakesCompaction = true;
-                        // A higher number is that of writes that are not in the caller's input.
-                        all.add(Math.min(pin.sequence, visible));
-                    }
-                });
+        visit(pin -> {
+            if (pin.sequence != Pin.NONE) {
+                pin.wakesCompaction = true;
+                // A higher number is that of writes that are not in the caller's input.
+                all.add(Math.min(pin.sequence, visible));
+            }
+        });
         return all.build().sorted().distinct().toArray();
     }
 

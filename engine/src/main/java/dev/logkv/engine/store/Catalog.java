@@ -105,15 +105,14 @@ final class Catalog {
                                 .formatted(id, nextId));
             }
         }
-        byName.forEach(
-                (name, slot) -> {
-                    StoreBucket bucket = slot.bucket;
-                    if (bucket != null && bucketIn(stored.get(name)) != bucket) {
-                        bucket.dropped(parts.readPath().visibleSequence());
-                    } else if (bucket != null) {
-                        bucket.dropping(false);
-                    }
-                });
+        byName.forEach((name, slot) -> {
+            StoreBucket bucket = slot.bucket;
+            if (bucket != null && bucketIn(stored.get(name)) != bucket) {
+                bucket.dropped(parts.readPath().visibleSequence());
+            } else if (bucket != null) {
+                bucket.dropping(false);
+            }
+        });
         byName = stored;
         count = stored.size();
         isStale = false;

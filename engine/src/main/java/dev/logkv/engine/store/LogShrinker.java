@@ -66,11 +66,8 @@ final class LogShrinker {
         boolean isInMemory = parts.environment().fileSystem() instanceof MemoryFileSystem;
         if (!isInMemory && !parts.health().isReadOnly()) {
             attempt(parts.tasks().flush()::shrinkAtClose);
-            attempt(
-                    () ->
-                            parts.tasks()
-                                    .compaction()
-                                    .catchUpAtClose(parts.tasks().flush()::flushAtClose));
+            attempt(() ->
+                    parts.tasks().compaction().catchUpAtClose(parts.tasks().flush()::flushAtClose));
             attempt(this::trimFlushed);
         }
     }

@@ -145,13 +145,12 @@ final class StatsReport {
 
     private static List<ValueSegmentStats> valueSegments(Version version) {
         return version.segments().stream()
-                .map(
-                        segment ->
-                                new ValueSegmentStats(
-                                        SegmentFiles.name(segment.id()),
-                                        segment.fileBytes(),
-                                        segment.liveBytes(),
-                                        segment.liveCount()))
+                .map(segment ->
+                        new ValueSegmentStats(
+                                SegmentFiles.name(segment.id()),
+                                segment.fileBytes(),
+                                segment.liveBytes(),
+                                segment.liveCount()))
                 .toList();
     }
 

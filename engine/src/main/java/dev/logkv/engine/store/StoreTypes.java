@@ -75,15 +75,14 @@ final class StoreTypes implements Host {
             // metadata that contains the current token, and so make a stale index look valid.
             deleteToken();
         } else {
-            CacheOnly.suspend(
-                    () -> {
-                        if (buckets.beforeFirstWrite(bucket)) {
-                            parts.events()
-                                    .warn(
-                                            "a write to '%s' bypasses its indexes. The application rebuilds them at its next start",
-                                            bucket.name());
-                        }
-                    });
+            CacheOnly.suspend(() -> {
+                if (buckets.beforeFirstWrite(bucket)) {
+                    parts.events()
+                            .warn(
+                                    "a write to '%s' bypasses its indexes. The application rebuilds them at its next start",
+                                    bucket.name());
+                }
+            });
         }
     }
 
@@ -100,11 +99,10 @@ final class StoreTypes implements Host {
             parts.health().checkWritable();
             // Clear the cached token first, so that the file is read again if the deletion fails.
             token = new Token(NO_TOKEN, -1);
-            call(
-                    () -> {
-                        TokenFile.delete(parts.directory());
-                        return NO_TOKEN;
-                    });
+            call(() -> {
+                TokenFile.delete(parts.directory());
+                return NO_TOKEN;
+            });
         }
     }
 

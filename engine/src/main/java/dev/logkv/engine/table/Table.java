@@ -335,11 +335,10 @@ public final class Table {
      * @throws LogKVException.Corruption if anything has changed since the table was written
      */
     public void checkSums() {
-        MappedReads.settled(
-                () -> {
-                    TableSums.check(this);
-                    return this;
-                });
+        MappedReads.settled(() -> {
+            TableSums.check(this);
+            return this;
+        });
     }
 
     /** Like {@link #checkSums}, but includes the parts that were verified earlier. */
@@ -429,15 +428,14 @@ public final class Table {
     private PointLookup firstLookup() {
         file.load(footer.indexOffset(), footer.indexBytes());
         TableContents contents =
-                MappedReads.settled(
-                        () ->
-                                new TableContents(
-                                        file,
-                                        number,
-                                        footer,
-                                        new BlockIndex(file, footer, fresh),
-                                        compressor,
-                                        fresh));
+                MappedReads.settled(() ->
+                        new TableContents(
+                                file,
+                                number,
+                                footer,
+                                new BlockIndex(file, footer, fresh),
+                                compressor,
+                                fresh));
         PointLookup first = new PointLookup(contents, false);
         lookup = first;
         return first;

@@ -197,12 +197,11 @@ public final class TableSalvage implements EntryCursor {
                 ? deletions
                 : deletions.stream()
                         .filter(deletion -> deletion.to().compareTo(from) > 0)
-                        .map(
-                                deletion ->
-                                        deletion.from().compareTo(from) >= 0
-                                                ? deletion
-                                                : new RangeDeletion(
-                                                        from, deletion.to(), deletion.sequence()))
+                        .map(deletion ->
+                                deletion.from().compareTo(from) >= 0
+                                        ? deletion
+                                        : new RangeDeletion(
+                                                from, deletion.to(), deletion.sequence()))
                         .toList();
     }
 

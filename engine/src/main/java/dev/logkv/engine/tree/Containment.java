@@ -81,10 +81,8 @@ final class Containment {
         update(context.tables().version());
         return !before.segments().keySet().containsAll(known.segments().keySet())
                 || known.tables().entrySet().stream()
-                        .anyMatch(
-                                table ->
-                                        !table.getValue()
-                                                .hasSameLoss(before.tables().get(table.getKey())));
+                        .anyMatch(table ->
+                                !table.getValue().hasSameLoss(before.tables().get(table.getKey())));
     }
 
     /**

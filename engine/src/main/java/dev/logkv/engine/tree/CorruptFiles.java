@@ -197,9 +197,8 @@ public final class CorruptFiles {
 
     private static List<RangeDeletion> deletionsInLog(View view, KeySpan span) {
         return Stream.of(view.memtables())
-                .flatMap(
-                        memtable ->
-                                memtable.rangeDeletions().within(span.from(), span.to()).stream())
+                .flatMap(memtable ->
+                        memtable.rangeDeletions().within(span.from(), span.to()).stream())
                 .toList();
     }
 }

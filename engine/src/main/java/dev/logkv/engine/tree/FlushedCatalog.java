@@ -73,14 +73,11 @@ final class FlushedCatalog {
     List<KeySpan> split(KeySpan span, long snapshot) {
         List<KeySpan> parts = new ArrayList<>();
         byId.subMap(span.from().bucket(), true, span.to().bucket(), true)
-                .forEach(
-                        (id, bucket) -> {
-                            if (bucket.droppedAt() == NOT_DROPPED
-                                    || bucket.droppedAt() > snapshot) {
-                                parts.add(
-                                        span.clippedTo(BucketKey.startOf(id), BucketKey.endOf(id)));
-                            }
-                        });
+                .forEach((id, bucket) -> {
+                    if (bucket.droppedAt() == NOT_DROPPED || bucket.droppedAt() > snapshot) {
+                        parts.add(span.clippedTo(BucketKey.startOf(id), BucketKey.endOf(id)));
+                    }
+                });
         parts.removeIf(KeySpan::isEmpty);
         return parts;
     }

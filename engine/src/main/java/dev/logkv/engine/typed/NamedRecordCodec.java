@@ -69,11 +69,10 @@ public final class NamedRecordCodec<T extends Record> implements Codec<T> {
         frames = codecs.frames(shape, byName);
         tags =
                 shape.components().stream()
-                        .map(
-                                each ->
-                                        byName.containsKey(each.name())
-                                                ? TypeTags.ofGiven(each.type())
-                                                : TypeTags.of(each.type(), codecs))
+                        .map(each ->
+                                byName.containsKey(each.name())
+                                        ? TypeTags.ofGiven(each.type())
+                                        : TypeTags.of(each.type(), codecs))
                         .toList();
         order =
                 IntStream.range(0, frames.size())

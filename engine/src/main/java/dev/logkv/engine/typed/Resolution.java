@@ -185,12 +185,10 @@ public final class Resolution {
             } else if (index != NamedRecordCodec.REMOVED) {
                 String name = record.names().get(index);
                 Frame frame = record.frames().get(index);
-                parts.replaceAll(
-                        part ->
-                                part.name.equals(name)
-                                        ? new Named(
-                                                name, part.tag, keep(frame, old.value, part.value))
-                                        : part);
+                parts.replaceAll(part ->
+                        part.name.equals(name)
+                                ? new Named(name, part.tag, keep(frame, old.value, part.value))
+                                : part);
             }
         }
         parts.sort(Comparator.comparing(Named::name));

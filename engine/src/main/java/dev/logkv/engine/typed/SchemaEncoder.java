@@ -191,11 +191,10 @@ public final class SchemaEncoder {
                     sorted.put(key, value) == null,
                     isMap ? "a key is repeated" : "an element is repeated");
         }
-        sorted.forEach(
-                (key, value) -> {
-                    target.writeBytes(key);
-                    target.writeBytes(value);
-                });
+        sorted.forEach((key, value) -> {
+            target.writeBytes(key);
+            target.writeBytes(value);
+        });
     }
 
     private void writeRecord(
@@ -231,17 +230,16 @@ public final class SchemaEncoder {
                 new byte[] {
                     (byte) NamedRecordCodec.MARKER, NamedRecordCodec.VERSION, (byte) frames.size()
                 });
-        frames.forEach(
-                (name, frame) -> {
-                    String tag = part(schema, name).tag();
-                    if (tag == null) {
-                        throw new IllegalStateException(
-                                "an earlier release recorded this bucket's codecs without the type tags of their components; open the bucket once with its program on this release");
-                    }
-                    NamedRecordCodec.TEXT.write(name, target);
-                    NamedRecordCodec.TEXT.write(tag, target);
-                    target.writeBytes(frame);
-                });
+        frames.forEach((name, frame) -> {
+            String tag = part(schema, name).tag();
+            if (tag == null) {
+                throw new IllegalStateException(
+                        "an earlier release recorded this bucket's codecs without the type tags of their components; open the bucket once with its program on this release");
+            }
+            NamedRecordCodec.TEXT.write(name, target);
+            NamedRecordCodec.TEXT.write(tag, target);
+            target.writeBytes(frame);
+        });
     }
 
     /**
@@ -315,11 +313,10 @@ public final class SchemaEncoder {
         if (tree instanceof List<?> list) {
             list.forEach(each -> flatten(each, flat));
         } else if (tree instanceof Map<?, ?> map) {
-            map.forEach(
-                    (name, each) -> {
-                        flat.add(new Label(name));
-                        flatten(each, flat);
-                    });
+            map.forEach((name, each) -> {
+                flat.add(new Label(name));
+                flatten(each, flat);
+            });
         } else {
             flat.add(tree);
         }

@@ -184,13 +184,11 @@ public final class Schemas {
         current.parts()
                 .forEach(part -> parts.add(part.noted(Schema.TAG, record.tag(parts.size()))));
         record.formerNames()
-                .forEach(
-                        (former, name) ->
-                                parts.add(
-                                        name.isEmpty()
-                                                ? new Schema(former, Schema.REMOVED, List.of())
-                                                : Schema.of(Schema.NOW, Schema.of(name))
-                                                        .labeled(former)));
+                .forEach((former, name) ->
+                        parts.add(
+                                name.isEmpty()
+                                        ? new Schema(former, Schema.REMOVED, List.of())
+                                        : Schema.of(Schema.NOW, Schema.of(name)).labeled(former)));
         return new Schema("", Schema.NAMED, List.copyOf(parts));
     }
 

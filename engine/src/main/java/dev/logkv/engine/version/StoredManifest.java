@@ -185,11 +185,10 @@ public record StoredManifest(
     /** Returns the name of a segment or table, if there is one. */
     public static Optional<String> anyDataFile(Directory directory) throws IOException {
         return directory.list().stream()
-                .filter(
-                        name ->
-                                SegmentFiles.number(name).isPresent()
-                                        || SegmentFiles.valuesNumber(name).isPresent()
-                                        || TableFiles.number(name).isPresent())
+                .filter(name ->
+                        SegmentFiles.number(name).isPresent()
+                                || SegmentFiles.valuesNumber(name).isPresent()
+                                || TableFiles.number(name).isPresent())
                 .findFirst();
     }
 }

@@ -240,20 +240,18 @@ final class VersionBuilder {
                 tally.subtract(table.cutReferences());
             }
         }
-        tally.forEachSegment(
-                id ->
-                        require(
-                                tally.countOf(id) == 0 || segments.containsKey(id),
-                                "tables point to segment %d, which is not in the version",
-                                id));
+        tally.forEachSegment(id ->
+                require(
+                        tally.countOf(id) == 0 || segments.containsKey(id),
+                        "tables point to segment %d, which is not in the version",
+                        id));
         List<SegmentMeta> live = new ArrayList<>();
-        segments.forEach(
-                (id, fileBytes) -> {
-                    long count = tally.countOf(id);
-                    if (count > 0) {
-                        live.add(segment(id, fileBytes, count, tally.bytesOf(id)));
-                    }
-                });
+        segments.forEach((id, fileBytes) -> {
+            long count = tally.countOf(id);
+            if (count > 0) {
+                live.add(segment(id, fileBytes, count, tally.bytesOf(id)));
+            }
+        });
         return live;
     }
 

@@ -36,11 +36,9 @@ public final class VersionFormat {
             changes.add(new VersionChange.Branch(version.branch()));
         }
         version.segments()
-                .forEach(
-                        segment ->
-                                changes.add(
-                                        new VersionChange.AddSegment(
-                                                segment.id(), segment.fileBytes())));
+                .forEach(segment ->
+                        changes.add(
+                                new VersionChange.AddSegment(segment.id(), segment.fileBytes())));
         for (Run run : version.runs().reversed()) {
             changes.add(new VersionChange.AddRun(run.id(), run.level()));
             if (run.into() != 0) {

@@ -424,12 +424,11 @@ public final class ActiveSegment {
 
     private void installAndRoll(Installation load, Roll roll) throws IOException {
         assert lock.isHeldByCurrentThread() : "requires the write lock";
-        memtable.beginChange(
-                () -> {
-                    if (load.settle(roll.anchor)) {
-                        roll.run();
-                    }
-                });
+        memtable.beginChange(() -> {
+            if (load.settle(roll.anchor)) {
+                roll.run();
+            }
+        });
         try {
             load.install(roll.anchor);
             roll.run();

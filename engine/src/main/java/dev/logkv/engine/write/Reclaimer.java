@@ -294,11 +294,10 @@ public final class Reclaimer implements Task {
     public void close() throws IOException {
         Cleanup cleanup = new Cleanup();
         for (Retired candidate : waiting()) {
-            cleanup.run(
-                    () -> {
-                        release(candidate);
-                        forget(candidate);
-                    });
+            cleanup.run(() -> {
+                release(candidate);
+                forget(candidate);
+            });
         }
         cleanup.finish();
     }

@@ -259,12 +259,11 @@ public final class WritePath {
             appender.prepareCalls();
             if (log.lacksWitness()) {
                 long end = log.active().endPosition();
-                memtable.change(
-                        () -> {
-                            if (log.active().endPosition() == end) {
-                                appender.mark(clock.millis());
-                            }
-                        });
+                memtable.change(() -> {
+                    if (log.active().endPosition() == end) {
+                        appender.mark(clock.millis());
+                    }
+                });
             }
         } finally {
             lock.unlock();

@@ -111,11 +111,10 @@ class BlockCacheTest {
                         .toList();
         List<CompletableFuture<Integer>> threads =
                 IntStream.range(0, 4)
-                        .mapToObj(
-                                seed ->
-                                        CompletableFuture.supplyAsync(
-                                                () -> countWrong(ring, seed, blocks, gets),
-                                                task -> Thread.ofPlatform().start(task)))
+                        .mapToObj(seed ->
+                                CompletableFuture.supplyAsync(
+                                        () -> countWrong(ring, seed, blocks, gets),
+                                        task -> Thread.ofPlatform().start(task)))
                         .toList();
         assertThat(threads).map(CompletableFuture::join).containsOnly(0);
         assertThat(hits.sum()).isPositive();

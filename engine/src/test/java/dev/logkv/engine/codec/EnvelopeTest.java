@@ -47,25 +47,13 @@ class EnvelopeTest {
     @Test
     void check_anotherKindOrNumber_isCorruption() {
         assertThatExceptionOfType(LogKVException.Corruption.class)
-                .isThrownBy(
-                        () ->
-                                Envelope.check(
-                                        header((short) 3, (short) 1),
-                                        "f",
-                                        (short) 1,
-                                        1,
-                                        HEADER_BYTES,
-                                        7));
+                .isThrownBy(() ->
+                        Envelope.check(
+                                header((short) 3, (short) 1), "f", (short) 1, 1, HEADER_BYTES, 7));
         assertThatExceptionOfType(LogKVException.Corruption.class)
-                .isThrownBy(
-                        () ->
-                                Envelope.check(
-                                        header((short) 1, (short) 1),
-                                        "f",
-                                        (short) 1,
-                                        1,
-                                        HEADER_BYTES,
-                                        8));
+                .isThrownBy(() ->
+                        Envelope.check(
+                                header((short) 1, (short) 1), "f", (short) 1, 1, HEADER_BYTES, 8));
     }
 
     @Test

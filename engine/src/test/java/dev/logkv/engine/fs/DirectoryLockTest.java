@@ -264,11 +264,10 @@ class DirectoryLockTest {
                 changes.add(() -> synced.write(0, new byte[8], 0, 8));
             }
             assertThat(changes)
-                    .allSatisfy(
-                            change ->
-                                    assertThatThrownBy(change)
-                                            .isInstanceOf(IOException.class)
-                                            .hasMessageContaining(message));
+                    .allSatisfy(change ->
+                            assertThatThrownBy(change)
+                                    .isInstanceOf(IOException.class)
+                                    .hasMessageContaining(message));
             assertThat(directory.list()).containsExactly("a");
             assertThat(file.size()).isEqualTo(8);
             if (synced != null) {

@@ -198,11 +198,10 @@ class DiskFileSystemTest {
                                 lock,
                                 made.resolve("f"),
                                 temp.resolve("repaired")))
-                .allSatisfy(
-                        path -> {
-                            assertThat(inodeOf(path).user()).isEqualTo(65_534);
-                            assertThat(inodeOf(path).group()).isEqualTo(65_533);
-                        });
+                .allSatisfy(path -> {
+                    assertThat(inodeOf(path).user()).isEqualTo(65_534);
+                    assertThat(inodeOf(path).group()).isEqualTo(65_533);
+                });
         assertThat(inodeOf(temp).user()).isZero();
     }
 

@@ -158,10 +158,9 @@ class MemtableRangeDeletionsTest {
                 }
                 List<Integer> newest =
                         inRange.stream()
-                                .filter(
-                                        number ->
-                                                steps.subList(number + 1, last + 1).stream()
-                                                        .noneMatch(steps.get(number)::isOnKeyOf))
+                                .filter(number ->
+                                        steps.subList(number + 1, last + 1).stream()
+                                                .noneMatch(steps.get(number)::isOnKeyOf))
                                 .toList();
                 Comparator<Integer> order =
                         Comparator.comparingInt((Integer number) -> steps.get(number).from())
@@ -238,14 +237,13 @@ class MemtableRangeDeletionsTest {
             for (int reader = 0; reader < 2; reader++) {
                 Random random = new Random(reader);
                 readers.add(
-                        threads.submit(
-                                () -> {
-                                    long newest;
-                                    do {
-                                        newest = published.get();
-                                        assertCovering(memtable, random.nextInt(keys), newest);
-                                    } while (newest < FIRST + count - 1);
-                                }));
+                        threads.submit(() -> {
+                            long newest;
+                            do {
+                                newest = published.get();
+                                assertCovering(memtable, random.nextInt(keys), newest);
+                            } while (newest < FIRST + count - 1);
+                        }));
             }
             for (int i = 0; i < count; i++) {
                 long from = log.end();

@@ -36,13 +36,12 @@ class HealthTest {
     @Test
     void turnReadOnly_memoryRunsOutWhileOthersAreTold_tellsThemLater() {
         List<String> told = new ArrayList<>();
-        health.onReadOnly(
-                reason -> {
-                    told.add(reason.getMessage());
-                    if (told.size() == 1) {
-                        throw new OutOfMemoryError("no more");
-                    }
-                });
+        health.onReadOnly(reason -> {
+            told.add(reason.getMessage());
+            if (told.size() == 1) {
+                throw new OutOfMemoryError("no more");
+            }
+        });
 
         assertThatThrownBy(() -> health.turnReadOnly("the device is gone", null))
                 .isInstanceOf(OutOfMemoryError.class);

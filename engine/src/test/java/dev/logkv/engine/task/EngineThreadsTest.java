@@ -92,12 +92,11 @@ final class EngineThreadsTest {
             SplittableRandom random = new SplittableRandom(i);
             threads.add(
                     Thread.ofPlatform()
-                            .start(
-                                    () -> {
-                                        for (int round = 0; round < rounds; round++) {
-                                            counting.get(random.nextInt(40)).ask();
-                                        }
-                                    }));
+                            .start(() -> {
+                                for (int round = 0; round < rounds; round++) {
+                                    counting.get(random.nextInt(40)).ask();
+                                }
+                            }));
         }
         for (int i = 0; i < 200; i++) {
             Counting passing = new Counting(scheduler, 1);

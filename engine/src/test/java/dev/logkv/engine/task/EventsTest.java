@@ -107,10 +107,9 @@ final class EventsTest {
 
     @Test
     void fire_logThrows_theListenerHearsOfItAllTheSame() {
-        logger.setFilter(
-                ignored -> {
-                    throw new OutOfMemoryError("injected");
-                });
+        logger.setFilter(ignored -> {
+            throw new OutOfMemoryError("injected");
+        });
         try {
             tell(heard::add, fault);
         } finally {
@@ -149,12 +148,11 @@ final class EventsTest {
         CountDownLatch called = new CountDownLatch(1);
         CountDownLatch release = new CountDownLatch(1);
         Events events =
-                events(
-                        event -> {
-                            heard.add(event);
-                            called.countDown();
-                            awaitOrFail(release);
-                        });
+                events(event -> {
+                    heard.add(event);
+                    called.countDown();
+                    awaitOrFail(release);
+                });
         events.fire(fault);
         called.await();
 
@@ -181,12 +179,11 @@ final class EventsTest {
         CountDownLatch called = new CountDownLatch(1);
         CountDownLatch release = new CountDownLatch(1);
         Semaphore told = new Semaphore(0);
-        logger.setFilter(
-                ignored -> {
-                    called.countDown();
-                    awaitOrFail(release);
-                    return true;
-                });
+        logger.setFilter(ignored -> {
+            called.countDown();
+            awaitOrFail(release);
+            return true;
+        });
         try {
             Events events = events(ignored -> told.release());
             events.fire(fault);
@@ -212,11 +209,10 @@ final class EventsTest {
     void await_byTheListener_returnsAtOnce() {
         Events[] events = new Events[1];
         events[0] =
-                events(
-                        event -> {
-                            events[0].await();
-                            heard.add(event);
-                        });
+                events(event -> {
+                    events[0].await();
+                    heard.add(event);
+                });
 
         events[0].fire(news);
         events[0].fire(news);

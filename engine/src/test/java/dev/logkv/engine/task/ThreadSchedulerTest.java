@@ -88,13 +88,12 @@ final class ThreadSchedulerTest {
         List<String> seen = new ArrayList<>();
         Thread stopper =
                 Thread.ofPlatform()
-                        .start(
-                                () -> {
-                                    Thread.currentThread().interrupt();
-                                    worker.stop();
-                                    seen.add("ended " + ended.get());
-                                    seen.add("flag " + Thread.currentThread().isInterrupted());
-                                });
+                        .start(() -> {
+                            Thread.currentThread().interrupt();
+                            worker.stop();
+                            seen.add("ended " + ended.get());
+                            seen.add("flag " + Thread.currentThread().isInterrupted());
+                        });
         awaitState(stopper, Thread.State.WAITING);
         stopper.interrupt();
 
@@ -208,17 +207,15 @@ final class ThreadSchedulerTest {
             threads.add(
                     Thread.ofPlatform()
                             .daemon()
-                            .start(
-                                    () -> {
-                                        for (int round = 0; round < rounds; round++) {
-                                            CompletableFuture<Void> mine =
-                                                    new CompletableFuture<>();
-                                            waiting.add(mine);
-                                            worker.wake();
-                                            scheduler.await(mine);
-                                            served.incrementAndGet();
-                                        }
-                                    }));
+                            .start(() -> {
+                                for (int round = 0; round < rounds; round++) {
+                                    CompletableFuture<Void> mine = new CompletableFuture<>();
+                                    waiting.add(mine);
+                                    worker.wake();
+                                    scheduler.await(mine);
+                                    served.incrementAndGet();
+                                }
+                            }));
         }
         for (Thread thread : threads) {
             thread.join();
@@ -244,15 +241,14 @@ final class ThreadSchedulerTest {
         List<String> seen = new ArrayList<>();
         Thread virtual =
                 Thread.ofVirtual()
-                        .start(
-                                () -> {
-                                    Thread.currentThread().interrupt();
-                                    waiter.complete(Thread.currentThread());
-                                    seen.add(scheduler.await(future));
-                                    seen.add("flag " + Thread.currentThread().isInterrupted());
-                                    seen.add(callName());
-                                    seen.add("flag " + Thread.currentThread().isInterrupted());
-                                });
+                        .start(() -> {
+                            Thread.currentThread().interrupt();
+                            waiter.complete(Thread.currentThread());
+                            seen.add(scheduler.await(future));
+                            seen.add("flag " + Thread.currentThread().isInterrupted());
+                            seen.add(callName());
+                            seen.add("flag " + Thread.currentThread().isInterrupted());
+                        });
         awaitState(waiter.join(), Thread.State.TIMED_WAITING);
         virtual.interrupt();
 

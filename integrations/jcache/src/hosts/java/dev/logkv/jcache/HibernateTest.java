@@ -70,14 +70,12 @@ class HibernateTest {
                                 "hibernate.javax.cache.uri",
                                 directory.resolve("caches").toUri() + query)
                         .buildSessionFactory()) {
-            factory.inTransaction(
-                    session -> {
-                        if (session.createQuery("select count(*) from Person", Long.class)
-                                        .getSingleResult()
-                                == 0) {
-                            session.persist(row);
-                        }
-                    });
+            factory.inTransaction(session -> {
+                if (session.createQuery("select count(*) from Person", Long.class).getSingleResult()
+                        == 0) {
+                    session.persist(row);
+                }
+            });
             run.run(factory, person, person.getField("id").get(row));
         }
     }
@@ -109,12 +107,11 @@ class HibernateTest {
                             assertThat(factory.getStatistics().getSecondLevelCacheHitCount())
                                     .isPositive();
                             String row =
-                                    factory.fromSession(
-                                            session ->
-                                                    session.createNativeQuery(
-                                                                    "select name || city from Person",
-                                                                    String.class)
-                                                            .getSingleResult());
+                                    factory.fromSession(session ->
+                                            session.createNativeQuery(
+                                                            "select name || city from Person",
+                                                            String.class)
+                                                    .getSingleResult());
                             assertThat(row).isEqualTo("AdaOslo");
                         });
             }
@@ -154,13 +151,10 @@ class HibernateTest {
     }
 
     private static long visits(SessionFactory factory, List<Long> among) {
-        return factory.fromSession(
-                session ->
-                        session.createQuery(
-                                        "select visits from Person where visits in :among",
-                                        Long.class)
-                                .setParameterList("among", among)
-                                .setCacheable(true)
-                                .getSingleResult());
+        return factory.fromSession(session ->
+                session.createQuery("select visits from Person where visits in :among", Long.class)
+                        .setParameterList("among", among)
+                        .setCacheable(true)
+                        .getSingleResult());
     }
 }

@@ -286,14 +286,13 @@ final class Content {
         return change(
                 key,
                 () ->
-                        store.transact(
-                                transaction -> {
-                                    byte[] value = transaction.get(bucket, key);
-                                    if (value != null) {
-                                        put(transaction, key, value, expiryMillis, isKept);
-                                    }
-                                    return true;
-                                }));
+                        store.transact(transaction -> {
+                            byte[] value = transaction.get(bucket, key);
+                            if (value != null) {
+                                put(transaction, key, value, expiryMillis, isKept);
+                            }
+                            return true;
+                        }));
     }
 
     /**
@@ -303,19 +302,18 @@ final class Content {
     void move(byte[] from, StoredKey to) {
         Runnable write =
                 () ->
-                        store.transact(
-                                transaction -> {
-                                    Entry old = transaction.entry(bucket, from);
-                                    if (old != null && transaction.get(bucket, to.id()) == null) {
-                                        put(
-                                                transaction,
-                                                to.id(),
-                                                to.wrap(old.value()),
-                                                expiryMillis(old.expiry()),
-                                                isKept(old.expiry()));
-                                    }
-                                    return transaction.delete(bucket, from);
-                                });
+                        store.transact(transaction -> {
+                            Entry old = transaction.entry(bucket, from);
+                            if (old != null && transaction.get(bucket, to.id()) == null) {
+                                put(
+                                        transaction,
+                                        to.id(),
+                                        to.wrap(old.value()),
+                                        expiryMillis(old.expiry()),
+                                        isKept(old.expiry()));
+                            }
+                            return transaction.delete(bucket, from);
+                        });
         change(to.id(), () -> change(from, write));
     }
 
@@ -389,13 +387,12 @@ final class Content {
 
     private void deleteAll() {
         Bucket list = this.list;
-        store.write(
-                batch -> {
-                    batch.deleteRange(bucket, Range.all());
-                    if (list != null) {
-                        batch.deleteRange(list, Range.all());
-                    }
-                });
+        store.write(batch -> {
+            batch.deleteRange(bucket, Range.all());
+            if (list != null) {
+                batch.deleteRange(list, Range.all());
+            }
+        });
     }
 
     /**
@@ -429,11 +426,10 @@ final class Content {
     }
 
     private void run(Runnable operation) {
-        call(
-                () -> {
-                    operation.run();
-                    return true;
-                });
+        call(() -> {
+            operation.run();
+            return true;
+        });
     }
 
     private <T extends @Nullable Object> T call(Supplier<T> operation) {

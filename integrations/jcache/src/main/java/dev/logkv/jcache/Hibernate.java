@@ -19,11 +19,9 @@ final class Hibernate {
 
     static boolean isCalling() {
         return StackWalker.getInstance()
-                .walk(
-                        frames ->
-                                frames.limit(FRAMES_MAX)
-                                        .anyMatch(
-                                                frame -> frame.getClassName().startsWith(PACKAGE)));
+                .walk(frames ->
+                        frames.limit(FRAMES_MAX)
+                                .anyMatch(frame -> frame.getClassName().startsWith(PACKAGE)));
     }
 
     /**

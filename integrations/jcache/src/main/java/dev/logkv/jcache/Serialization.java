@@ -140,16 +140,14 @@ record Serialization(ClassLoader classLoader, @Nullable ObjectInputFilter filter
             ObjectInputFilter both =
                     filter == null ? ofJvm : ObjectInputFilter.merge(filter, ofJvm);
             if (both != null) {
-                setObjectInputFilter(
-                        info -> {
-                            ObjectInputFilter.Status status = both.checkInput(info);
-                            if (status == ObjectInputFilter.Status.REJECTED) {
-                                Class<?> type = info.serialClass();
-                                rejected.add(
-                                        type == null ? "a limit is exceeded" : type.getTypeName());
-                            }
-                            return status;
-                        });
+                setObjectInputFilter(info -> {
+                    ObjectInputFilter.Status status = both.checkInput(info);
+                    if (status == ObjectInputFilter.Status.REJECTED) {
+                        Class<?> type = info.serialClass();
+                        rejected.add(type == null ? "a limit is exceeded" : type.getTypeName());
+                    }
+                    return status;
+                });
             }
         }
 

@@ -158,12 +158,11 @@ final class Settings {
     void warnOfUnused(Set<String> created) {
         cachesWithOverrides()
                 .filter(cache -> !created.contains(cache))
-                .forEach(
-                        cache ->
-                                Log.warn(
-                                        ("the settings %s%s.* had no effect; the created caches"
-                                                        + " were %s")
-                                                .formatted(CACHE_PREFIX, cache, created)));
+                .forEach(cache ->
+                        Log.warn(
+                                ("the settings %s%s.* had no effect; the created caches"
+                                                + " were %s")
+                                        .formatted(CACHE_PREFIX, cache, created)));
     }
 
     Options storeOptions() {

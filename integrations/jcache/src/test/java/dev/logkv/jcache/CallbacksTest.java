@@ -163,14 +163,13 @@ class CallbacksTest {
         create(new MutableConfiguration<String, Long>().setTypes(String.class, Long.class));
         Cache<String, Object> cache = provider.getCacheManager().getCache("c");
 
-        assertThatThrownBy(
-                        () ->
-                                cache.invoke(
-                                        "k",
-                                        (entry, ignored) -> {
-                                            entry.setValue(1);
-                                            return null;
-                                        }))
+        assertThatThrownBy(() ->
+                        cache.invoke(
+                                "k",
+                                (entry, ignored) -> {
+                                    entry.setValue(1);
+                                    return null;
+                                }))
                 .hasCauseInstanceOf(ClassCastException.class);
         assertThat(cache).isEmpty();
     }

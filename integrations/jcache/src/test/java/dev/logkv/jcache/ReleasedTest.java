@@ -88,12 +88,9 @@ class ReleasedTest {
                             watched(
                                     CENTURY,
                                     events ->
-                                            events.forEach(
-                                                    e ->
-                                                            heard.complete(
-                                                                    e.getKey()
-                                                                            + "="
-                                                                            + e.getOldValue()))));
+                                            events.forEach(e ->
+                                                    heard.complete(
+                                                            e.getKey() + "=" + e.getOldValue()))));
             assertThat(heard.join()).isEqualTo("btc=2"); // found through the expiry index
             assertThat(expired.get("btc")).isNull();
         }

@@ -16,16 +16,14 @@ final class Warnings implements AutoCloseable {
     private final List<String> lines = Collections.synchronizedList(new ArrayList<>());
 
     Warnings() {
-        logger.setFilter(
-                line -> {
-                    Object[] parameters = line.getParameters();
-                    lines.add(
-                            parameters == null
-                                    ? line.getMessage()
-                                    : new MessageFormat(line.getMessage(), Locale.ROOT)
-                                            .format(parameters));
-                    return false;
-                });
+        logger.setFilter(line -> {
+            Object[] parameters = line.getParameters();
+            lines.add(
+                    parameters == null
+                            ? line.getMessage()
+                            : new MessageFormat(line.getMessage(), Locale.ROOT).format(parameters));
+            return false;
+        });
     }
 
     List<String> lines() {

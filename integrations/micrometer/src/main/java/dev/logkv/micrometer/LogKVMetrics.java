@@ -129,12 +129,11 @@ public final class LogKVMetrics implements MeterBinder, AutoCloseable {
         }
 
         List<Meter> bindAll() {
-            OPERATIONS.forEach(
-                    (operation, latency) ->
-                            latency(
-                                    "logkv." + operation,
-                                    "Latency of " + operation + " operations",
-                                    latency.compose(Sample::latencies)));
+            OPERATIONS.forEach((operation, latency) ->
+                    latency(
+                            "logkv." + operation,
+                            "Latency of " + operation + " operations",
+                            latency.compose(Sample::latencies)));
             cache();
             for (Cause cause : Cause.values()) {
                 stalls(cause);

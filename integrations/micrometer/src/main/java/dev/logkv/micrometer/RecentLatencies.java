@@ -29,12 +29,10 @@ final class RecentLatencies {
             task ->
                     Thread.ofVirtual()
                             .inheritInheritableThreadLocals(false)
-                            .start(
-                                    () -> {
-                                        LockSupport.parkNanos(
-                                                TimeUnit.SECONDS.toNanos(TIMER_SECONDS));
-                                        task.run();
-                                    });
+                            .start(() -> {
+                                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(TIMER_SECONDS));
+                                task.run();
+                            });
 
     private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(2);
 
@@ -71,19 +69,17 @@ final class RecentLatencies {
     }
 
     private static void schedule(WeakReference<RecentLatencies> held, Consumer<Runnable> timer) {
-        timer.accept(
-                () -> {
-                    RecentLatencies recent = held.get();
-                    try {
-                        if (recent != null) {
-                            recent.sample(
-                                    recent.diskReads(), 0); // always retained, to bound the gaps
-                            schedule(held, timer);
-                        }
-                    } catch (IllegalStateException closed) {
-                        // The store is closed: stop sampling.
-                    }
-                });
+        timer.accept(() -> {
+            RecentLatencies recent = held.get();
+            try {
+                if (recent != null) {
+                    recent.sample(recent.diskReads(), 0); // always retained, to bound the gaps
+                    schedule(held, timer);
+                }
+            } catch (IllegalStateException closed) {
+                // The store is closed: stop sampling.
+            }
+        });
     }
 
     /**

@@ -100,11 +100,10 @@ class LogKVMetricsTest {
 
         assertThat(registry.getMeters())
                 .isNotEmpty()
-                .allSatisfy(
-                        meter -> {
-                            assertThat(meter.getId().getTag("store")).isEqualTo("prices");
-                            assertThat(meter.getId().getTag("region")).isEqualTo("eu");
-                        });
+                .allSatisfy(meter -> {
+                    assertThat(meter.getId().getTag("store")).isEqualTo("prices");
+                    assertThat(meter.getId().getTag("region")).isEqualTo("eu");
+                });
     }
 
     @Test

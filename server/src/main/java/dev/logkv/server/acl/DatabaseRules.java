@@ -46,9 +46,8 @@ final class DatabaseRules {
                         usesSelected ? IntStream.of(selected) : IntStream.empty(),
                         command.databases().of(request))
                 .filter(database -> !allowed.contains(database))
-                .mapToObj(
-                        database ->
-                                new Denial(Denial.Reason.DATABASE, Integer.toString(database), 0))
+                .mapToObj(database ->
+                        new Denial(Denial.Reason.DATABASE, Integer.toString(database), 0))
                 .findFirst()
                 .orElse(null);
     }

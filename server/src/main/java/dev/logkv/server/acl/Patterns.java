@@ -43,12 +43,11 @@ final class Patterns {
      */
     boolean grantsUnder(byte[] prefix, Permission needed) {
         return byPattern.values().stream()
-                .anyMatch(
-                        grant ->
-                                grant.permission().includes(needed)
-                                        && isOpenEnded(grant.pattern())
-                                        && (grant.pattern().equals(ALL)
-                                                || Glob.matches(grant.glob(), prefix)));
+                .anyMatch(grant ->
+                        grant.permission().includes(needed)
+                                && isOpenEnded(grant.pattern())
+                                && (grant.pattern().equals(ALL)
+                                        || Glob.matches(grant.glob(), prefix)));
     }
 
     /** Returns whether a pattern ends with a star that is neither escaped nor inside brackets. */

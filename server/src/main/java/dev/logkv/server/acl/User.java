@@ -116,10 +116,9 @@ public final class User {
     /** Returns whether a request may use all keys that begin with a prefix, which may be empty. */
     public boolean mayUseKeys(
             Command command, byte[][] request, int database, byte[] prefix, Permission needed) {
-        return any(
-                selector ->
-                        selector.keys().grantsUnder(prefix, needed)
-                                && selector.check(command, request, database) == null);
+        return any(selector ->
+                selector.keys().grantsUnder(prefix, needed)
+                        && selector.check(command, request, database) == null);
     }
 
     public boolean maySeeKey(byte[] key) {

@@ -57,11 +57,8 @@ public final class CommandTable {
     /** Returns the ACL categories that clients see. */
     public List<Category> categories() {
         return Stream.of(Category.values())
-                .filter(
-                        category ->
-                                hasJson
-                                        || (category != Category.JSON
-                                                && category != Category.SEARCH))
+                .filter(category ->
+                        hasJson || (category != Category.JSON && category != Category.SEARCH))
                 .toList();
     }
 

@@ -61,11 +61,10 @@ public record KeyPositions(
      * @param finder returns the key's argument index, or 0 if the request has no such key
      */
     public KeyPositions andOption(ToIntFunction<byte[][]> finder) {
-        return andSearched(
-                request -> {
-                    int index = finder.applyAsInt(request);
-                    return index > 0 ? List.of(request[index]) : List.of();
-                });
+        return andSearched(request -> {
+            int index = finder.applyAsInt(request);
+            return index > 0 ? List.of(request[index]) : List.of();
+        });
     }
 
     /**

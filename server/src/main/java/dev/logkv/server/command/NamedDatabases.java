@@ -29,10 +29,8 @@ public interface NamedDatabases {
                 parse(
                         request,
                         IntStream.range(firstOption + 1, request.length)
-                                .filter(
-                                        i ->
-                                                Text.excerpt(request[i - 1])
-                                                        .equalsIgnoreCase(keyword)));
+                                .filter(i ->
+                                        Text.excerpt(request[i - 1]).equalsIgnoreCase(keyword)));
     }
 
     private static IntStream parse(byte[][] request, IntStream positions) {

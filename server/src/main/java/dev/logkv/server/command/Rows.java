@@ -63,10 +63,9 @@ public final class Rows {
     public void container(String name) {
         if (table.declared(name) == null) {
             new Row(table, group, name, -2, "", Scope.NODE)
-                    .runs(
-                            _ -> {
-                                throw new IllegalStateException("the arity requires a subcommand");
-                            });
+                    .runs(_ -> {
+                        throw new IllegalStateException("the arity requires a subcommand");
+                    });
         }
         Command container = Objects.requireNonNull(table.declared(name));
         if (container.subcommands().isEmpty()) {

@@ -506,15 +506,14 @@ public final class Client implements Transport.Receiver {
             return false;
         }
         endWait();
-        submit(
-                outbox -> {
-                    if (error == null) {
-                        outbox.reply(this, ReplyBuffer::nilArray);
-                    } else {
-                        outbox.error(this, error);
-                    }
-                    wake();
-                });
+        submit(outbox -> {
+            if (error == null) {
+                outbox.reply(this, ReplyBuffer::nilArray);
+            } else {
+                outbox.error(this, error);
+            }
+            wake();
+        });
         return true;
     }
 
@@ -530,13 +529,12 @@ public final class Client implements Transport.Receiver {
         // Omit the error during a fanout: it could be mistaken for the reply to an applied request.
         boolean isInFanout = fanout != null || branch != null;
         end();
-        submit(
-                outbox -> {
-                    if (error != null && !isInFanout) {
-                        outbox.error(this, error);
-                    }
-                    outbox.close(this);
-                });
+        submit(outbox -> {
+            if (error != null && !isInFanout) {
+                outbox.error(this, error);
+            }
+            outbox.close(this);
+        });
     }
 
     /** Stops running this client's requests, and releases its input and session state. */

@@ -282,15 +282,14 @@ public final class Clients {
             long now = clock.read(System.nanoTime());
             byId.values().stream()
                     .filter(client -> now - client.activeMillis() > idleSecondsMax * 1000)
-                    .filter(
-                            client ->
-                                    !client.hasOwner()
-                                            && !client.isWaiting()
-                                            && !receiving.contains(client)
-                                            && !inputQueue.contains(client)
-                                            && !client.session().isSubscribed()
-                                            && !client.session().isMonitoring()
-                                            && !client.transport().isInProcess())
+                    .filter(client ->
+                            !client.hasOwner()
+                                    && !client.isWaiting()
+                                    && !receiving.contains(client)
+                                    && !inputQueue.contains(client)
+                                    && !client.session().isSubscribed()
+                                    && !client.session().isMonitoring()
+                                    && !client.transport().isInProcess())
                     .toList()
                     .forEach(this::kill);
         }
@@ -521,11 +520,9 @@ public final class Clients {
         return byId.values().stream()
                 .filter(client -> bytes.applyAsLong(client) > 0)
                 .max(
-                        Comparator.comparing(
-                                        (Client client) ->
-                                                !client.session().isAuthenticated()
-                                                        && bytes.applyAsLong(client)
-                                                                > HANDSHAKE_BYTES)
+                        Comparator.comparing((Client client) ->
+                                        !client.session().isAuthenticated()
+                                                && bytes.applyAsLong(client) > HANDSHAKE_BYTES)
                                 .thenComparing(client -> !client.session().isNoEvict())
                                 .thenComparing(isStalled::test)
                                 .thenComparingLong(bytes))

@@ -198,11 +198,10 @@ public final class Gather {
             implements DeferredRead {
         @Override
         public void writeTo(ReplyBuffer reply, LongConsumer memory) {
-            reply.joinArrays(
-                    () -> {
-                        reply.bulks(elements);
-                        reads.forEach(read -> read.writeTo(reply, memory));
-                    });
+            reply.joinArrays(() -> {
+                reply.bulks(elements);
+                reads.forEach(read -> read.writeTo(reply, memory));
+            });
         }
 
         @Override

@@ -209,11 +209,10 @@ final class InputQueue {
     /** Checks again for each waiting client whether its socket may be read. */
     private void resumeWaiting() {
         hasWaiting = false;
-        places.forEach(
-                (other, place) -> {
-                    if (place.waits) {
-                        other.updateReading();
-                    }
-                });
+        places.forEach((other, place) -> {
+            if (place.waits) {
+                other.updateReading();
+            }
+        });
     }
 }

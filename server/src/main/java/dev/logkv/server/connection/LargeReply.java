@@ -228,11 +228,10 @@ public final class LargeReply {
             awaitRoom();
             byte[] full = Arrays.copyOf(piece, pieceBytes);
             pieceBytes = 0;
-            post(
-                    () -> {
-                        waitingPieces++;
-                        client.output().writePiece(full);
-                    });
+            post(() -> {
+                waitingPieces++;
+                client.output().writePiece(full);
+            });
         }
 
         /**
@@ -246,11 +245,10 @@ public final class LargeReply {
                 // cannot allocate far more than has been counted.
                 awaitRoom();
                 workingBytes = size;
-                post(
-                        () -> {
-                            clients.holdOutput(client, more);
-                            room.release();
-                        });
+                post(() -> {
+                    clients.holdOutput(client, more);
+                    room.release();
+                });
             }
         }
 
@@ -294,16 +292,15 @@ public final class LargeReply {
 
         private void post(Runnable task) {
             try {
-                loop.execute(
-                        () -> {
-                            try {
-                                if (!isCancelled) {
-                                    task.run();
-                                }
-                            } catch (RuntimeException | Error e) {
-                                close(e);
-                            }
-                        });
+                loop.execute(() -> {
+                    try {
+                        if (!isCancelled) {
+                            task.run();
+                        }
+                    } catch (RuntimeException | Error e) {
+                        close(e);
+                    }
+                });
             } catch (RejectedExecutionException _) {
                 isCancelled = true; // the server has stopped
                 room.release();

@@ -148,14 +148,13 @@ public final class Outbox {
         replies.truncate(from);
         messageBytes += part.length;
         hold(client);
-        afterCommit(
-                error -> {
-                    if (error == null) {
-                        gather.add(part, wrote);
-                    } else {
-                        gather.fail(error);
-                    }
-                });
+        afterCommit(error -> {
+            if (error == null) {
+                gather.add(part, wrote);
+            } else {
+                gather.fail(error);
+            }
+        });
     }
 
     /**
@@ -250,12 +249,11 @@ public final class Outbox {
             return false;
         }
         messageBytes += bytesOf(publication);
-        afterCommit(
-                error -> {
-                    if (error == null) {
-                        target.accept(publication);
-                    }
-                });
+        afterCommit(error -> {
+            if (error == null) {
+                target.accept(publication);
+            }
+        });
         return true;
     }
 

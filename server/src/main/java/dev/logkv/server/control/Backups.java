@@ -253,25 +253,24 @@ public final class Backups implements AutoCloseable {
     public void writeInfo(Report report) {
         report.add("backup_enabled", target == null ? 0 : 1);
         summary()
-                .ifPresent(
-                        summary -> {
-                            report.add(
-                                    "backup_status",
-                                    !summary.warnings.isEmpty()
-                                            ? "err"
-                                            : summary.pending > 0 ? "starting" : "ok");
-                            report.add("backup_stores", summary.stores);
-                            report.addDecimal("backup_lag_seconds", summary.lagSeconds);
-                            report.add("backup_uploaded_bytes", summary.uploadedBytes);
-                            report.add("backup_failures", summary.failures);
-                            // Remove '=', or clients parse the value as a list of fields.
-                            report.add(
-                                    "backup_error",
-                                    summary.warnings.isEmpty()
-                                            ? ""
-                                            : summary.warnings.getFirst().replace('=', ' '));
-                            report.add("backup_warning", notice().replace('=', ' '));
-                        });
+                .ifPresent(summary -> {
+                    report.add(
+                            "backup_status",
+                            !summary.warnings.isEmpty()
+                                    ? "err"
+                                    : summary.pending > 0 ? "starting" : "ok");
+                    report.add("backup_stores", summary.stores);
+                    report.addDecimal("backup_lag_seconds", summary.lagSeconds);
+                    report.add("backup_uploaded_bytes", summary.uploadedBytes);
+                    report.add("backup_failures", summary.failures);
+                    // Remove '=', or clients parse the value as a list of fields.
+                    report.add(
+                            "backup_error",
+                            summary.warnings.isEmpty()
+                                    ? ""
+                                    : summary.warnings.getFirst().replace('=', ' '));
+                    report.add("backup_warning", notice().replace('=', ' '));
+                });
     }
 
     /**
@@ -374,10 +373,8 @@ public final class Backups implements AutoCloseable {
      */
     private OptionalInt parent(Source source, Topology topology) {
         return topology.shards().stream()
-                .filter(
-                        shard ->
-                                source.shard >= firstShards
-                                        && shard.lastSlot() + 1 == source.slots.first())
+                .filter(shard ->
+                        source.shard >= firstShards && shard.lastSlot() + 1 == source.slots.first())
                 .mapToInt(Topology.Shard::index)
                 .findAny();
     }
@@ -408,13 +405,9 @@ public final class Backups implements AutoCloseable {
         duty.observe(
                 topology,
                 running.entrySet().stream()
-                        .anyMatch(
-                                each ->
-                                        duty.parent().orElse(-1) == each.getKey().shard
-                                                && !each.getValue()
-                                                        .backup
-                                                        .status()
-                                                        .isStandingBy()));
+                        .anyMatch(each ->
+                                duty.parent().orElse(-1) == each.getKey().shard
+                                        && !each.getValue().backup.status().isStandingBy()));
     }
 
     /** Records why a backup cannot start (null for no problem), and returns whether that is new. */
@@ -447,9 +440,7 @@ public final class Backups implements AutoCloseable {
 
     private static Path directory(LogKV store) {
         return store.directory()
-                .orElseThrow(
-                        () ->
-                                new IllegalArgumentException(
-                                        "a store in memory cannot be backed up"));
+                .orElseThrow(() ->
+                        new IllegalArgumentException("a store in memory cannot be backed up"));
     }
 }

@@ -87,11 +87,10 @@ public final class CompactionCommands {
         reply.bulk(status.state().label());
         reply.bulk("scope");
         reply.bulk(Text.utf8(status.scope()));
-        numbers.forEach(
-                (name, number) -> {
-                    reply.bulk(name);
-                    reply.integer(number);
-                });
+        numbers.forEach((name, number) -> {
+            reply.bulk(name);
+            reply.integer(number);
+        });
         reply.bulk("error");
         String error = status.error();
         if (error == null) {

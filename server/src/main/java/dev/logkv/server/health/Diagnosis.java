@@ -113,17 +113,13 @@ public final class Diagnosis {
     /** Returns what would improve the cluster. It does not affect the verdict. */
     public List<String> advice() {
         List<Shard> large =
-                select(
-                        shard ->
-                                !shard.isSplitting()
-                                        && shard.slots().count() > 1
-                                        && shard.copies().stream()
-                                                .anyMatch(
-                                                        copy ->
-                                                                copy.role() == Role.LEADER
-                                                                        && copy.bytes()
-                                                                                > SHARD_GIB_MAX
-                                                                                        << 30));
+                select(shard ->
+                        !shard.isSplitting()
+                                && shard.slots().count() > 1
+                                && shard.copies().stream()
+                                        .anyMatch(copy ->
+                                                copy.role() == Role.LEADER
+                                                        && copy.bytes() > SHARD_GIB_MAX << 30));
         int wanted = Math.min(shards.size() + large.size(), Topology.SHARDS_MAX);
         return wanted == shards.size()
                 ? List.of()
@@ -164,11 +160,10 @@ public final class Diagnosis {
             return "this node does not know the leader of any shard";
         }
         List<Shard> behind =
-                select(
-                        shard ->
-                                counts(shard, id)
-                                        && (shard.leader() == null
-                                                || copiesOn(shard, id).noneMatch(this::works)));
+                select(shard ->
+                        counts(shard, id)
+                                && (shard.leader() == null
+                                        || copiesOn(shard, id).noneMatch(this::works)));
         return behind.isEmpty() ? null : "this node has not caught up on " + name(behind);
     }
 
@@ -232,11 +227,10 @@ public final class Diagnosis {
 
     private void checkCopies(Member member, String verb, Predicate<Copy> isAffected) {
         List<Shard> affected =
-                select(
-                        shard ->
-                                shard.leader() != null
-                                        && counts(shard, member.id())
-                                        && copiesOn(shard, member.id()).anyMatch(isAffected));
+                select(shard ->
+                        shard.leader() != null
+                                && counts(shard, member.id())
+                                && copiesOn(shard, member.id()).anyMatch(isAffected));
         if (!affected.isEmpty()) {
             add(Kind.BEHIND, name(member) + " " + verb + " " + name(affected));
         }

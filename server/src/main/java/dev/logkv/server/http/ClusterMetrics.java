@@ -69,12 +69,11 @@ final class ClusterMetrics implements AutoCloseable {
     void update(List<Replica> replicas) {
         current = cluster.topology();
         diagnosis = new Diagnosis(current);
-        bound.forEach(
-                (replica, metrics) -> {
-                    if (!replicas.contains(replica)) {
-                        metrics.close();
-                    }
-                });
+        bound.forEach((replica, metrics) -> {
+            if (!replicas.contains(replica)) {
+                metrics.close();
+            }
+        });
         bound.keySet().retainAll(replicas);
         for (Replica replica : replicas) {
             try {

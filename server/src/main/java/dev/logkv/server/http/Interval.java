@@ -35,13 +35,10 @@ record Interval(
      */
     Interval since(Interval earlier) {
         var changes = new EnumMap<Quantity, Double>(Quantity.class);
-        values.forEach(
-                (quantity, value) ->
-                        changes.put(
-                                quantity,
-                                quantity.isCounter()
-                                        ? Math.max(0, value - earlier.get(quantity))
-                                        : value));
+        values.forEach((quantity, value) ->
+                changes.put(
+                        quantity,
+                        quantity.isCounter() ? Math.max(0, value - earlier.get(quantity)) : value));
         return new Interval(
                 earlier.endNanos,
                 endNanos,

@@ -34,12 +34,10 @@ enum Series {
     DISK_READS(Quantity.DISK_READS),
     DISK_READS_IN_FLIGHT(Quantity.DISK_READS_IN_FLIGHT),
     PARKED_CLIENTS(Quantity.PARKED_CLIENTS),
-    DISK_READ_MEAN(
-            interval ->
-                    interval.get(Quantity.DISK_READS) == 0
-                            ? Double.NaN
-                            : interval.get(Quantity.DISK_READ_SECONDS)
-                                    / interval.get(Quantity.DISK_READS)),
+    DISK_READ_MEAN(interval ->
+            interval.get(Quantity.DISK_READS) == 0
+                    ? Double.NaN
+                    : interval.get(Quantity.DISK_READ_SECONDS) / interval.get(Quantity.DISK_READS)),
     LAG(Quantity.LAG_ENTRIES),
     OWN_LAG(Quantity.OWN_LAG_ENTRIES);
 

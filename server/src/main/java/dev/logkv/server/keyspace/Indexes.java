@@ -205,9 +205,8 @@ public final class Indexes {
         var byPartition = new HashMap<Byte, Maintainer>();
         read(Range.prefix(DEFINITION_PREFIX)).stream()
                 .collect(Collectors.groupingBy(definition -> (byte) (definition.id() >>> 56)))
-                .forEach(
-                        (partition, definitions) ->
-                                byPartition.put(partition, with.parse(keyspace, definitions)));
+                .forEach((partition, definitions) ->
+                        byPartition.put(partition, with.parse(keyspace, definitions)));
         return new Parsed(stamp, Map.copyOf(byPartition));
     }
 

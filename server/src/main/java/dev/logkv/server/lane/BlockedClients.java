@@ -115,10 +115,8 @@ final class BlockedClients {
         client.beginWait(new Waiting(Reason.KEYS, bytes, () -> remove(blocked)));
         if (client.isWaiting()) {
             wait.conditions()
-                    .forEach(
-                            (key, condition) ->
-                                    byKey.computeIfAbsent(key, _ -> new Waiters())
-                                            .add(condition, client));
+                    .forEach((key, condition) ->
+                            byKey.computeIfAbsent(key, _ -> new Waiters()).add(condition, client));
         }
     }
 

@@ -112,12 +112,11 @@ final class Deliveries implements Chore {
      * failed commit, {@link #scan} finds the receipt if it was stored anyway.
      */
     void track(Bytes key, Client client) {
-        outbox.afterCommit(
-                error -> {
-                    if (error == null) {
-                        committed(key, client);
-                    }
-                });
+        outbox.afterCommit(error -> {
+            if (error == null) {
+                committed(key, client);
+            }
+        });
     }
 
     private void committed(Bytes key, Client client) {
@@ -171,19 +170,17 @@ final class Deliveries implements Chore {
 
     private void deleteDelivered(Dispatcher dispatcher) {
         List<Bytes> delivered = new ArrayList<>();
-        sent.forEach(
-                (key, reply) -> {
-                    if (reply.isConfirmed(clock.lastMillis())) {
-                        delivered.add(key);
-                    }
-                });
+        sent.forEach((key, reply) -> {
+            if (reply.isConfirmed(clock.lastMillis())) {
+                delivered.add(key);
+            }
+        });
         if (run(dispatcher, () -> delivered.forEach(key -> state().delete(key.array())))) {
-            outbox.afterCommit(
-                    error -> {
-                        if (error == null) {
-                            delivered.forEach(sent::remove);
-                        }
-                    });
+            outbox.afterCommit(error -> {
+                if (error == null) {
+                    delivered.forEach(sent::remove);
+                }
+            });
         }
     }
 

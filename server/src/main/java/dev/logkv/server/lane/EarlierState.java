@@ -63,13 +63,12 @@ public record EarlierState(Lane writer, @Nullable LogKV store) implements Backen
     public RankView beginRankRound(RankIndex own) {
         return writer.workspace()
                 .ranks()
-                .beforeRound(
-                        () -> {
-                            if (CacheOnly.isActive()) {
-                                // Only the writer's lane builds rank trees.
-                                throw new Postponed(Postponed.Reason.LARGE_COMMAND);
-                            }
-                        });
+                .beforeRound(() -> {
+                    if (CacheOnly.isActive()) {
+                        // Only the writer's lane builds rank trees.
+                        throw new Postponed(Postponed.Reason.LARGE_COMMAND);
+                    }
+                });
     }
 
     /** Runs an action on the event loop once the large command has ended. */

@@ -355,11 +355,10 @@ public final class Execution implements ClientCaller {
         deferred = parts;
         view = used;
         parts.add(part);
-        onUndo(
-                () -> {
-                    view = null;
-                    parts.removeLast().read().close();
-                });
+        onUndo(() -> {
+            view = null;
+            parts.removeLast().read().close();
+        });
     }
 
     /**

@@ -71,12 +71,8 @@ record KeyEvents(Workspace work, Tracking tracking) {
         try {
             // Block on the disk if needed: the command has ended, so it cannot be retried later.
             return work.parking()
-                    .testInline(
-                            () ->
-                                    work.keyspace()
-                                            .database(key.database())
-                                            .peek(key.name())
-                                            .exists());
+                    .testInline(() ->
+                            work.keyspace().database(key.database()).peek(key.name()).exists());
         } catch (RuntimeException e) {
             work.failures().ofCommand(e);
             return false;

@@ -108,11 +108,10 @@ public final class Lane implements Scheduler {
     @Override
     public void submit(Client client, Consumer<Outbox> job) {
         client.pin(this);
-        submit(
-                () -> {
-                    client.unpin();
-                    job.accept(work.outbox());
-                });
+        submit(() -> {
+            client.unpin();
+            job.accept(work.outbox());
+        });
     }
 
     @Override
@@ -176,11 +175,10 @@ public final class Lane implements Scheduler {
             dequeued.run();
             return;
         }
-        submit(
-                () -> {
-                    dequeued.run();
-                    work.publisher().deliver(publication);
-                });
+        submit(() -> {
+            dequeued.run();
+            work.publisher().deliver(publication);
+        });
     }
 
     /**

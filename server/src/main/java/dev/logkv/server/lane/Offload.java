@@ -113,11 +113,10 @@ final class Offload {
         var requests = new ArrayList<>(List.of(first));
         boolean isWhole =
                 client.input()
-                        .peekTurn(
-                                request -> {
-                                    Run next = client.admitEarly(work.lane(), first, request);
-                                    return next != null && requests.add(next);
-                                });
+                        .peekTurn(request -> {
+                            Run next = client.admitEarly(work.lane(), first, request);
+                            return next != null && requests.add(next);
+                        });
         parts.add(
                 new Part(
                         turn,

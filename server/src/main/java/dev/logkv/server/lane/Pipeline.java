@@ -69,11 +69,10 @@ final class Pipeline {
         if ((first == null || pipeline.add(first.parsed(), first.command())) && mayParse) {
             var _ =
                     client.input()
-                            .peekTurn(
-                                    request -> {
-                                        Command command = request.validCommand(commands);
-                                        return command == null || pipeline.add(request, command);
-                                    });
+                            .peekTurn(request -> {
+                                Command command = request.validCommand(commands);
+                                return command == null || pipeline.add(request, command);
+                            });
         }
     }
 

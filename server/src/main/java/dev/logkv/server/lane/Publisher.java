@@ -43,12 +43,11 @@ final class Publisher {
         }
         List<PubSub.Audience> audiences = pubSub.audiences(publication);
         call.keyspace().overlay().budget().retain((long) audiences.size() * Outbox.MESSAGE_BYTES);
-        call.defer(
-                () -> {
-                    if (forward(publication, cluster)) {
-                        PubSub.deliver(audiences, publication, outbox);
-                    }
-                });
+        call.defer(() -> {
+            if (forward(publication, cluster)) {
+                PubSub.deliver(audiences, publication, outbox);
+            }
+        });
         return audiences.stream().mapToLong(audience -> audience.clients().size()).sum();
     }
 

@@ -66,12 +66,11 @@ final class Rehearsals {
         return () -> {
             miss.load();
             if (!rehearsal.fits(smallBytes)) {
-                loaders.runLarge(
-                        () -> {
-                            if (!rehearsal.fits(largeBytes)) {
-                                onTooLarge.run();
-                            }
-                        });
+                loaders.runLarge(() -> {
+                    if (!rehearsal.fits(largeBytes)) {
+                        onTooLarge.run();
+                    }
+                });
             }
         };
     }

@@ -54,12 +54,11 @@ final class Splitter implements Chore {
         if (shard.leftovers() == Leftovers.NONE && shard.wanted() == null) {
             distrust();
         } else if (keyspace.overlay().bytes() == 0 && (loading == null || loading.isDone())) {
-            CacheOnly.suspend(
-                    () -> {
-                        if (!dispatcher.runInternal(this::step)) {
-                            distrust();
-                        }
-                    });
+            CacheOnly.suspend(() -> {
+                if (!dispatcher.runInternal(this::step)) {
+                    distrust();
+                }
+            });
         }
         return loading == null
                 && !keyspace.overlay().isRoundFull()

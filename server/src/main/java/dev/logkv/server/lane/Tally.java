@@ -131,11 +131,8 @@ final class Tally {
                     .accept(call.nanos());
         }
         calls = List.of();
-        hold(
-                () ->
-                        sums.forEach(
-                                (command, sum) ->
-                                        count(command, (int) sum.getCount(), sum.getSum())));
+        hold(() ->
+                sums.forEach((command, sum) -> count(command, (int) sum.getCount(), sum.getSum())));
     }
 
     private boolean isShown(Call call, boolean atStart) {

@@ -96,12 +96,11 @@ record Waits(Workspace work) {
             // commit fails.
             ClientState begun = client.state();
             work.outbox()
-                    .afterCommit(
-                            error -> {
-                                if (error != null && begun.equals(client.state())) {
-                                    client.interrupt(error);
-                                }
-                            });
+                    .afterCommit(error -> {
+                        if (error != null && begun.equals(client.state())) {
+                            client.interrupt(error);
+                        }
+                    });
         }
     }
 

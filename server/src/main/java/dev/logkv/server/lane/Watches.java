@@ -39,13 +39,12 @@ final class Watches {
 
     /** Handles a flush or a swap of a database. */
     void replaced(int database, Predicate<Key> exists) {
-        byKey.forEach(
-                (key, watchers) -> {
-                    if (key.database() == database) {
-                        boolean existsNow = exists.test(key);
-                        watchers.forEach(watcher -> watcher.replaced(key, existsNow));
-                    }
-                });
+        byKey.forEach((key, watchers) -> {
+            if (key.database() == database) {
+                boolean existsNow = exists.test(key);
+                watchers.forEach(watcher -> watcher.replaced(key, existsNow));
+            }
+        });
     }
 
     /** Treats all keys as changed. */

@@ -63,10 +63,8 @@ public record EmptyStart(Backup repository, @Nullable Consumer<Path> restore) {
         return !list(directory.resolve("shards")).isEmpty()
                 || (!names.contains(RESTORING)
                         && names.stream()
-                                .anyMatch(
-                                        name ->
-                                                name.endsWith(".manifest")
-                                                        && !name.equals(NODE_MARKER)));
+                                .anyMatch(name ->
+                                        name.endsWith(".manifest") && !name.equals(NODE_MARKER)));
     }
 
     /**

@@ -114,12 +114,11 @@ public final class KeyLoader {
 
     static void write(LogKV store, List<Changes> changes) {
         List<Bucket> buckets = changes.stream().map(each -> store.bucket(each.bucket())).toList();
-        store.write(
-                batch -> {
-                    for (int i = 0; i < buckets.size(); i++) {
-                        changes.get(i).addTo(batch, buckets.get(i));
-                    }
-                });
+        store.write(batch -> {
+            for (int i = 0; i < buckets.size(); i++) {
+                changes.get(i).addTo(batch, buckets.get(i));
+            }
+        });
     }
 
     /** Writes the parts of a large value to the store, without a way to undo them. */

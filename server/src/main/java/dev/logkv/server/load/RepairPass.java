@@ -105,12 +105,11 @@ public final class RepairPass {
             UndoRecord record = UndoRecord.decode(last.value());
             Bucket bucket = store.bucket(record.bucket());
             byte[] key = last.key();
-            store.write(
-                    batch -> {
-                        new Effects.Changes(record.bucket(), List.of(), record.writes())
-                                .addTo(batch, bucket);
-                        batch.delete(state, key);
-                    });
+            store.write(batch -> {
+                new Effects.Changes(record.bucket(), List.of(), record.writes())
+                        .addTo(batch, bucket);
+                batch.delete(state, key);
+            });
         }
     }
 

@@ -314,15 +314,14 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
                     }
                 };
         channel.writeAndFlush(Unpooled.EMPTY_BUFFER)
-                .addListener(
-                        _ -> {
-                            SslHandler tls = channel.pipeline().get(SslHandler.class);
-                            if (tls == null) {
-                                halfClose.run();
-                            } else {
-                                tls.closeOutbound().addListener(_ -> halfClose.run());
-                            }
-                        });
+                .addListener(_ -> {
+                    SslHandler tls = channel.pipeline().get(SslHandler.class);
+                    if (tls == null) {
+                        halfClose.run();
+                    } else {
+                        tls.closeOutbound().addListener(_ -> halfClose.run());
+                    }
+                });
     }
 
     private void linger() {

@@ -59,12 +59,11 @@ public final class Tls {
         SslHandler handler = context().newHandler(channel.alloc());
         handler.setHandshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
         handler.handshakeFuture()
-                .addListener(
-                        handshake -> {
-                            if (handshake.cause() instanceof SSLException failure) {
-                                logFailure(peer, failure);
-                            }
-                        });
+                .addListener(handshake -> {
+                    if (handshake.cause() instanceof SSLException failure) {
+                        logFailure(peer, failure);
+                    }
+                });
         return handler;
     }
 

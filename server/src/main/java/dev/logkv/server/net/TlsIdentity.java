@@ -70,10 +70,8 @@ public record TlsIdentity(PrivateKey key, List<X509Certificate> chain) {
     private static @Nullable X509Certificate issuerOf(
             X509Certificate issued, Set<X509Certificate> candidates) {
         return candidates.stream()
-                .filter(
-                        issuer ->
-                                issuer.getSubjectX500Principal()
-                                        .equals(issued.getIssuerX500Principal()))
+                .filter(issuer ->
+                        issuer.getSubjectX500Principal().equals(issued.getIssuerX500Principal()))
                 .findFirst()
                 .orElse(null);
     }

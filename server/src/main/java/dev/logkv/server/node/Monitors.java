@@ -96,17 +96,16 @@ public final class Monitors {
         unsent = new StringBuilder();
         byte[] bytes = hasOverflowed ? Bytes.EMPTY : Text.bytes(lines.toString());
         Map.copyOf(monitors)
-                .forEach(
-                        (client, isPermitted) -> {
-                            User user = client.session().user();
-                            if (user == null || !isPermitted.test(user)) {
-                                clients.kill(client);
-                            } else if (hasOverflowed) {
-                                clients.killForOutput(client);
-                            } else {
-                                clients.send(client, bytes);
-                            }
-                        });
+                .forEach((client, isPermitted) -> {
+                    User user = client.session().user();
+                    if (user == null || !isPermitted.test(user)) {
+                        clients.kill(client);
+                    } else if (hasOverflowed) {
+                        clients.killForOutput(client);
+                    } else {
+                        clients.send(client, bytes);
+                    }
+                });
     }
 
     private static String lineOf(Call call) {

@@ -134,12 +134,11 @@ public final class Tracking {
             call.defer(() -> names.forEach(name -> table.add(name, client.id())));
         } else if (!names.isEmpty()) {
             // Invalidate the keys at once, because a follower gets no event when they change later.
-            call.defer(
-                    () -> {
-                        if (client.session().tracker() != null) {
-                            send(client, encode(names), outbox);
-                        }
-                    });
+            call.defer(() -> {
+                if (client.session().tracker() != null) {
+                    send(client, encode(names), outbox);
+                }
+            });
         }
     }
 

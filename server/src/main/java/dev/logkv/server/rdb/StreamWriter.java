@@ -82,16 +82,15 @@ public final class StreamWriter {
             Consumer<Consumer<RdbStream.Entry>> entries, Consumer<List<RdbStream.Entry>> nodes) {
         List<RdbStream.Entry> node = new ArrayList<>();
         long[] bytes = {0};
-        entries.accept(
-                entry -> {
-                    node.add(entry);
-                    entry.strings().forEach(string -> bytes[0] += string.length + 2L);
-                    if (node.size() == NODE_ENTRIES_MAX || bytes[0] >= NODE_BYTES) {
-                        nodes.accept(node);
-                        node.clear();
-                        bytes[0] = 0;
-                    }
-                });
+        entries.accept(entry -> {
+            node.add(entry);
+            entry.strings().forEach(string -> bytes[0] += string.length + 2L);
+            if (node.size() == NODE_ENTRIES_MAX || bytes[0] >= NODE_BYTES) {
+                nodes.accept(node);
+                node.clear();
+                bytes[0] = 0;
+            }
+        });
         if (!node.isEmpty()) {
             nodes.accept(node);
         }

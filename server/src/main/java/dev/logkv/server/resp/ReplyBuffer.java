@@ -364,11 +364,10 @@ public final class ReplyBuffer {
     public void countedBulks(Consumer<Consumer<byte[]>> source, LongConsumer header) {
         long start = mark();
         long[] count = {0};
-        source.accept(
-                value -> {
-                    bulk(value);
-                    count[0]++;
-                });
+        source.accept(value -> {
+            bulk(value);
+            count[0]++;
+        });
         insert(start, () -> header.accept(count[0]));
     }
 
@@ -384,17 +383,16 @@ public final class ReplyBuffer {
      * contain nested arrays.
      */
     public void joinArrays(Runnable writer) {
-        countedArray(
-                () -> {
-                    joinDepth = openMarks;
-                    joinedCount = 0;
-                    try {
-                        writer.run();
-                    } finally {
-                        joinDepth = -1;
-                    }
-                    return joinedCount;
-                });
+        countedArray(() -> {
+            joinDepth = openMarks;
+            joinedCount = 0;
+            try {
+                writer.run();
+            } finally {
+                joinDepth = -1;
+            }
+            return joinedCount;
+        });
     }
 
     /** Returns a number that grows by one with each complete reply. */

@@ -142,12 +142,11 @@ public final class Lanes {
 
     private void whenHomeHasStopped(Runnable action) {
         node.loop()
-                .execute(
-                        () -> {
-                            endOfLoading = action;
-                            home.stop();
-                            home.scheduleRound();
-                        });
+                .execute(() -> {
+                    endOfLoading = action;
+                    home.stop();
+                    home.scheduleRound();
+                });
     }
 
     private void replaceHome(Backend backend, Runnable announce) {
@@ -176,14 +175,13 @@ public final class Lanes {
      */
     public CompletableFuture<@Nullable Void> stop() {
         node.loop()
-                .execute(
-                        () -> {
-                            stopRequested = true;
-                            node.ticker().keepBusy();
-                            if (leaders == null || node.clients().active().isEmpty()) {
-                                beginStop();
-                            }
-                        });
+                .execute(() -> {
+                    stopRequested = true;
+                    node.ticker().keepBusy();
+                    if (leaders == null || node.clients().active().isEmpty()) {
+                        beginStop();
+                    }
+                });
         return stopped;
     }
 
@@ -362,16 +360,15 @@ public final class Lanes {
         }
         shards.remove(replica.shard());
         shard.lane()
-                .whenOnLoop(
-                        () -> {
-                            try {
-                                detached.add(shard.lane());
-                                shard.backend().detach();
-                                shard.lane().detach();
-                            } finally {
-                                afterwards.run();
-                            }
-                        });
+                .whenOnLoop(() -> {
+                    try {
+                        detached.add(shard.lane());
+                        shard.backend().detach();
+                        shard.lane().detach();
+                    } finally {
+                        afterwards.run();
+                    }
+                });
     }
 
     /** Lets each lane find out whether it leads, and routes the waiting requests again. */

@@ -70,10 +70,9 @@ public final class Roles {
         List<Member> covered =
                 masters.stream()
                         .distinct()
-                        .filter(
-                                master ->
-                                        shardsOf(master).stream()
-                                                .allMatch(shard -> copy(shard, member) != null))
+                        .filter(master ->
+                                shardsOf(master).stream()
+                                        .allMatch(shard -> copy(shard, member) != null))
                         .toList();
         // Choose by member index, which spreads replicas over masters identically on every node.
         return covered.isEmpty()

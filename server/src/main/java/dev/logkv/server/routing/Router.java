@@ -201,12 +201,10 @@ final class Router {
         // answers for that shard, so a client that merges all nodes' replies would miss its keys.
         Optional<Topology.Shard> leaderless =
                 topology.shards().stream()
-                        .filter(
-                                shard ->
-                                        shard.leader() == null
-                                                && (isLocal(shard)
-                                                        || shard.assigned()
-                                                                .contains(topology.self())))
+                        .filter(shard ->
+                                shard.leader() == null
+                                        && (isLocal(shard)
+                                                || shard.assigned().contains(topology.self())))
                         .findFirst();
         // Skip the wait only for a read from a READONLY client, on a node that leads no shard. A
         // node that leads shards answers only for those, so it must learn who wins the election.

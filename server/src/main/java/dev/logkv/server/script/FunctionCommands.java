@@ -196,13 +196,12 @@ public final class FunctionCommands {
         ReplyBuffer reply = call.reply();
         long start = reply.mark();
         long[] count = {0};
-        stored.forEach(
-                library -> {
-                    if (pattern == null || Glob.matches(pattern, lowerCase(library.name()))) {
-                        writeLibrary(reply, library, withCode ? stored.code(library.name()) : null);
-                        count[0]++;
-                    }
-                });
+        stored.forEach(library -> {
+            if (pattern == null || Glob.matches(pattern, lowerCase(library.name()))) {
+                writeLibrary(reply, library, withCode ? stored.code(library.name()) : null);
+                count[0]++;
+            }
+        });
         reply.insert(start, () -> reply.array(count[0]));
     }
 
@@ -228,11 +227,10 @@ public final class FunctionCommands {
     private static void dump(Call call) {
         var stored = new StoredLibraries(call.keyspace());
         var codes = new ArrayList<byte[]>();
-        stored.forEach(
-                library -> {
-                    codes.add(stored.code(library.name()));
-                    call.reserve(codes.getLast().length);
-                });
+        stored.forEach(library -> {
+            codes.add(stored.code(library.name()));
+            call.reserve(codes.getLast().length);
+        });
         call.reply().bulk(Payloads.ofLibraries(codes));
     }
 

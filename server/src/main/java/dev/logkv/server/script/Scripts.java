@@ -260,11 +260,10 @@ public final class Scripts {
             String error = Text.excerpt(reply).substring(1).stripTrailing();
             Command command = call.command();
             Execution.of(call)
-                    .record(
-                            () -> {
-                                statistics.addError(error);
-                                statistics.add(command, Statistics.CommandCounter.FAILED_CALLS, 1);
-                            });
+                    .record(() -> {
+                        statistics.addError(error);
+                        statistics.add(command, Statistics.CommandCounter.FAILED_CALLS, 1);
+                    });
         }
     }
 

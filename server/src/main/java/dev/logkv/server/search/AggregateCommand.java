@@ -74,39 +74,34 @@ final class AggregateCommand {
     }
 
     void run() {
-        query.run(
-                matches -> {
-                    addImplicitColumns(matches);
-                    Effort effort = matches.reader().effort();
-                    var rows = new ArrayList<Row>();
-                    var inputs = new ArrayList<Consumer<Row>>();
-                    inputs.add(
-                            row -> {
-                                budget.reserve(row.bytes());
-                                rows.add(row);
-                            });
-                    long steps = Effort.GET + RequestParser.heapBytes(call.request()) / 256;
-                    for (Stage stage : stages.reversed()) {
-                        Consumer<Row> next = inputs.getFirst();
-                        inputs.addFirst(
-                                row -> {
-                                    effort.spend(steps);
-                                    stage.accept(row, next);
-                                });
-                    }
-                    matches.forEach(number -> inputs.getFirst().accept(row(matches, number)));
-                    for (int i = 0; i < stages.size(); i++) {
-                        stages.get(i).finish(inputs.get(i + 1));
-                    }
-                    Result.writeAll(
-                            call.reply(),
-                            total == null ? rows.size() : total.getAsLong(),
-                            rows,
-                            1,
-                            row ->
-                                    new Result(null, Double.NaN, row.values())
-                                            .writeTo(call.reply()));
+        query.run(matches -> {
+            addImplicitColumns(matches);
+            Effort effort = matches.reader().effort();
+            var rows = new ArrayList<Row>();
+            var inputs = new ArrayList<Consumer<Row>>();
+            inputs.add(row -> {
+                budget.reserve(row.bytes());
+                rows.add(row);
+            });
+            long steps = Effort.GET + RequestParser.heapBytes(call.request()) / 256;
+            for (Stage stage : stages.reversed()) {
+                Consumer<Row> next = inputs.getFirst();
+                inputs.addFirst(row -> {
+                    effort.spend(steps);
+                    stage.accept(row, next);
                 });
+            }
+            matches.forEach(number -> inputs.getFirst().accept(row(matches, number)));
+            for (int i = 0; i < stages.size(); i++) {
+                stages.get(i).finish(inputs.get(i + 1));
+            }
+            Result.writeAll(
+                    call.reply(),
+                    total == null ? rows.size() : total.getAsLong(),
+                    rows,
+                    1,
+                    row -> new Result(null, Double.NaN, row.values()).writeTo(call.reply()));
+        });
     }
 
     private void addImplicitColumns(Matches matches) {
@@ -179,12 +174,11 @@ final class AggregateCommand {
             boolean isDescending = !keys.accept("ASC") && keys.accept("DESC");
             use(name, grouped);
             Column column = column(name);
-            orders.add(
-                    (first, second) ->
-                            Value.compare(
-                                    column.sortKey(first.get(name)),
-                                    column.sortKey(second.get(name)),
-                                    isDescending));
+            orders.add((first, second) ->
+                    Value.compare(
+                            column.sortKey(first.get(name)),
+                            column.sortKey(second.get(name)),
+                            isDescending));
         }
         int max = arguments.accept("MAX") ? arguments.count("MAX", QueryRun.RESULTS_MAX) : 0;
         var sorting =
@@ -215,19 +209,17 @@ final class AggregateCommand {
         int position = stages.size();
         Set<String> visible = grouped;
         stages.add((row, next) -> next.accept(row));
-        filterParsers.add(
-                () -> {
-                    Predicate<Row> test =
-                            Expression.parse(
-                                    expression, query.parameters(), name -> use(name, visible));
-                    stages.set(
-                            position,
-                            (row, next) -> {
-                                if (test.test(row)) {
-                                    next.accept(row);
-                                }
-                            });
-                });
+        filterParsers.add(() -> {
+            Predicate<Row> test =
+                    Expression.parse(expression, query.parameters(), name -> use(name, visible));
+            stages.set(
+                    position,
+                    (row, next) -> {
+                        if (test.test(row)) {
+                            next.accept(row);
+                        }
+                    });
+        });
         total = null;
     }
 

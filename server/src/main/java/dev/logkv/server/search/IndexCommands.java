@@ -162,10 +162,8 @@ public final class IndexCommands {
         }
         call.keyspace().indexes().remove(call.database().index(), index.definition().name());
         if (deletesKeys) {
-            store.forEachNumber(
-                    number ->
-                            KeyChanges.delete(
-                                    call.database().header(store.document(number).name())));
+            store.forEachNumber(number ->
+                    KeyChanges.delete(call.database().header(store.document(number).name())));
         }
         store.clear();
         call.reply().ok();

@@ -105,11 +105,10 @@ final class IndexInfo {
             }
             case Map<?, ?> map -> {
                 reply.map(map.size());
-                map.forEach(
-                        (name, element) -> {
-                            write(reply, name);
-                            write(reply, element);
-                        });
+                map.forEach((name, element) -> {
+                    write(reply, name);
+                    write(reply, element);
+                });
             }
             default -> reply.bulk(value.toString());
         }

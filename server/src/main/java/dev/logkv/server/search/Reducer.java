@@ -35,10 +35,8 @@ record Reducer(Function function, String input, String name) {
                 Stream.of(Function.values())
                         .filter(each -> each.name().equals(keyword))
                         .findAny()
-                        .orElseThrow(
-                                () ->
-                                        Arguments.unsupported(
-                                                "the reducer " + Arguments.quote(keyword)));
+                        .orElseThrow(() ->
+                                Arguments.unsupported("the reducer " + Arguments.quote(keyword)));
         List<String> inputs = arguments.list(keyword);
         if (inputs.size() != (function == Function.COUNT ? 0 : 1)) {
             throw new CommandException("ERR wrong number of arguments for " + keyword);

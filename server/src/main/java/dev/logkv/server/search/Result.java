@@ -63,15 +63,14 @@ record Result(
         if (values != null) {
             label(reply, "extra_attributes");
             reply.map(values.size());
-            values.forEach(
-                    (name, value) -> {
-                        reply.bulk(name);
-                        if (value == null) {
-                            reply.nil();
-                        } else {
-                            value.writeTo(reply);
-                        }
-                    });
+            values.forEach((name, value) -> {
+                reply.bulk(name);
+                if (value == null) {
+                    reply.nil();
+                } else {
+                    value.writeTo(reply);
+                }
+            });
         }
         if (reply.isResp3()) {
             reply.status("values");

@@ -62,36 +62,35 @@ final class SearchCommand {
     }
 
     void run() {
-        query.run(
-                matches -> {
-                    if (sortBy != null
-                            && sortBy.field() == null
-                            && !matches.distanceNames().contains(sortBy.source())) {
-                        throw new CommandException(
-                                "ERR Property "
-                                        + Arguments.quote(sortBy.source())
-                                        + " not loaded nor in schema");
-                    }
-                    List<Hit> first = count == 0 ? List.of() : rank(matches);
-                    List<Hit> page = first.subList(Math.min(offset, first.size()), first.size());
-                    int parts = 1 + (hasScores ? 1 : 0) + (hasContent ? 1 : 0);
-                    Budget budget = matches.reader().budget();
-                    Result.writeAll(
-                            call.reply(),
-                            matches.documents().size(),
-                            page,
-                            parts,
-                            hit -> {
-                                long reserved = budget.reservedBytes();
-                                var source = new Source(call.database(), matches, hit.number());
-                                new Result(
-                                                Text.of(source.key()),
-                                                hasScores ? hit.score() : Double.NaN,
-                                                hasContent ? content(matches, source) : null)
-                                        .writeTo(call.reply());
-                                budget.unreserve(budget.reservedBytes() - reserved);
-                            });
-                });
+        query.run(matches -> {
+            if (sortBy != null
+                    && sortBy.field() == null
+                    && !matches.distanceNames().contains(sortBy.source())) {
+                throw new CommandException(
+                        "ERR Property "
+                                + Arguments.quote(sortBy.source())
+                                + " not loaded nor in schema");
+            }
+            List<Hit> first = count == 0 ? List.of() : rank(matches);
+            List<Hit> page = first.subList(Math.min(offset, first.size()), first.size());
+            int parts = 1 + (hasScores ? 1 : 0) + (hasContent ? 1 : 0);
+            Budget budget = matches.reader().budget();
+            Result.writeAll(
+                    call.reply(),
+                    matches.documents().size(),
+                    page,
+                    parts,
+                    hit -> {
+                        long reserved = budget.reservedBytes();
+                        var source = new Source(call.database(), matches, hit.number());
+                        new Result(
+                                        Text.of(source.key()),
+                                        hasScores ? hit.score() : Double.NaN,
+                                        hasContent ? content(matches, source) : null)
+                                .writeTo(call.reply());
+                        budget.unreserve(budget.reservedBytes() - reserved);
+                    });
+        });
     }
 
     /** Returns the first matches: by {@code SORTBY}, or else by distance, or else by score. */
@@ -119,23 +118,20 @@ final class SearchCommand {
                         index.budget(),
                         hit -> hit.key() instanceof Value.Str text ? text.bytes() : 0);
         matches.documents()
-                .forEachBlock(
-                        block -> {
-                            index.effort().spend(block.length);
-                            double[] scores =
-                                    scorer == null
-                                            ? new double[block.length]
-                                            : scorer.scores(block);
-                            for (int i = 0; i < block.length; i++) {
-                                top.offer(
-                                        new Hit(
-                                                block[i],
-                                                scores[i],
-                                                column == null
-                                                        ? null
-                                                        : sortKey(matches, block[i], column)));
-                            }
-                        });
+                .forEachBlock(block -> {
+                    index.effort().spend(block.length);
+                    double[] scores =
+                            scorer == null ? new double[block.length] : scorer.scores(block);
+                    for (int i = 0; i < block.length; i++) {
+                        top.offer(
+                                new Hit(
+                                        block[i],
+                                        scores[i],
+                                        column == null
+                                                ? null
+                                                : sortKey(matches, block[i], column)));
+                    }
+                });
         return top.drain();
     }
 

@@ -88,13 +88,12 @@ final class Source {
             values.put("$", new Value.Str(Text.of(bytes)));
         } else {
             new HashValue(whole)
-                    .forEach(
-                            entry -> {
-                                var value = new Value.Str(Text.of(entry.value()));
-                                index.effort().spend(2 + Effort.ofBytes(value.bytes()));
-                                index.budget().reserve(value.bytes() + entry.member().length);
-                                values.putIfAbsent(Text.of(entry.member()), value);
-                            });
+                    .forEach(entry -> {
+                        var value = new Value.Str(Text.of(entry.value()));
+                        index.effort().spend(2 + Effort.ofBytes(value.bytes()));
+                        index.budget().reserve(value.bytes() + entry.member().length);
+                        values.putIfAbsent(Text.of(entry.member()), value);
+                    });
         }
     }
 

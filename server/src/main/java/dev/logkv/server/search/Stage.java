@@ -43,10 +43,8 @@ interface Stage {
                             _ -> {
                                 budget.reserve(
                                         names.stream()
-                                                        .mapToLong(
-                                                                name ->
-                                                                        Value.bytesOf(
-                                                                                row.get(name)))
+                                                        .mapToLong(name ->
+                                                                Value.bytesOf(row.get(name)))
                                                         .sum()
                                                 + (1L + reducers.size()) * Value.OVERHEAD_BYTES);
                                 return reducers.stream()
@@ -60,17 +58,16 @@ interface Stage {
 
         @Override
         public void finish(Consumer<Row> next) {
-            groups.forEach(
-                    (key, states) -> {
-                        var row = new Row();
-                        for (int i = 0; i < names.size(); i++) {
-                            row.put(names.get(i), key.get(i).orElse(null));
-                        }
-                        for (int i = 0; i < reducers.size(); i++) {
-                            row.put(reducers.get(i).name(), states.get(i).result());
-                        }
-                        next.accept(row);
-                    });
+            groups.forEach((key, states) -> {
+                var row = new Row();
+                for (int i = 0; i < names.size(); i++) {
+                    row.put(names.get(i), key.get(i).orElse(null));
+                }
+                for (int i = 0; i < reducers.size(); i++) {
+                    row.put(reducers.get(i).name(), states.get(i).result());
+                }
+                next.accept(row);
+            });
         }
     }
 

@@ -22,10 +22,9 @@ public interface ReplicaReader {
     static ReplicaReader load() {
         return ServiceLoader.load(ReplicaReader.class)
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new IllegalStateException(
-                                        "a cluster's files need dev.logkv:logkv-cluster on the class path"));
+                .orElseThrow(() ->
+                        new IllegalStateException(
+                                "a cluster's files need dev.logkv:logkv-cluster on the class path"));
     }
 
     /**

@@ -15,12 +15,11 @@ public record ShardOwner(UUID cluster, int shard, int firstSlot, int lastSlot) {
      */
     public static Optional<ShardOwner> of(Backup shard) {
         return ServerBackups.leader(shard)
-                .map(
-                        leader ->
-                                new ShardOwner(
-                                        leader.cluster(),
-                                        leader.shard(),
-                                        leader.firstSlot(),
-                                        leader.lastSlot()));
+                .map(leader ->
+                        new ShardOwner(
+                                leader.cluster(),
+                                leader.shard(),
+                                leader.firstSlot(),
+                                leader.lastSlot()));
     }
 }

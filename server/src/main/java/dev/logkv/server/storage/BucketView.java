@@ -465,13 +465,12 @@ public final class BucketView {
      */
     long takeIndependentWrites(List<Overlay.Undo> undoLog, List<Write> taken) {
         sorted = null;
-        undoLog.removeIf(
-                undo ->
-                        undo instanceof Restore(BucketView view, Cell key, Write previous)
-                                && view.equals(this)
-                                && previous == null
-                                && deleted.covering(key.key()) == null
-                                && take(key, taken));
+        undoLog.removeIf(undo ->
+                undo instanceof Restore(BucketView view, Cell key, Write previous)
+                        && view.equals(this)
+                        && previous == null
+                        && deleted.covering(key.key()) == null
+                        && take(key, taken));
         long bytes = 0;
         for (Write write : taken) {
             bytes += write.bytes();
@@ -496,11 +495,10 @@ public final class BucketView {
      */
     long takeRanges(List<Overlay.Undo> undoLog, Consumer<List<Write>> target) {
         var ranges = new ArrayList<RestoreRange>();
-        undoLog.removeIf(
-                undo ->
-                        undo instanceof RestoreRange range
-                                && range.view().equals(this)
-                                && ranges.add(range));
+        undoLog.removeIf(undo ->
+                undo instanceof RestoreRange range
+                        && range.view().equals(this)
+                        && ranges.add(range));
         ranges.reversed().forEach(RestoreRange::apply);
         var deletes = new ArrayList<Write>();
         // Merge the ranges, because those of successive pops from a queue overlap.

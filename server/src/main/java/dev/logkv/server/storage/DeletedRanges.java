@@ -56,11 +56,10 @@ final class DeletedRanges {
         if (to != null && !merged.isEmpty() && merged.getLast().getValue().contains(to)) {
             to = merged.getLast().getValue().to();
         }
-        before.accept(
-                () -> {
-                    byStart.remove(from);
-                    merged.forEach(entry -> byStart.put(entry.getKey(), entry.getValue()));
-                });
+        before.accept(() -> {
+            byStart.remove(from);
+            merged.forEach(entry -> byStart.put(entry.getKey(), entry.getValue()));
+        });
         merged.forEach(entry -> byStart.remove(entry.getKey()));
         byStart.put(from, Range.of(from, to));
     }

@@ -274,13 +274,12 @@ public final class Overlay {
     public Set<String> bucketNames() {
         var names = new HashSet<String>(store == null ? Set.of() : store.bucketNames());
         names.add("");
-        buckets.forEach(
-                (name, view) -> {
-                    if (view.hasChanges()) {
-                        accesses++;
-                        names.add(name);
-                    }
-                });
+        buckets.forEach((name, view) -> {
+            if (view.hasChanges()) {
+                accesses++;
+                names.add(name);
+            }
+        });
         return names;
     }
 
@@ -413,12 +412,11 @@ public final class Overlay {
     public Effects drain() {
         try {
             var changed = new ArrayList<Effects.Changes>();
-            buckets.forEach(
-                    (_, view) -> {
-                        if (view.hasChanges()) {
-                            changed.add(view.changes());
-                        }
-                    });
+            buckets.forEach((_, view) -> {
+                if (view.hasChanges()) {
+                    changed.add(view.changes());
+                }
+            });
             return new Effects(changed, bytes, grows, sawExpiry);
         } finally {
             // Reset even after an OutOfMemoryError: the next round must not commit these writes.
@@ -471,14 +469,13 @@ public final class Overlay {
      * Calls {@code step} to spill each bucket that has changes, if the target accepts the bucket.
      */
     void spillEach(Spill target, BiConsumer<String, BucketView> step) {
-        buckets.forEach(
-                (name, view) -> {
-                    if (view.hasChanges() && target.accepts(name)) {
-                        step.accept(name, view);
-                        shrink(view.headerBytes());
-                        view.setStored(Objects.requireNonNull(store).findBucket(name));
-                    }
-                });
+        buckets.forEach((name, view) -> {
+            if (view.hasChanges() && target.accepts(name)) {
+                step.accept(name, view);
+                shrink(view.headerBytes());
+                view.setStored(Objects.requireNonNull(store).findBucket(name));
+            }
+        });
     }
 
     void shrink(long spilledBytes) {

@@ -109,12 +109,11 @@ class UserChangesTest extends AclServer {
     void setUser_withoutAPasswordOnAReachableAddress_isRefused() {
         var source = new UserSource(null, List.of(), DeclaredNames.ALL, "pw", "192.0.2.1");
 
-        assertThatThrownBy(
-                        () ->
-                                source.change(
-                                        source.read(),
-                                        Text.bytes("default"),
-                                        List.of(Text.bytes("nopass"))))
+        assertThatThrownBy(() ->
+                        source.change(
+                                source.read(),
+                                Text.bytes("default"),
+                                List.of(Text.bytes("nopass"))))
                 .hasMessageContaining("requires a password or mutual TLS");
     }
 

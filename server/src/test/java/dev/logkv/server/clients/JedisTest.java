@@ -98,11 +98,10 @@ class JedisTest {
     @Test
     void pool_concurrentIncrements_loseNone() {
         IntStream.range(0, 8)
-                .mapToObj(
-                        _ ->
-                                CompletableFuture.runAsync(
-                                        () -> IntStream.range(0, 25).forEach(_ -> redis.incr("n")),
-                                        Thread.ofPlatform()::start))
+                .mapToObj(_ ->
+                        CompletableFuture.runAsync(
+                                () -> IntStream.range(0, 25).forEach(_ -> redis.incr("n")),
+                                Thread.ofPlatform()::start))
                 .toList()
                 .forEach(CompletableFuture::join);
         assertThat(redis.get("n")).isEqualTo("200");

@@ -117,19 +117,16 @@ final class Oracle {
         }
         if (isError(redis) || isError(logkv)) {
             if (REWORDED.stream()
-                    .anyMatch(
-                            error ->
-                                    redis.toString().matches(error)
-                                            && logkv.toString().matches(error))) {
+                    .anyMatch(error ->
+                            redis.toString().matches(error) && logkv.toString().matches(error))) {
                 return true;
             }
             // Redis echoes a name up to its first zero byte, and LogKV up to 128 bytes of it.
             return Stream.of(redis, logkv)
-                            .allMatch(
-                                    reply ->
-                                            reply.toString()
-                                                    .matches(
-                                                            "(?s)-(NOGROUP|ERR Unrecognized XCLAIM|ERR unknown argument:) .*"))
+                            .allMatch(reply ->
+                                    reply.toString()
+                                            .matches(
+                                                    "(?s)-(NOGROUP|ERR Unrecognized XCLAIM|ERR unknown argument:) .*"))
                     && request.words().stream()
                             .anyMatch(word -> word.length() > 128 || word.contains("\0"));
         }
@@ -181,10 +178,9 @@ final class Oracle {
 
     private static boolean hasMalformedDigest(Request request) {
         return IntStream.range(3, request.words().size())
-                .anyMatch(
-                        i ->
-                                request.word(i).matches("(?i)IFD(EQ|NE)")
-                                        && request.word(i + 1).length() != 16);
+                .anyMatch(i ->
+                        request.word(i).matches("(?i)IFD(EQ|NE)")
+                                && request.word(i + 1).length() != 16);
     }
 
     /** Redis parses a timeout as a long double, and reports one beyond 64 bits as negative. */

@@ -75,10 +75,9 @@ class RedisAclTest {
             assertThat(client.list("ACL", "CAT")).containsAll(reference.list("ACL", "CAT"));
             assertThat(shared)
                     .hasSizeGreaterThan(200)
-                    .allSatisfy(
-                            name ->
-                                    assertThat(categories(client, name))
-                                            .isEqualTo(categories(reference, name)));
+                    .allSatisfy(name ->
+                            assertThat(categories(client, name))
+                                    .isEqualTo(categories(reference, name)));
         }
     }
 

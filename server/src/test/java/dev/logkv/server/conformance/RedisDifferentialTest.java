@@ -197,15 +197,12 @@ class RedisDifferentialTest {
         return ((Aggregate) reply)
                 .elements().stream()
                         .map(row -> ((Aggregate) row).elements())
-                        .flatMap(
-                                row ->
-                                        row.get(2).toString().matches(".*\\+(readonly|write).*")
-                                                ? Stream.of(row.getFirst().toString())
-                                                : dataCommands(row.getLast()).stream())
-                        .filter(
-                                name ->
-                                        !name.matches(
-                                                "(kv[.]|json[.]|ft[.]|eval|fcall|function).*"))
+                        .flatMap(row ->
+                                row.get(2).toString().matches(".*\\+(readonly|write).*")
+                                        ? Stream.of(row.getFirst().toString())
+                                        : dataCommands(row.getLast()).stream())
+                        .filter(name ->
+                                !name.matches("(kv[.]|json[.]|ft[.]|eval|fcall|function).*"))
                         .toList();
     }
 }

@@ -32,10 +32,9 @@ class RedisKeyFlagsTest {
 
             assertThat(shared)
                     .hasSizeGreaterThan(200)
-                    .allSatisfy(
-                            name ->
-                                    assertThat(flags(server.client(), name))
-                                            .isEqualTo(flags(reference, name)));
+                    .allSatisfy(name ->
+                            assertThat(flags(server.client(), name))
+                                    .isEqualTo(flags(reference, name)));
         }
     }
 

@@ -60,10 +60,8 @@ public final class RedisProcess implements AutoCloseable {
                 .map(directory -> Path.of(directory, name))
                 .filter(Files::isExecutable)
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new AssertionError(
-                                        name + " is not on the PATH; install " + debianPackage))
+                .orElseThrow(() ->
+                        new AssertionError(name + " is not on the PATH; install " + debianPackage))
                 .toString();
     }
 

@@ -32,11 +32,10 @@ enum Reference {
         return Stream.of(values())
                 .filter(reference -> log.contains("version=" + reference.version + "."))
                 .findAny()
-                .orElseThrow(
-                        () ->
-                                new AssertionError(
-                                        "the reference is Redis 7.0, 7.2 or 8.8, or Valkey 9.1, but this one logs "
-                                                + log));
+                .orElseThrow(() ->
+                        new AssertionError(
+                                "the reference is Redis 7.0, 7.2 or 8.8, or Valkey 9.1, but this one logs "
+                                        + log));
     }
 
     /** Returns whether it is the reference for the group of commands with a heading. */
@@ -71,14 +70,9 @@ enum Reference {
         return request.words().stream()
                 .skip(1)
                 .filter(word -> !word.matches("[A-Z]+|[-\\d]+"))
-                .map(
-                        key ->
-                                Request.of(
-                                        "XGROUP",
-                                        "CREATECONSUMER",
-                                        key,
-                                        request.word(2),
-                                        request.word(3)))
+                .map(key ->
+                        Request.of(
+                                "XGROUP", "CREATECONSUMER", key, request.word(2), request.word(3)))
                 .toList();
     }
 

@@ -60,11 +60,10 @@ record Request(List<String> words) {
                                 + ("<" + bytes.length() + " bytes>")
                                 + bytes.substring(bytes.length() - charsMax / 2);
         return shown.chars()
-                .mapToObj(
-                        c ->
-                                c >= ' ' && c <= '~'
-                                        ? Character.toString(c)
-                                        : String.format(Locale.ROOT, "\\x%02x", c))
+                .mapToObj(c ->
+                        c >= ' ' && c <= '~'
+                                ? Character.toString(c)
+                                : String.format(Locale.ROOT, "\\x%02x", c))
                 .collect(Collectors.joining());
     }
 }

@@ -175,11 +175,9 @@ final class Workload {
                     second > -1000 || second == Long.MIN_VALUE;
             case "BITFIELD", "BITFIELD_RO" ->
                     IntStream.range(2, request.words().size())
-                            .noneMatch(
-                                    i ->
-                                            request.word(i).matches("[iu]\\d+")
-                                                    && request.word(i + 1)
-                                                            .matches("#-?\\d{7,}|\\d{7,10}"));
+                            .noneMatch(i ->
+                                    request.word(i).matches("[iu]\\d+")
+                                            && request.word(i + 1).matches("#-?\\d{7,}|\\d{7,10}"));
             case "XADD" -> !request.has("*");
             case "XCLAIM", "XAUTOCLAIM", "XPENDING" -> isSettled(request.integer(4));
             default -> durations(request).stream().allMatch(Workload::isSettled);

@@ -58,12 +58,11 @@ final class ManualLoop extends ScheduledThreadPoolExecutor {
     public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
         ScheduledFuture<?> timer = super.schedule(task, delay, unit);
         if (unit.toMillis(delay) <= YIELD_MILLIS_MAX) {
-            execute(
-                    () -> {
-                        if (timer.cancel(false)) {
-                            task.run();
-                        }
-                    });
+            execute(() -> {
+                if (timer.cancel(false)) {
+                    task.run();
+                }
+            });
         }
         return timer;
     }

@@ -34,13 +34,10 @@ final class SeededCommands {
                             : rows.read(PREFIX + real.name(), real.arity(), real.syntax());
             (real.arity() == 1 ? row.allKeys() : row.key(Permission.READ))
                     .ordinary()
-                    .runs(
-                            call -> {
-                                var _ =
-                                        call.keyspace()
-                                                .switchTo(new CommandTrace(seeds.nextLong()));
-                                real.run(call);
-                            });
+                    .runs(call -> {
+                        var _ = call.keyspace().switchTo(new CommandTrace(seeds.nextLong()));
+                        real.run(call);
+                    });
         }
     }
 

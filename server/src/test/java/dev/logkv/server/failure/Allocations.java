@@ -69,12 +69,9 @@ public final class Allocations extends ClassLoader {
             if (number < end
                     && number >= first
                     && StackWalker.getInstance()
-                            .walk(
-                                    frames ->
-                                            frames.noneMatch(
-                                                    frame ->
-                                                            frame.getMethodName()
-                                                                    .equals("<clinit>")))) {
+                            .walk(frames ->
+                                    frames.noneMatch(
+                                            frame -> frame.getMethodName().equals("<clinit>")))) {
                 throw new OutOfMemoryError("Java heap space");
             }
         }
@@ -101,14 +98,12 @@ public final class Allocations extends ClassLoader {
             byte[] bytes =
                     classFiles.transformClass(
                             classFiles.parse(in.readAllBytes()),
-                            ClassTransform.transformingMethodBodies(
-                                    (code, element) -> {
-                                        if (allocates(element)) {
-                                            code.invokestatic(
-                                                    SELF, "allocate", ConstantDescs.MTD_void);
-                                        }
-                                        code.with(element);
-                                    }));
+                            ClassTransform.transformingMethodBodies((code, element) -> {
+                                if (allocates(element)) {
+                                    code.invokestatic(SELF, "allocate", ConstantDescs.MTD_void);
+                                }
+                                code.with(element);
+                            }));
             return defineClass(name, bytes, 0, bytes.length);
         } catch (IOException e) {
             throw new ClassNotFoundException(name, e);

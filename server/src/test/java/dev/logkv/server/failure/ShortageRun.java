@@ -96,15 +96,14 @@ public final class ShortageRun implements BiConsumer<Long, Integer> {
         for (int attempt = 0; attempt < 10 && counts.matches(".*(closed|closes).*"); attempt++) {
             try (var client = new RespClient(server.address())) {
                 counts =
-                        outcome(
-                                () ->
-                                        client.run("GET count")
-                                                + " "
-                                                + client.run("LLEN list")
-                                                + " "
-                                                + client.run("HGET hash count")
-                                                + " "
-                                                + client.run("SAVE"));
+                        outcome(() ->
+                                client.run("GET count")
+                                        + " "
+                                        + client.run("LLEN list")
+                                        + " "
+                                        + client.run("HGET hash count")
+                                        + " "
+                                        + client.run("SAVE"));
             }
         }
         assertThat(counts).matches("(\\d+) :\\1 \\1 \\+OK");

@@ -107,16 +107,10 @@ final class Browser implements AutoCloseable {
     /** Returns the URLs that pages have requested since the last call. */
     List<String> takeRequests() throws IOException {
         return takeLog("performance").stream()
-                .map(
-                        line ->
-                                JsonParser.parseString(line)
-                                        .getAsJsonObject()
-                                        .getAsJsonObject("message"))
-                .filter(
-                        event ->
-                                event.get("method")
-                                        .getAsString()
-                                        .equals("Network.requestWillBeSent"))
+                .map(line ->
+                        JsonParser.parseString(line).getAsJsonObject().getAsJsonObject("message"))
+                .filter(event ->
+                        event.get("method").getAsString().equals("Network.requestWillBeSent"))
                 .map(event -> event.getAsJsonObject("params").getAsJsonObject("request"))
                 .map(request -> request.get("url").getAsString())
                 .toList();

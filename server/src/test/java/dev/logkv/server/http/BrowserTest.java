@@ -36,7 +36,8 @@ class BrowserTest {
               const { data } = copy.getImageData(0, 0, canvas.width, canvas.height);
               return data.some((alpha, i) => i % 4 === 3 && alpha > 100
                 && colours.some(rgb => rgb.every((c, j) => Math.abs(data[i - 3 + j] - c) < 8)));
-            }).length""";
+            }).length\
+            """;
 
     /** Lists the elements that extend beyond the viewport, or can be scrolled sideways. */
     private static final String OVERFLOWING =
@@ -44,7 +45,8 @@ class BrowserTest {
             [...document.querySelectorAll('html, body *:not(.u-over *)')].filter(node =>
               node.getBoundingClientRect().right > innerWidth
                 || (node.matches('html, .card, #tiles dd, code') && node.scrollWidth > node.clientWidth)
-            ).map(node => node.cloneNode().outerHTML)""";
+            ).map(node => node.cloneNode().outerHTML)\
+            """;
 
     private static Browser browser;
 
@@ -135,15 +137,13 @@ class BrowserTest {
     @Test
     void page_whileTheEventLoopIsStuck_loadsAndSaysSo() throws IOException {
         var clock = new Semaphore(1, true);
-        server.restart(
-                options ->
-                        options.httpPort(0)
-                                .clock(
-                                        () -> {
-                                            clock.acquireUninterruptibly();
-                                            clock.release();
-                                            return Instant.EPOCH;
-                                        }));
+        server.restart(options ->
+                options.httpPort(0)
+                        .clock(() -> {
+                            clock.acquireUninterruptibly();
+                            clock.release();
+                            return Instant.EPOCH;
+                        }));
         clock.acquireUninterruptibly(); // the expiry sweep reads the clock
         try {
             open(server.server());

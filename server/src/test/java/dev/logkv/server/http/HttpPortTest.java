@@ -199,17 +199,15 @@ class HttpPortTest {
         var holding = new AtomicBoolean();
         var stuck = new CompletableFuture<Boolean>();
         var released = new CompletableFuture<Boolean>();
-        server.restart(
-                options ->
-                        options.httpPort(0)
-                                .clock(
-                                        () -> {
-                                            if (holding.get()) {
-                                                stuck.complete(true);
-                                                released.join();
-                                            }
-                                            return Instant.EPOCH;
-                                        }));
+        server.restart(options ->
+                options.httpPort(0)
+                        .clock(() -> {
+                            if (holding.get()) {
+                                stuck.complete(true);
+                                released.join();
+                            }
+                            return Instant.EPOCH;
+                        }));
         server.run("SET k v");
         holding.set(true);
         try {

@@ -59,12 +59,14 @@ class StreamLayoutTest {
                             [length, :1040, radix-tree-keys, :11, radix-tree-nodes, :12, \
                             last-generated-id, 18446744073709551615-7, max-deleted-entry-id, 250-0, \
                             entries-added, :1051, recorded-first-entry-id, 11-0, groups, :2, \
-                            first-entry, [11-0, [f, 11]], last-entry, [18446744073709551615-7, [a, 1, b, 2]]]""");
+                            first-entry, [11-0, [f, 11]], last-entry, [18446744073709551615-7, [a, 1, b, 2]]]\
+                            """);
             assertThat(client.run("XINFO GROUPS s").replace(LONG, "LONG"))
                     .isEqualTo(
                             """
                             [[name, g, consumers, :1, pending, :1, last-delivered-id, 700-0, entries-read, :700, lag, :351], \
-                            [name, LONG, consumers, :0, pending, :0, last-delivered-id, 1050-0, entries-read, nil, lag, nil]]""");
+                            [name, LONG, consumers, :0, pending, :0, last-delivered-id, 1050-0, entries-read, nil, lag, nil]]\
+                            """);
             String pending = "[[650-0, " + LONG + ", :10, :5]]";
             assertThat(client.run("XPENDING s g - + 9")).isEqualTo(pending);
             assertThat(client.run("XPENDING s g - + 9 " + LONG)).isEqualTo(pending);

@@ -29,16 +29,15 @@ class LoadersTest {
         var read = new Semaphore(0);
         var ended = new CountDownLatch(20);
         var seen = new CompletableFuture<Long>();
-        loop.execute(
-                () -> {
-                    for (int i = 0; i < 20; i++) {
-                        loaders.add(new Loaders.Load(List.of(read::release), ended::countDown));
-                    }
-                    loaders.flush();
-                    read.acquireUninterruptibly(20);
-                    loaders.close(); // all loads are now in one batch
-                    loop.execute(() -> seen.complete(20 - ended.getCount()));
-                });
+        loop.execute(() -> {
+            for (int i = 0; i < 20; i++) {
+                loaders.add(new Loaders.Load(List.of(read::release), ended::countDown));
+            }
+            loaders.flush();
+            read.acquireUninterruptibly(20);
+            loaders.close(); // all loads are now in one batch
+            loop.execute(() -> seen.complete(20 - ended.getCount()));
+        });
 
         assertThat(seen.join()).isEqualTo(endedFirst);
         ended.await();
@@ -51,11 +50,10 @@ class LoadersTest {
         var ran = new AtomicInteger();
         Runnable large =
                 () ->
-                        loaders.runLarge(
-                                () -> {
-                                    ran.incrementAndGet();
-                                    gate.acquireUninterruptibly();
-                                });
+                        loaders.runLarge(() -> {
+                            ran.incrementAndGet();
+                            gate.acquireUninterruptibly();
+                        });
         int count = Loaders.THREADS_MAX + 10;
         var small = new CompletableFuture<Integer>();
         Collections.nCopies(count, large)

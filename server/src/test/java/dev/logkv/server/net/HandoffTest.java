@@ -30,13 +30,12 @@ class HandoffTest {
     @Test
     void tasks_runInOrder_alsoAfterOneFails() {
         List<Object> seen = new ArrayList<>();
-        io.execute(
-                () -> {
-                    thread.toServer(() -> seen.add(1), 0, seen::add);
-                    thread.toServer(() -> List.of().getFirst(), 0, _ -> seen.add("failed"));
-                    thread.toServer(() -> seen.add(3), 0, seen::add);
-                    thread.toServer(() -> done.complete(seen), 0, seen::add);
-                });
+        io.execute(() -> {
+            thread.toServer(() -> seen.add(1), 0, seen::add);
+            thread.toServer(() -> List.of().getFirst(), 0, _ -> seen.add("failed"));
+            thread.toServer(() -> seen.add(3), 0, seen::add);
+            thread.toServer(() -> done.complete(seen), 0, seen::add);
+        });
 
         assertThat(done.join()).isEqualTo(List.of(1, "failed", 3));
     }
@@ -52,15 +51,14 @@ class HandoffTest {
                     hasRead.complete(true);
                     thread.throttleInput();
                 };
-        server.execute(
-                () -> {
-                    io.execute(read);
-                    io.execute(read);
-                    hasRead.join();
-                    // Returns only once the I/O thread, which waits for this loop, has run it.
-                    thread.toSockets(() -> {}, BEYOND_THE_LIMIT_BYTES, done::completeExceptionally);
-                    done.complete(reads.get());
-                });
+        server.execute(() -> {
+            io.execute(read);
+            io.execute(read);
+            hasRead.join();
+            // Returns only once the I/O thread, which waits for this loop, has run it.
+            thread.toSockets(() -> {}, BEYOND_THE_LIMIT_BYTES, done::completeExceptionally);
+            done.complete(reads.get());
+        });
 
         assertThat(done.join()).isEqualTo(1);
         assertThat(io.submit(reads::get).syncUninterruptibly().getNow()).isEqualTo(2);
@@ -69,12 +67,11 @@ class HandoffTest {
     @Test
     void awaitOutput_afterTheIoThreadHasEnded_returns() {
         EventLoops.stop(io);
-        server.execute(
-                () -> {
-                    thread.toSockets(() -> done.complete("ran"), 0, done::completeExceptionally);
-                    thread.awaitOutput();
-                    done.complete("returned");
-                });
+        server.execute(() -> {
+            thread.toSockets(() -> done.complete("ran"), 0, done::completeExceptionally);
+            thread.awaitOutput();
+            done.complete("returned");
+        });
 
         assertThat(done.join()).isEqualTo("returned");
     }

@@ -67,14 +67,10 @@ class SocketsTest {
         Path file = temp.resolve("s");
         server.restart(options -> options.unixSocket(file, 0600));
         try (LogKV other = LogKV.inMemory()) {
-            assertThatThrownBy(
-                            () ->
-                                    LogKVServer.start(
-                                            other,
-                                            ServerOptions.builder()
-                                                    .port(0)
-                                                    .unixSocket(file, 0600)
-                                                    .build()))
+            assertThatThrownBy(() ->
+                            LogKVServer.start(
+                                    other,
+                                    ServerOptions.builder().port(0).unixSocket(file, 0600).build()))
                     .hasMessageContaining("another server listens there");
         }
         assertThat(exchange(file, "PING\n")).isEqualTo("+PONG\r\n");

@@ -94,10 +94,8 @@ public final class RdbFuzz {
     private static void decode(byte[] input, RdbValue value) {
         switch (value) {
             case RdbElements elements ->
-                    elements.forEach(
-                            element ->
-                                    FuzzOracle.require(
-                                            !Double.isNaN(element.score()), "a score is NaN"));
+                    elements.forEach(element ->
+                            FuzzOracle.require(!Double.isNaN(element.score()), "a score is NaN"));
             case RdbStream stream -> {
                 requireCount(stream.entries(), stream.counters().length());
                 stream.groups()

@@ -17,10 +17,8 @@ class RdbFuzzTest {
     void read_mutationsOfRealRecords_givesValuesOrAFormatError() {
         Budget.start(1)
                 .rounds()
-                .forEach(
-                        round ->
-                                TARGETS.forEach(
-                                        target -> FuzzRun.of(target, Effort.seed(1) + round)));
+                .forEach(round ->
+                        TARGETS.forEach(target -> FuzzRun.of(target, Effort.seed(1) + round)));
     }
 
     @Test

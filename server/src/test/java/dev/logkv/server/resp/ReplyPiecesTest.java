@@ -34,11 +34,10 @@ class ReplyPiecesTest {
     void write_withoutLateCounts_runsTheHandlerOnce() {
         var runs = new AtomicInteger();
 
-        pieces(
-                reply -> {
-                    runs.incrementAndGet();
-                    reply.bulks(List.of(PIECE, PIECE, PIECE));
-                });
+        pieces(reply -> {
+            runs.incrementAndGet();
+            reply.bulks(List.of(PIECE, PIECE, PIECE));
+        });
 
         assertThat(runs).hasValue(1);
     }
@@ -52,13 +51,11 @@ class ReplyPiecesTest {
                 };
 
         byte[] counted =
-                pieces(
-                        reply ->
-                                reply.countedArray(
-                                        () -> {
-                                            failing.accept(reply);
-                                            return 1;
-                                        }));
+                pieces(reply ->
+                        reply.countedArray(() -> {
+                            failing.accept(reply);
+                            return 1;
+                        }));
 
         assertThat(Text.of(counted)).isEqualTo("-ERR syntax error\r\n");
         assertThatThrownBy(() -> pieces(failing)).isInstanceOf(CommandException.class);
@@ -89,11 +86,10 @@ class ReplyPiecesTest {
                 elements.run();
             }
             default ->
-                    reply.countedArray(
-                            () -> {
-                                elements.run();
-                                return count;
-                            });
+                    reply.countedArray(() -> {
+                        elements.run();
+                        return count;
+                    });
         }
     }
 }

@@ -218,12 +218,11 @@ class FailedRoundTest {
         var done = new AtomicBoolean();
         Thread applier =
                 Thread.ofPlatform()
-                        .start(
-                                () -> {
-                                    while (!done.get()) {
-                                        states.forEach(node.replica(0)::apply);
-                                    }
-                                });
+                        .start(() -> {
+                            while (!done.get()) {
+                                states.forEach(node.replica(0)::apply);
+                            }
+                        });
         try {
             Object[] request = ("MGET" + " b {b}2".repeat(500)).split(" ");
             for (int i = 0; i < 30; i++) {

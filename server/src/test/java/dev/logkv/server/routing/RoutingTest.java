@@ -217,10 +217,8 @@ class RoutingTest {
             }
             expected.put(node.send(commands.toArray(String[]::new)), replies);
         }
-        expected.forEach(
-                (client, replies) ->
-                        assertThat(replies.stream().map(_ -> client.read()).toList())
-                                .isEqualTo(replies));
+        expected.forEach((client, replies) ->
+                assertThat(replies.stream().map(_ -> client.read()).toList()).isEqualTo(replies));
     }
 
     @Test

@@ -41,16 +41,11 @@ class CapturedCommandsTest {
                                     .call(
                                             ARGUMENT.matcher(line)
                                                     .results()
-                                                    .map(
-                                                            match ->
-                                                                    expand(
-                                                                            Objects
-                                                                                    .requireNonNullElse(
-                                                                                            match
-                                                                                                    .group(
-                                                                                                            1),
-                                                                                            match
-                                                                                                    .group())))
+                                                    .map(match ->
+                                                            expand(
+                                                                    Objects.requireNonNullElse(
+                                                                            match.group(1),
+                                                                            match.group())))
                                                     .toArray());
                 }
             }

@@ -123,14 +123,10 @@ class SearchModelTest {
         now += 10;
         docs.values().removeIf(doc -> doc.deadlines().getOrDefault("", now) < now);
         docs.values()
-                .forEach(
-                        doc ->
-                                doc.fields()
-                                        .keySet()
-                                        .removeIf(
-                                                field ->
-                                                        doc.deadlines().getOrDefault(field, now)
-                                                                < now));
+                .forEach(doc ->
+                        doc.fields()
+                                .keySet()
+                                .removeIf(field -> doc.deadlines().getOrDefault(field, now) < now));
     }
 
     private void replace(String key) {

@@ -46,30 +46,30 @@ class SearchTest {
             quoteCharacter = '`',
             textBlock =
                     """
-            2; cat;                      k2 k1
-            2; run;                      k1 k2
-            2; "runs";                   k2
-            2; "cat sleeps";             k1
-            2; "sleeps cat";             ``
-            2; the;                      ``
-            2; the sleeping;             k1
-            2; dog*;                     k1 k2
-            2; école;                    k3
-            2; e\\-mail;                 k3
-            2; @title|body:cat;          k2 k1
-            2; @t:{a} ~runs;             k1
-            2; @t:{"C-D" | a};           k1 k3
-            2; @n:[-inf (1];             k3
-            2; @n:[(-inf +inf];          k1 k2
-            2; @n>=2;                    k2
-            2; @n!=2;                    k1 k3
-            2; @title:cat after;         k2
-            1; @title:cat after;         ``
-            2; -sleeps cat;              k2
-            1; -sleeps cat;              k2 k3
-            2; @t:{a} | @t:{b} @n:[2 2]; k1 k2
-            1; @t:{a} | @t:{b} @n:[2 2]; k2
-            """)
+                    2; cat;                      k2 k1
+                    2; run;                      k1 k2
+                    2; "runs";                   k2
+                    2; "cat sleeps";             k1
+                    2; "sleeps cat";             ``
+                    2; the;                      ``
+                    2; the sleeping;             k1
+                    2; dog*;                     k1 k2
+                    2; école;                    k3
+                    2; e\\-mail;                 k3
+                    2; @title|body:cat;          k2 k1
+                    2; @t:{a} ~runs;             k1
+                    2; @t:{"C-D" | a};           k1 k3
+                    2; @n:[-inf (1];             k3
+                    2; @n:[(-inf +inf];          k1 k2
+                    2; @n>=2;                    k2
+                    2; @n!=2;                    k1 k3
+                    2; @title:cat after;         k2
+                    1; @title:cat after;         ``
+                    2; -sleeps cat;              k2
+                    1; -sleeps cat;              k2 k3
+                    2; @t:{a} | @t:{b} @n:[2 2]; k1 k2
+                    1; @t:{a} | @t:{b} @n:[2 2]; k2
+                    """)
     void search_query_matchesInOrder(int dialect, String query, String keys) {
         assertThat(
                         server
@@ -93,31 +93,31 @@ class SearchTest {
             quoteCharacter = '`',
             textBlock =
                     """
-            FT.SEARCH x *;                                x: no such index
-            FT.DROPINDEX x;                               Unknown Index name
-            FT.CREATE i SCHEMA a TAG;                     Index already exists
-            FT.CREATE x SCHEMA a GEO;                     'GEO' is not supported
-            FT.CREATE x SKIPINITIALSCAN SCHEMA a TAG;     'SKIPINITIALSCAN' is not supported
-            FT.CREATE x SCHEMA a TAG a TEXT;              Duplicate field
-            FT.CREATE x ON JSON SCHEMA $[ TAG;            ERR
-            FT.CREATE x PREFIX 9 a SCHEMA a TAG;          PREFIX must be
-            FT.ALTER i SCHEMA ADD SORTABLE z TAG;         needs a field
-            FT.SEARCH i (cat;                             Syntax error at offset 4
-            FT.SEARCH i %cat%;                            fuzzy
-            FT.SEARCH i *at;                              suffix
-            FT.SEARCH i @nope:{a};                        Unknown field
-            FT.SEARCH i @n:{a};                           Expected a TAG field
-            FT.SEARCH i @n:[nan,1];                       is not a number
-            FT.SEARCH i ismissing(@t);                    INDEXMISSING
-            FT.SEARCH i $p;                               No such parameter
-            FT.SEARCH i * HIGHLIGHT;                      'HIGHLIGHT' is not supported
-            FT.SEARCH i * DIALECT 3;                      DIALECT 3 is not supported
-            FT.SEARCH i * LIMIT 0 1000001;                LIMIT must be
-            FT.SEARCH i * SORTBY nope;                    not loaded nor in schema
-            FT.AGGREGATE i * APPLY 1 AS x;                'APPLY' is not supported
-            FT.AGGREGATE i * FILTER upper(@t);            'upper' is not supported
-            FT.AGGREGATE i * GROUPBY 1 @t FILTER @n>1;    not loaded nor in schema
-            """)
+                    FT.SEARCH x *;                                x: no such index
+                    FT.DROPINDEX x;                               Unknown Index name
+                    FT.CREATE i SCHEMA a TAG;                     Index already exists
+                    FT.CREATE x SCHEMA a GEO;                     'GEO' is not supported
+                    FT.CREATE x SKIPINITIALSCAN SCHEMA a TAG;     'SKIPINITIALSCAN' is not supported
+                    FT.CREATE x SCHEMA a TAG a TEXT;              Duplicate field
+                    FT.CREATE x ON JSON SCHEMA $[ TAG;            ERR
+                    FT.CREATE x PREFIX 9 a SCHEMA a TAG;          PREFIX must be
+                    FT.ALTER i SCHEMA ADD SORTABLE z TAG;         needs a field
+                    FT.SEARCH i (cat;                             Syntax error at offset 4
+                    FT.SEARCH i %cat%;                            fuzzy
+                    FT.SEARCH i *at;                              suffix
+                    FT.SEARCH i @nope:{a};                        Unknown field
+                    FT.SEARCH i @n:{a};                           Expected a TAG field
+                    FT.SEARCH i @n:[nan,1];                       is not a number
+                    FT.SEARCH i ismissing(@t);                    INDEXMISSING
+                    FT.SEARCH i $p;                               No such parameter
+                    FT.SEARCH i * HIGHLIGHT;                      'HIGHLIGHT' is not supported
+                    FT.SEARCH i * DIALECT 3;                      DIALECT 3 is not supported
+                    FT.SEARCH i * LIMIT 0 1000001;                LIMIT must be
+                    FT.SEARCH i * SORTBY nope;                    not loaded nor in schema
+                    FT.AGGREGATE i * APPLY 1 AS x;                'APPLY' is not supported
+                    FT.AGGREGATE i * FILTER upper(@t);            'upper' is not supported
+                    FT.AGGREGATE i * GROUPBY 1 @t FILTER @n>1;    not loaded nor in schema
+                    """)
     void command_thatIsNotValid_failsAndChangesNothing(String command, String error) {
         long entries = server.elements();
 

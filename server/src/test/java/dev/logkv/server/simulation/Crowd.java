@@ -212,11 +212,10 @@ final class Crowd {
     }
 
     private Peer evictable(Peer peer) {
-        peer.onEviction(
-                () -> {
-                    assertThat(peer.unsentBytes()).as("the output of a closed client").isPositive();
-                    evicted++;
-                });
+        peer.onEviction(() -> {
+            assertThat(peer.unsentBytes()).as("the output of a closed client").isPositive();
+            evicted++;
+        });
         return peer;
     }
 

@@ -27,10 +27,8 @@ class DelayTest {
 
     private final Latencies latencies =
             server.statistics()
-                    .measureLatencies(
-                            () ->
-                                    TimeUnit.MILLISECONDS.toNanos(
-                                            server.loop().millis() + blockedMillis));
+                    .measureLatencies(() ->
+                            TimeUnit.MILLISECONDS.toNanos(server.loop().millis() + blockedMillis));
 
     @AfterEach
     void close() {
@@ -78,11 +76,10 @@ class DelayTest {
     @Test
     void commit_thatBlocksTheLoop_isReportedDuringAndAfterIt() {
         var during = new ArrayList<Delay>();
-        server.onCommit(
-                () -> {
-                    blockedMillis = 2_000;
-                    during.addAll(reported());
-                });
+        server.onCommit(() -> {
+            blockedMillis = 2_000;
+            during.addAll(reported());
+        });
 
         server.call("INCR n");
 

@@ -46,12 +46,9 @@ final class SimulatedServer implements AutoCloseable {
                 @Override
                 protected Boolean childValue(Boolean parents) {
                     if (StackWalker.getInstance()
-                            .walk(
-                                    frames ->
-                                            frames.anyMatch(
-                                                    frame ->
-                                                            frame.getClassName()
-                                                                    .endsWith(".Loaders")))) {
+                            .walk(frames ->
+                                    frames.anyMatch(
+                                            frame -> frame.getClassName().endsWith(".Loaders")))) {
                         throw new OutOfMemoryError("the simulation has no loader threads");
                     }
                     threads++;

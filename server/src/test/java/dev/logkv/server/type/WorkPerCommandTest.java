@@ -107,13 +107,12 @@ class WorkPerCommandTest {
     private static void assertWithin(Work work, Work max, String subject) {
         assertThat(work)
                 .as("%s: at most %s", subject, max)
-                .matches(
-                        _ ->
-                                work.reads() <= max.reads()
-                                        && work.seeks() <= max.seeks()
-                                        && work.steps() <= max.steps()
-                                        && work.writes() <= max.writes()
-                                        && work.bytes() <= max.bytes());
+                .matches(_ ->
+                        work.reads() <= max.reads()
+                                && work.seeks() <= max.seeks()
+                                && work.steps() <= max.steps()
+                                && work.writes() <= max.writes()
+                                && work.bytes() <= max.bytes());
     }
 
     /** Permutes the numbers below {@link #SIZE}. */

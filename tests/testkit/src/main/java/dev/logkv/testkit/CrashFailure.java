@@ -21,10 +21,11 @@ public final class CrashFailure extends AssertionError {
                         .map(action -> "    " + action)
                         .collect(Collectors.joining("\n"));
         return """
-               workload '%s', seed %s, image %s, before %s: %s
-                 actions:
-               %s
-                 again: ./dev test CrashTest '-Dlogkv.only=%s' -Dlogkv.seed=%s"""
+        workload '%s', seed %s, image %s, before %s: %s
+          actions:
+        %s
+          again: ./dev test CrashTest '-Dlogkv.only=%s' -Dlogkv.seed=%s\
+        """
                 .formatted(
                         workload.name(),
                         workload.seed(),

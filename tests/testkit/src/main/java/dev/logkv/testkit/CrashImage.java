@@ -89,11 +89,10 @@ public final class CrashImage {
     }
 
     private SimulatedFileSystem restore(SimulatedFileSystem fs) {
-        directories.forEach(
-                (path, files) -> {
-                    DirectoryNode directory = fs.node(path);
-                    files.forEach((file, content) -> fs.restore(directory, file, content));
-                });
+        directories.forEach((path, files) -> {
+            DirectoryNode directory = fs.node(path);
+            files.forEach((file, content) -> fs.restore(directory, file, content));
+        });
         return fs;
     }
 

@@ -129,15 +129,10 @@ final class CrashImages {
         }
         return IntStream.range(0, longest)
                 .boxed()
-                .flatMap(
-                        turn ->
-                                IntStream.range(0, families.size())
-                                        .filter(i -> turn < families.get(i).count)
-                                        .mapToObj(
-                                                i ->
-                                                        families.get(i)
-                                                                .state
-                                                                .apply(orders.get(i)[turn])));
+                .flatMap(turn ->
+                        IntStream.range(0, families.size())
+                                .filter(i -> turn < families.get(i).count)
+                                .mapToObj(i -> families.get(i).state.apply(orders.get(i)[turn])));
     }
 
     // ---- Process crash

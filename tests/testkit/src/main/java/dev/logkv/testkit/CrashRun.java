@@ -95,22 +95,14 @@ public final class CrashRun {
                         clock,
                         Arena::allocate,
                         submitter);
-        fs.onBoundary(
-                boundary -> {
-                    if (failure == null) {
-                        boundary.images(history.obligations())
-                                .takeWhile(ignored -> failure == null)
-                                .forEach(
-                                        image ->
-                                                check(
-                                                        image,
-                                                        boundary,
-                                                        history,
-                                                        clock.millis(),
-                                                        path,
-                                                        depth));
-                    }
-                });
+        fs.onBoundary(boundary -> {
+            if (failure == null) {
+                boundary.images(history.obligations())
+                        .takeWhile(ignored -> failure == null)
+                        .forEach(image ->
+                                check(image, boundary, history, clock.millis(), path, depth));
+            }
+        });
         try {
             driver.open();
             for (StoreAction action : actions) {

@@ -129,12 +129,11 @@ final class GoldenHistory {
         if (store != null) {
             Bucket one = of(store, bucket);
             Bucket two = of(store, other);
-            store.write(
-                    batch ->
-                            batch.put(one, key, first)
-                                    .put(two, key, second, LONG_LIFE)
-                                    .delete(one, deleted)
-                                    .deleteRange(two, range));
+            store.write(batch ->
+                    batch.put(one, key, first)
+                            .put(two, key, second, LONG_LIFE)
+                            .delete(one, deleted)
+                            .deleteRange(two, range));
         }
     }
 

@@ -47,10 +47,9 @@ final class GoldenModel {
         byte @Nullable [] from = range.from();
         byte @Nullable [] to = range.to();
         entries.keySet()
-                .removeIf(
-                        key ->
-                                (from == null || Arrays.compareUnsigned(key, from) >= 0)
-                                        && (to == null || Arrays.compareUnsigned(key, to) < 0));
+                .removeIf(key ->
+                        (from == null || Arrays.compareUnsigned(key, from) >= 0)
+                                && (to == null || Arrays.compareUnsigned(key, to) < 0));
     }
 
     void drop(String bucket) {

@@ -155,12 +155,11 @@ public final class ModelStore {
         sequence++;
         of(bucket)
                 .versions
-                .forEach(
-                        (key, versions) -> {
-                            if (inRange.test(key)) {
-                                versions.add(new Version(sequence, null, NEVER));
-                            }
-                        });
+                .forEach((key, versions) -> {
+                    if (inRange.test(key)) {
+                        versions.add(new Version(sequence, null, NEVER));
+                    }
+                });
     }
 
     private void add(int bucket, byte[] key, byte @Nullable [] value, long expiryMillis) {
@@ -191,12 +190,10 @@ public final class ModelStore {
         }
         for (ModelBucket bucket : buckets.values()) {
             for (List<Version> versions : bucket.versions.values()) {
-                versions.replaceAll(
-                        version ->
-                                version.sequence > before
-                                        ? new Version(
-                                                loadedSequence, version.value, version.expiryMillis)
-                                        : version);
+                versions.replaceAll(version ->
+                        version.sequence > before
+                                ? new Version(loadedSequence, version.value, version.expiryMillis)
+                                : version);
             }
         }
         sequence = loadedSequence;
@@ -274,16 +271,9 @@ public final class ModelStore {
     public long count(long nowMillis) {
         return buckets.keySet().stream()
                 .filter(this::exists)
-                .mapToLong(
-                        bucket ->
-                                scan(
-                                                bucket,
-                                                key -> true,
-                                                false,
-                                                Long.MAX_VALUE,
-                                                sequence,
-                                                nowMillis)
-                                        .size())
+                .mapToLong(bucket ->
+                        scan(bucket, key -> true, false, Long.MAX_VALUE, sequence, nowMillis)
+                                .size())
                 .sum();
     }
 

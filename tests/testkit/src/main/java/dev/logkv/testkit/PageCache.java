@@ -43,11 +43,8 @@ record PageCache(
     /** Copies this state into an empty file system. */
     void restore(SimulatedFileSystem fs) {
         Map<Inode, Copy> copies = new HashMap<>();
-        files.forEach(
-                (inode, contents) ->
-                        copies.put(
-                                inode,
-                                new Copy(fs.newInode(contents.durable()), new ArrayList<>())));
+        files.forEach((inode, contents) ->
+                copies.put(inode, new Copy(fs.newInode(contents.durable()), new ArrayList<>())));
         for (DirectoryEntries entries : directories) {
             DirectoryNode node = fs.node(entries.path());
             entries.durable()
@@ -68,11 +65,10 @@ record PageCache(
                 }
             }
         }
-        files.forEach(
-                (inode, contents) -> {
-                    Copy file = of(inode, copies);
-                    file.inode().resume(contents.observed(), file.pending(), inode.linked);
-                });
+        files.forEach((inode, contents) -> {
+            Copy file = of(inode, copies);
+            file.inode().resume(contents.observed(), file.pending(), inode.linked);
+        });
     }
 
     private static Copy of(Inode inode, Map<Inode, Copy> copies) {

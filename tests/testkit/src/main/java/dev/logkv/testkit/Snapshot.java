@@ -97,12 +97,10 @@ final class Snapshot {
         for (DirectoryEntries directory : directories) {
             SortedMap<String, Content> entries = new TreeMap<>();
             entries(directory, state)
-                    .forEach(
-                            (name, inode) ->
-                                    entries.put(
-                                            name,
-                                            contents.computeIfAbsent(
-                                                    inode, file -> content(file, state))));
+                    .forEach((name, inode) ->
+                            entries.put(
+                                    name,
+                                    contents.computeIfAbsent(inode, file -> content(file, state))));
             image.put(directory.path(), entries);
         }
         PageCache pageCache =
@@ -118,10 +116,9 @@ final class Snapshot {
                 SortedMap<String, Inode> entries = new TreeMap<>(directory.durable());
                 loss.survived().stream()
                         .mapToObj(pending::get)
-                        .filter(
-                                operation ->
-                                        operation instanceof OfDirectory of
-                                                && of.directory().path.equals(directory.path()))
+                        .filter(operation ->
+                                operation instanceof OfDirectory of
+                                        && of.directory().path.equals(directory.path()))
                         .forEach(
                                 operation -> DirectoryNode.apply((OfDirectory) operation, entries));
                 yield entries;

@@ -89,12 +89,11 @@ final class StoreState {
     private static SortedMap<String, String> liveAt(
             SortedMap<String, Held> bucket, long nowMillis) {
         SortedMap<String, String> live = new TreeMap<>();
-        bucket.forEach(
-                (key, held) -> {
-                    if (held.expiryMillis() > nowMillis) {
-                        live.put(key, held.value());
-                    }
-                });
+        bucket.forEach((key, held) -> {
+            if (held.expiryMillis() > nowMillis) {
+                live.put(key, held.value());
+            }
+        });
         return live;
     }
 }

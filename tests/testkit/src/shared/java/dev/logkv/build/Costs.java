@@ -134,9 +134,8 @@ public final class Costs {
                 }
             }
         }
-        unmatched.forEach(
-                (name, actual) ->
-                        differences.add(name + ": not in the file, actual " + numbers(actual)));
+        unmatched.forEach((name, actual) ->
+                differences.add(name + ": not in the file, actual " + numbers(actual)));
         return differences;
     }
 

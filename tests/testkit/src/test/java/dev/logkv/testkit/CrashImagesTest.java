@@ -84,10 +84,9 @@ class CrashImagesTest extends SimulationFixture {
         b.write(0, text("1"));
         assertThat(
                         images().values().stream()
-                                .map(
-                                        files ->
-                                                string(contentOf(files, "a"))
-                                                        + string(contentOf(files, "b"))))
+                                .map(files ->
+                                        string(contentOf(files, "a"))
+                                                + string(contentOf(files, "b"))))
                 .contains("00", "01", "10", "11");
         a.fsync();
         assertThat(images().values())
@@ -106,12 +105,10 @@ class CrashImagesTest extends SimulationFixture {
         assertThat(states)
                 .containsExactlyInAnyOrder("000", "100", "010", "001", "110", "101", "011", "111");
         assertThat(contents("f"))
-                .allSatisfy(
-                        content -> {
-                            assertThat(Arrays.copyOfRange(content, 512, 1024))
-                                    .containsOnly(content[512]);
-                            assertThat(Arrays.copyOfRange(content, 1280, 2048)).containsOnly(0);
-                        });
+                .allSatisfy(content -> {
+                    assertThat(Arrays.copyOfRange(content, 512, 1024)).containsOnly(content[512]);
+                    assertThat(Arrays.copyOfRange(content, 1280, 2048)).containsOnly(0);
+                });
     }
 
     @Test
@@ -221,14 +218,10 @@ class CrashImagesTest extends SimulationFixture {
     void processDeath_inAWrite_cutsItBetweenPages() throws IOException {
         StoreFile file = durable("f", bytes("x"));
         List<Integer> lengths = new ArrayList<>();
-        fs.onBoundary(
-                boundary ->
-                        boundary.images(99)
-                                .filter(CrashImage::isProcessDeath)
-                                .forEach(
-                                        image ->
-                                                lengths.add(
-                                                        contentOf(filesOf(image), "f").length)));
+        fs.onBoundary(boundary ->
+                boundary.images(99)
+                        .filter(CrashImage::isProcessDeath)
+                        .forEach(image -> lengths.add(contentOf(filesOf(image), "f").length)));
         file.write(1, MemorySegment.ofArray(filled(9000, 1)));
         assertThat(lengths).containsExactlyInAnyOrder(1, 4096, 8192);
     }

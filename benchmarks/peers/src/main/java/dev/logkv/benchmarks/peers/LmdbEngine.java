@@ -61,11 +61,10 @@ final class LmdbEngine implements Engine {
                         .open(directory.toFile(), flags);
         this.dbi = env.openDbi("entries", DbiFlags.MDB_CREATE);
         this.buffers =
-                ThreadLocal.withInitial(
-                        () ->
-                                new Buffers(
-                                        ByteBuffer.allocateDirect(scale.keyBytes()),
-                                        ByteBuffer.allocateDirect(scale.valueBytes())));
+                ThreadLocal.withInitial(() ->
+                        new Buffers(
+                                ByteBuffer.allocateDirect(scale.keyBytes()),
+                                ByteBuffer.allocateDirect(scale.valueBytes())));
         this.readers = ThreadLocal.withInitial(this::newReader);
     }
 

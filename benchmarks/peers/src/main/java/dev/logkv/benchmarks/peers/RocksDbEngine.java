@@ -227,14 +227,13 @@ class RocksDbEngine implements Engine {
 
     @Override
     public void close() {
-        natives.forEach(
-                made -> {
-                    try {
-                        made.close();
-                    } catch (Exception e) {
-                        throw new IllegalStateException(e);
-                    }
-                });
+        natives.forEach(made -> {
+            try {
+                made.close();
+            } catch (Exception e) {
+                throw new IllegalStateException(e);
+            }
+        });
     }
 
     private static final class Scan implements EntryCursor {

@@ -32,12 +32,9 @@ final class XodusEngine implements Engine {
                         .setLogSyncPeriod(TimeUnit.DAYS.toMillis(1));
         this.environment = Environments.newInstance(directory.toFile(), config);
         this.store =
-                environment.computeInTransaction(
-                        txn ->
-                                environment.openStore(
-                                        "entries",
-                                        StoreConfig.WITHOUT_DUPLICATES_WITH_PREFIXING,
-                                        txn));
+                environment.computeInTransaction(txn ->
+                        environment.openStore(
+                                "entries", StoreConfig.WITHOUT_DUPLICATES_WITH_PREFIXING, txn));
     }
 
     @Override
@@ -70,15 +67,14 @@ final class XodusEngine implements Engine {
 
     @Override
     public void write(List<byte[]> keys, List<byte[]> values) {
-        environment.executeInExclusiveTransaction(
-                txn -> {
-                    for (int i = 0; i < keys.size(); i++) {
-                        store.put(
-                                txn,
-                                new ArrayByteIterable(keys.get(i)),
-                                new ArrayByteIterable(values.get(i)));
-                    }
-                });
+        environment.executeInExclusiveTransaction(txn -> {
+            for (int i = 0; i < keys.size(); i++) {
+                store.put(
+                        txn,
+                        new ArrayByteIterable(keys.get(i)),
+                        new ArrayByteIterable(values.get(i)));
+            }
+        });
     }
 
     @Override

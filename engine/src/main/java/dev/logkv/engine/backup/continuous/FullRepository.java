@@ -137,11 +137,8 @@ public final class FullRepository {
         Map<String, Long> sizes = new HashMap<>();
         state.version().runs().stream()
                 .flatMap(run -> run.tables().stream())
-                .forEach(
-                        table ->
-                                sizes.put(
-                                        TableFiles.name(table.number()),
-                                        table.properties().fileBytes()));
+                .forEach(table ->
+                        sizes.put(TableFiles.name(table.number()), table.properties().fileBytes()));
         state.version()
                 .segments()
                 .forEach(

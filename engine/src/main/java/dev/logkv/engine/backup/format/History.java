@@ -110,10 +110,9 @@ public record History(StoredBackup head, List<StoredPart> parts, List<Base> base
         return !part.begin().isAfterLoad()
                 || backup.timeline().equals(head.timeline())
                 || backup.parts().stream()
-                        .anyMatch(
-                                other ->
-                                        other.begin().equals(part.begin())
-                                                && other.createdMillis() == part.createdMillis());
+                        .anyMatch(other ->
+                                other.begin().equals(part.begin())
+                                        && other.createdMillis() == part.createdMillis());
     }
 
     /** Returns whether this history contains the end of a backup. */

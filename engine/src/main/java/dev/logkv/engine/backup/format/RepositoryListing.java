@@ -125,10 +125,8 @@ public record RepositoryListing(
         return timelines.stream()
                 .filter(timeline -> timeline.line() == line)
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new IllegalArgumentException(
-                                        "there is no timeline %s".formatted(line)));
+                .orElseThrow(() ->
+                        new IllegalArgumentException("there is no timeline %s".formatted(line)));
     }
 
     /** Returns the number of the next timeline. */

@@ -34,21 +34,20 @@ public record FileRequirement(Set<StoredFile> prefixes, int chunkBytes, SortedSe
     public static SortedMap<String, FileRequirement> ofAll(List<StoredBackup> backups) {
         SortedMap<String, FileRequirement> needs = new TreeMap<>();
         usersOf(backups)
-                .forEach(
-                        (file, users) -> {
-                            if (file.chunks().isEmpty()) {
-                                needs.merge(
-                                        file.name(),
-                                        new FileRequirement(Set.of(file), 0, users),
-                                        FileRequirement::and);
-                            }
-                            for (Chunk chunk : file.chunks()) {
-                                needs.merge(
-                                        chunk.name(file.name()),
-                                        new FileRequirement(Set.of(), chunk.bytes(), users),
-                                        FileRequirement::and);
-                            }
-                        });
+                .forEach((file, users) -> {
+                    if (file.chunks().isEmpty()) {
+                        needs.merge(
+                                file.name(),
+                                new FileRequirement(Set.of(file), 0, users),
+                                FileRequirement::and);
+                    }
+                    for (Chunk chunk : file.chunks()) {
+                        needs.merge(
+                                chunk.name(file.name()),
+                                new FileRequirement(Set.of(), chunk.bytes(), users),
+                                FileRequirement::and);
+                    }
+                });
         return needs;
     }
 
@@ -60,10 +59,9 @@ public record FileRequirement(Set<StoredFile> prefixes, int chunkBytes, SortedSe
         Map<StoredFile, SortedSet<Long>> users = new HashMap<>();
         for (StoredBackup backup : backups) {
             backup.allFiles()
-                    .forEach(
-                            file ->
-                                    users.computeIfAbsent(file, ignored -> new TreeSet<>())
-                                            .add(backup.number()));
+                    .forEach(file ->
+                            users.computeIfAbsent(file, ignored -> new TreeSet<>())
+                                    .add(backup.number()));
         }
         for (History history : History.all(backups)) {
             history.parts().forEach(part -> users.putIfAbsent(part.file(), new TreeSet<>()));

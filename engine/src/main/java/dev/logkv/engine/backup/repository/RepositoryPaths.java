@@ -292,10 +292,9 @@ public record RepositoryPaths(
         new DirectoryStorage(directory)
                 .delete(
                         directory.list().stream()
-                                .filter(
-                                        name ->
-                                                RepositoryFiles.isUnfinished(name)
-                                                        && RepositoryFiles.isOwn(name))
+                                .filter(name ->
+                                        RepositoryFiles.isUnfinished(name)
+                                                && RepositoryFiles.isOwn(name))
                                 .toList());
     }
 

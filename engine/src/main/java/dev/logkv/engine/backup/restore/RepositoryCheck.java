@@ -48,22 +48,18 @@ public final class RepositoryCheck {
             damage = damage(presentNeeds, damage.keySet(), repository.objects(), progress);
         }
         List<Backup.Problem> problems = new ArrayList<>(Reports.damaged(present));
-        damage.forEach(
-                (name, problem) ->
-                        problems.add(
-                                Reports.problem(
-                                        problem,
-                                        requireNonNull(presentNeeds.get(name)).backups())));
+        damage.forEach((name, problem) ->
+                problems.add(
+                        Reports.problem(
+                                problem, requireNonNull(presentNeeds.get(name)).backups())));
         Set<String> lost = damage.keySet();
         return new Backup.Verified(
                 needs.size() + contents.backups().size(),
                 bytes,
                 problems,
                 present.backups().stream()
-                        .filter(
-                                backup ->
-                                        contents.has(backup.number())
-                                                && isSound(present, backup, lost))
+                        .filter(backup ->
+                                contents.has(backup.number()) && isSound(present, backup, lost))
                         .map(StoredBackup::number)
                         .toList());
     }

@@ -158,14 +158,13 @@ record RestorePlan(
     static List<RestorePlan> endingIn(History history, int last, long sequence) {
         return history.bases().reversed().stream()
                 .filter(base -> base.part() <= last)
-                .map(
-                        base ->
-                                new RestorePlan(
-                                        history.head(),
-                                        base.version(),
-                                        base.files(),
-                                        history.parts().subList(base.part(), last + 1),
-                                        sequence))
+                .map(base ->
+                        new RestorePlan(
+                                history.head(),
+                                base.version(),
+                                base.files(),
+                                history.parts().subList(base.part(), last + 1),
+                                sequence))
                 .toList();
     }
 

@@ -114,10 +114,8 @@ public record Restorer(
     }
 
     private RepositoryPaths patient(RepositoryPaths places, CallerProgress progress) {
-        return places.through(
-                storage ->
-                        new PatientStorage(
-                                storage, places.scheduler(), hasAnswered, progress::isAborted));
+        return places.through(storage ->
+                new PatientStorage(storage, places.scheduler(), hasAnswered, progress::isAborted));
     }
 
     private Backup.Restored attempt(Request request) throws IOException {

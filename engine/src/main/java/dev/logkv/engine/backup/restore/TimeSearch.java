@@ -183,10 +183,9 @@ final class TimeSearch {
         Candidate newest = existing.getLast();
         List<Candidate> inUse =
                 existing.stream()
-                        .filter(
-                                other ->
-                                        other.timeline.line() == newest.timeline.line()
-                                                || isInUseLater(other))
+                        .filter(other ->
+                                other.timeline.line() == newest.timeline.line()
+                                        || isInUseLater(other))
                         .toList();
         if (inUse.size() > 1) {
             throw new Refusal(

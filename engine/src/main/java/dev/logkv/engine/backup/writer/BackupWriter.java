@@ -325,17 +325,15 @@ public final class BackupWriter implements AutoCloseable {
 
     private void planFile(String name, long bytes, Intake intake) {
         names.add(name);
-        job.add(
-                transfers -> {
-                    StoredFile same = unchanged.get(name);
-                    if (same == null || !repository.objects().hasAll(same)) {
-                        return intake.take(
-                                transfers, state.file(name), file -> taken.put(name, file));
-                    }
-                    taken.put(name, same);
-                    progress.add(bytes);
-                    return null;
-                });
+        job.add(transfers -> {
+            StoredFile same = unchanged.get(name);
+            if (same == null || !repository.objects().hasAll(same)) {
+                return intake.take(transfers, state.file(name), file -> taken.put(name, file));
+            }
+            taken.put(name, same);
+            progress.add(bytes);
+            return null;
+        });
     }
 
     /**
@@ -373,11 +371,9 @@ public final class BackupWriter implements AutoCloseable {
     private boolean joins(LogAnchor begin) {
         return contents.backups().stream()
                 .filter(backup -> backup.storeId().equals(state.storeId()))
-                .anyMatch(
-                        backup ->
-                                backup.version().log().equals(begin)
-                                        || backup.parts().stream()
-                                                .anyMatch(part -> joins(begin, part)));
+                .anyMatch(backup ->
+                        backup.version().log().equals(begin)
+                                || backup.parts().stream().anyMatch(part -> joins(begin, part)));
     }
 
     private static boolean joins(LogAnchor begin, StoredPart part) {

@@ -70,14 +70,13 @@ record CommitRecord(
             return Map.of();
         }
         Map<TopicPartition, Long> next = new HashMap<>(offsets);
-        changes.forEach(
-                (partition, offset) -> {
-                    if (offset == null) {
-                        next.remove(partition);
-                    } else {
-                        next.put(partition, offset);
-                    }
-                });
+        changes.forEach((partition, offset) -> {
+            if (offset == null) {
+                next.remove(partition);
+            } else {
+                next.put(partition, offset);
+            }
+        });
         return next;
     }
 

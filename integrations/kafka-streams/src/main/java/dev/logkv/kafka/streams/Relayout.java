@@ -83,29 +83,24 @@ final class Relayout {
             boolean[] hasEntry = {cursor.next()};
             while (hasEntry[0]) {
                 shared.store()
-                        .write(
-                                batch -> {
-                                    long bytes = 0;
-                                    while (hasEntry[0] && bytes < BATCH_BYTES) {
-                                        byte[] key = cursor.key();
-                                        byte[] value = cursor.value();
-                                        bytes += key.length + value.length;
-                                        if (old.isCurrent() && LongKeys.isLong(key)) {
-                                            key = LongKeys.keyOf(key, value);
-                                            value = LongKeys.valueOf(value);
-                                        }
-                                        key = keys.apply(key);
-                                        LongKeys.put(batch, to, key, values.apply(value));
-                                        if (index != null) {
-                                            LongKeys.put(
-                                                    batch,
-                                                    to,
-                                                    index.indexKey(key),
-                                                    TimeIndex.VALUE);
-                                        }
-                                        hasEntry[0] = cursor.next();
-                                    }
-                                });
+                        .write(batch -> {
+                            long bytes = 0;
+                            while (hasEntry[0] && bytes < BATCH_BYTES) {
+                                byte[] key = cursor.key();
+                                byte[] value = cursor.value();
+                                bytes += key.length + value.length;
+                                if (old.isCurrent() && LongKeys.isLong(key)) {
+                                    key = LongKeys.keyOf(key, value);
+                                    value = LongKeys.valueOf(value);
+                                }
+                                key = keys.apply(key);
+                                LongKeys.put(batch, to, key, values.apply(value));
+                                if (index != null) {
+                                    LongKeys.put(batch, to, index.indexKey(key), TimeIndex.VALUE);
+                                }
+                                hasEntry[0] = cursor.next();
+                            }
+                        });
             }
         }
     }

@@ -300,10 +300,9 @@ final class SharedStore {
 
     /** Atomically empties a bucket and replaces its commit record. */
     void clear(Bucket bucket, CommitRecord record) {
-        store.write(
-                batch ->
-                        batch.deleteRange(bucket, Range.all())
-                                .put(commitKey(bucket.name()), record.encode()));
+        store.write(batch ->
+                batch.deleteRange(bucket, Range.all())
+                        .put(commitKey(bucket.name()), record.encode()));
     }
 
     /** Drops the buckets of tasks whose directory is gone. */

@@ -220,11 +220,10 @@ final class TaskBucket {
             List<Range> expiredRanges,
             Consumer<Rows> entries) {
         isBlank = false;
-        write(
-                batch -> {
-                    entries.accept(rowsOf(batch));
-                    delete(batch, expiredRanges);
-                });
+        write(batch -> {
+            entries.accept(rowsOf(batch));
+            delete(batch, expiredRanges);
+        });
         for (ConsumerRecord<byte[], byte[]> record : records) {
             ChangelogRecordDeserializationHelper.applyChecksAndUpdatePosition(
                     record, arePositionsLogged, restored);
@@ -302,12 +301,11 @@ final class TaskBucket {
         if (writes.bytes() == 0 && expired.isEmpty() && next.equals(committed)) {
             return;
         }
-        write(
-                batch -> {
-                    writes.addTo(rowsOf(batch));
-                    delete(batch, expired);
-                    batch.put(commitKey, next.encode());
-                });
+        write(batch -> {
+            writes.addTo(rowsOf(batch));
+            delete(batch, expired);
+            batch.put(commitKey, next.encode());
+        });
         committed = next;
         position = Position.emptyPosition();
         staged = new StagedWrites();
@@ -319,10 +317,8 @@ final class TaskBucket {
         Map<TopicPartition, Long> unknown = new HashMap<>();
         boolean isGlobal = context.taskId().partition() < 0;
         offsets.keySet()
-                .forEach(
-                        partition ->
-                                unknown.put(
-                                        partition, isGlobal ? null : CommitRecord.OFFSET_UNKNOWN));
+                .forEach(partition ->
+                        unknown.put(partition, isGlobal ? null : CommitRecord.OFFSET_UNKNOWN));
         return unknown;
     }
 

@@ -106,11 +106,10 @@ class LongKeysTest {
             KeyValueIterator<Bytes, byte[]> entries, NavigableMap<Bytes, String> expected) {
         List<String> values = new ArrayList<>();
         try (entries) {
-            entries.forEachRemaining(
-                    entry -> {
-                        values.add(new String(entry.value, UTF_8));
-                        assertThat(expected.get(entry.key)).isEqualTo(values.getLast());
-                    });
+            entries.forEachRemaining(entry -> {
+                values.add(new String(entry.value, UTF_8));
+                assertThat(expected.get(entry.key)).isEqualTo(values.getLast());
+            });
         }
         assertThat(values).containsExactlyElementsOf(expected.values());
     }

@@ -131,17 +131,12 @@ class ScanStepsTest {
             versions.put(key, value("" + i), NOW + i);
         }
 
-        assertFewSteps(
-                () ->
-                        assertThat(entries(windows.backwardFetch(key, NOW + 7, NOW + 8)))
-                                .containsExactly((NOW + 8) + "=8", (NOW + 7) + "=7"));
-        assertFewSteps(
-                () ->
-                        assertThat(
-                                        entries(
-                                                sessions.findSessions(
-                                                        key, NOW + ENTRIES - 2, Long.MAX_VALUE)))
-                                .hasSize(2));
+        assertFewSteps(() ->
+                assertThat(entries(windows.backwardFetch(key, NOW + 7, NOW + 8)))
+                        .containsExactly((NOW + 8) + "=8", (NOW + 7) + "=7"));
+        assertFewSteps(() ->
+                assertThat(entries(sessions.findSessions(key, NOW + ENTRIES - 2, Long.MAX_VALUE)))
+                        .hasSize(2));
         assertFewSteps(() -> assertThat(versions.get(key, NOW + 7).value()).isEqualTo(value("7")));
         windows.close();
         sessions.close();

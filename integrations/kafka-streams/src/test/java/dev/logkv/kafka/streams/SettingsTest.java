@@ -29,10 +29,8 @@ class SettingsTest {
     void zstd_withoutItsArtifact_isRefused(@TempDir Path instance) {
         TaskFixture task = new TaskFixture(instance, "0_0", "logkv.compression", "zstd");
 
-        assertThatThrownBy(
-                        () ->
-                                new LogKVDslStoreSuppliers()
-                                        .configure(Map.of("logkv.compression", "zstd")))
+        assertThatThrownBy(() ->
+                        new LogKVDslStoreSuppliers().configure(Map.of("logkv.compression", "zstd")))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("logkv.compression is zstd: add dev.logkv:logkv-zstd");
         assertThatThrownBy(() -> task.open(LogKVStores.keyValueStore("store").get()))

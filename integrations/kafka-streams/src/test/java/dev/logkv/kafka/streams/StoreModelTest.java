@@ -155,14 +155,13 @@ class StoreModelTest {
     private static List<String> windows(KeyValueIterator<Windowed<Bytes>, byte[]> entries) {
         List<String> found = new ArrayList<>();
         try (entries) {
-            entries.forEachRemaining(
-                    entry ->
-                            found.add(
-                                    entry.key.key()
-                                            + "@"
-                                            + entry.key.window().start()
-                                            + "="
-                                            + new String(entry.value, UTF_8)));
+            entries.forEachRemaining(entry ->
+                    found.add(
+                            entry.key.key()
+                                    + "@"
+                                    + entry.key.window().start()
+                                    + "="
+                                    + new String(entry.value, UTF_8)));
         }
         return found;
     }

@@ -133,13 +133,12 @@ class VersionedStoreTest {
             NavigableMap<Long, @Nullable String> versions, long from, long to) {
         List<String> found = new ArrayList<>();
         versions.headMap(to, true)
-                .forEach(
-                        (start, value) -> {
-                            Optional<Long> end = Optional.ofNullable(versions.higherKey(start));
-                            if (value != null && end.orElse(Long.MAX_VALUE) > from) {
-                                found.add(text(start, end, value));
-                            }
-                        });
+                .forEach((start, value) -> {
+                    Optional<Long> end = Optional.ofNullable(versions.higherKey(start));
+                    if (value != null && end.orElse(Long.MAX_VALUE) > from) {
+                        found.add(text(start, end, value));
+                    }
+                });
         return found;
     }
 

@@ -184,10 +184,8 @@ public final class PubSubCommands {
                         kind.names().stream()
                                 .map(Bytes::array)
                                 .filter(name -> !pubSub.isOfSentinel(name))
-                                .filter(
-                                        name ->
-                                                call.count() == 2
-                                                        || Glob.matches(call.argument(2), name))
+                                .filter(name ->
+                                        call.count() == 2 || Glob.matches(call.argument(2), name))
                                 .toList());
     }
 

@@ -98,11 +98,8 @@ public final class SentinelCommands {
     private void sentinels(Call call) {
         List<Member> others = others(named(call));
         call.reply().array(others.size());
-        others.forEach(
-                member ->
-                        write(
-                                call.reply(),
-                                describe(member, member.address().forClients(), "sentinel")));
+        others.forEach(member ->
+                write(call.reply(), describe(member, member.address().forClients(), "sentinel")));
     }
 
     private void checkQuorum(Call call) {
@@ -178,10 +175,9 @@ public final class SentinelCommands {
 
     private static void write(ReplyBuffer reply, Map<String, Object> fields) {
         reply.map(fields.size());
-        fields.forEach(
-                (field, value) -> {
-                    reply.bulk(field);
-                    reply.bulk(value.toString());
-                });
+        fields.forEach((field, value) -> {
+            reply.bulk(field);
+            reply.bulk(value.toString());
+        });
     }
 }

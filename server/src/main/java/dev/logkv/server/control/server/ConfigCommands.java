@@ -55,11 +55,9 @@ public final class ConfigCommands {
         group.node("config|rewrite", 2, "")
                 .noKeys()
                 .admin()
-                .runs(
-                        _ -> {
-                            throw new CommandException(
-                                    "ERR The server is running without a config file");
-                        });
+                .runs(_ -> {
+                    throw new CommandException("ERR The server is running without a config file");
+                });
     }
 
     private void get(Call call) {

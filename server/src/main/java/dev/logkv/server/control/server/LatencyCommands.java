@@ -130,11 +130,10 @@ public final class LatencyCommands {
             }
         }
         call.reply().map(found.size());
-        found.forEach(
-                (name, histogram) -> {
-                    call.reply().bulk(name);
-                    writeHistogram(call.reply(), histogram.counts());
-                });
+        found.forEach((name, histogram) -> {
+            call.reply().bulk(name);
+            writeHistogram(call.reply(), histogram.counts());
+        });
     }
 
     /** Writes a histogram with cumulative counts, omitting empty buckets. */
@@ -153,11 +152,10 @@ public final class LatencyCommands {
         reply.integer(calls);
         reply.bulk("histogram_usec");
         reply.map(buckets.size());
-        buckets.forEach(
-                (micros, count) -> {
-                    reply.integer(micros);
-                    reply.integer(count);
-                });
+        buckets.forEach((micros, count) -> {
+            reply.integer(micros);
+            reply.integer(count);
+        });
     }
 
     /** Returns the events that the arguments name, and that have samples. */

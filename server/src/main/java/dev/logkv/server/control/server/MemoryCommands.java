@@ -36,29 +36,23 @@ public final class MemoryCommands {
         group.node("memory|malloc-stats", 2, "")
                 .noKeys()
                 .ordinary()
-                .runs(
-                        call ->
-                                call.reply()
-                                        .verbatim("Stats not supported for the current allocator"));
+                .runs(call ->
+                        call.reply().verbatim("Stats not supported for the current allocator"));
     }
 
     private void stats(Call call) {
         Map<String, Long> sizes = sizes();
         call.reply().map(sizes.size());
-        sizes.forEach(
-                (name, bytes) -> {
-                    call.reply().bulk(name);
-                    call.reply().integer(bytes);
-                });
+        sizes.forEach((name, bytes) -> {
+            call.reply().bulk(name);
+            call.reply().integer(bytes);
+        });
     }
 
     private void doctor(Call call) {
         var text = new StringBuilder();
-        sizes().forEach(
-                        (name, bytes) ->
-                                text.append(
-                                        String.format(
-                                                Locale.ROOT, "%s: %,d bytes\n", name, bytes)));
+        sizes().forEach((name, bytes) ->
+                text.append(String.format(Locale.ROOT, "%s: %,d bytes\n", name, bytes)));
         call.reply()
                 .verbatim(
                         text

@@ -112,12 +112,11 @@ public final class PersistenceCommands {
         long writes = statistics.writes();
         saving =
                 save.request(call)
-                        .thenRun(
-                                () -> {
-                                    savedSeconds = clock.lastMillis() / 1000;
-                                    savedWrites = writes;
-                                    saves++;
-                                });
+                        .thenRun(() -> {
+                            savedSeconds = clock.lastMillis() / 1000;
+                            savedWrites = writes;
+                            saves++;
+                        });
     }
 
     private void rewrite(Call call) {

@@ -44,10 +44,8 @@ public final class ReplicaWaits {
         return cluster == null
                 ? 0
                 : cluster.topology().shards().stream()
-                        .mapToLong(
-                                shard ->
-                                        shard.copies().stream().filter(Topology.Copy::votes).count()
-                                                / 2)
+                        .mapToLong(shard ->
+                                shard.copies().stream().filter(Topology.Copy::votes).count() / 2)
                         .min()
                         .orElse(0);
     }

@@ -128,10 +128,8 @@ public final class ServerCommands {
         Command command = call.command();
         byte[][] request = call.request();
         Execution.of(call)
-                .afterCommit(
-                        () ->
-                                monitors.add(
-                                        client, user -> user.check(command, request, 0) == null));
+                .afterCommit(() ->
+                        monitors.add(client, user -> user.check(command, request, 0) == null));
         client.session().setMonitoring(true);
         call.reply().ok();
     }

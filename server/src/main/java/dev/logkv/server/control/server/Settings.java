@@ -140,10 +140,8 @@ public final class Settings {
                         reason));
         deployment
                 .portSettings()
-                .forEach(
-                        (name, value) ->
-                                settings.add(
-                                        Setting.fixed(name, () -> Text.utf8(value), IMMUTABLE)));
+                .forEach((name, value) ->
+                        settings.add(Setting.fixed(name, () -> Text.utf8(value), IMMUTABLE)));
         return settings;
     }
 

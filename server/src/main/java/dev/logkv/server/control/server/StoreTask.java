@@ -48,11 +48,10 @@ final class StoreTask {
     CompletableFuture<Boolean> request(Call call) {
         var result = new CompletableFuture<Boolean>();
         Execution.of(call)
-                .afterCommit(
-                        () -> {
-                            waiting.add(result);
-                            startNext();
-                        });
+                .afterCommit(() -> {
+                    waiting.add(result);
+                    startNext();
+                });
         return result;
     }
 

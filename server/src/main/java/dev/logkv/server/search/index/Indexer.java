@@ -156,12 +156,11 @@ final class Indexer {
                 store.deletePosting(head, number);
             }
         }
-        postings.forEach(
-                (head, value) -> {
-                    if (value.length > 0 || !kept.contains(head)) {
-                        store.putPosting(head, number, value);
-                    }
-                });
+        postings.forEach((head, value) -> {
+            if (value.length > 0 || !kept.contains(head)) {
+                store.putPosting(head, number, value);
+            }
+        });
         if (isText && (kept.size() != oldHeads.size() || kept.size() != postings.size())) {
             store.setTextHeads(number, field, postings.keySet());
         }

@@ -133,24 +133,22 @@ final class Postings {
     private void addWords() {
         var stemmer = new Stemmer(schema.language());
         var byStem = new HashMap<String, int[]>();
-        byWord.forEach(
-                (word, list) -> {
-                    int[] positions = list.toArray();
-                    put(Heads.word(field, word), new Occurrences(words, positions).encode());
-                    String stem = field.has(Field.Option.NOSTEM) ? word : stemmer.stem(word);
-                    if (!stem.equals(word)) {
-                        byStem.merge(
-                                stem,
-                                positions,
-                                (first, second) ->
-                                        IntStream.concat(IntStream.of(first), IntStream.of(second))
-                                                .sorted()
-                                                .toArray());
-                    }
-                });
-        byStem.forEach(
-                (stem, positions) ->
-                        put(Heads.stem(field, stem), new Occurrences(words, positions).encode()));
+        byWord.forEach((word, list) -> {
+            int[] positions = list.toArray();
+            put(Heads.word(field, word), new Occurrences(words, positions).encode());
+            String stem = field.has(Field.Option.NOSTEM) ? word : stemmer.stem(word);
+            if (!stem.equals(word)) {
+                byStem.merge(
+                        stem,
+                        positions,
+                        (first, second) ->
+                                IntStream.concat(IntStream.of(first), IntStream.of(second))
+                                        .sorted()
+                                        .toArray());
+            }
+        });
+        byStem.forEach((stem, positions) ->
+                put(Heads.stem(field, stem), new Occurrences(words, positions).encode()));
     }
 
     private void addVectors(VectorSpace space, List<byte[]> values) {

@@ -55,12 +55,8 @@ sealed interface Condition {
                                 Long.MAX_VALUE,
                                 (_, number) -> visitor.accept(number));
             } else {
-                among.forEachBlock(
-                        block ->
-                                index.visit(
-                                        head,
-                                        block,
-                                        (position, _) -> visitor.accept(block[position])));
+                among.forEachBlock(block ->
+                        index.visit(head, block, (position, _) -> visitor.accept(block[position])));
             }
         }
     }
@@ -87,14 +83,13 @@ sealed interface Condition {
                                         }
                                     });
             if (among != null && steps == stepsMax) {
-                among.forEach(
-                        number -> {
-                            if (index.document(number).heads(field).stream()
-                                    .mapToDouble(Heads::numberOf)
-                                    .anyMatch(value -> low <= value && value <= high)) {
-                                visitor.accept(number);
-                            }
-                        });
+                among.forEach(number -> {
+                    if (index.document(number).heads(field).stream()
+                            .mapToDouble(Heads::numberOf)
+                            .anyMatch(value -> low <= value && value <= high)) {
+                        visitor.accept(number);
+                    }
+                });
             }
         }
 
@@ -115,26 +110,21 @@ sealed interface Condition {
         @Override
         public void select(IndexReader index, @Nullable DocumentSet among, LongConsumer visitor) {
             DocumentSet candidates = words().collect(index, among);
-            candidates.forEach(
-                    number -> {
-                        int[] starts = positions(index, 0, number);
-                        for (int word = 1; word < heads.size() && starts.length > 0; word++) {
-                            int[] positions = positions(index, word, number);
-                            int distance = word;
-                            starts =
-                                    IntStream.of(starts)
-                                            .filter(
-                                                    start ->
-                                                            Arrays.binarySearch(
-                                                                            positions,
-                                                                            start + distance)
-                                                                    >= 0)
-                                            .toArray();
-                        }
-                        if (starts.length > 0) {
-                            visitor.accept(number);
-                        }
-                    });
+            candidates.forEach(number -> {
+                int[] starts = positions(index, 0, number);
+                for (int word = 1; word < heads.size() && starts.length > 0; word++) {
+                    int[] positions = positions(index, word, number);
+                    int distance = word;
+                    starts =
+                            IntStream.of(starts)
+                                    .filter(start ->
+                                            Arrays.binarySearch(positions, start + distance) >= 0)
+                                    .toArray();
+                }
+                if (starts.length > 0) {
+                    visitor.accept(number);
+                }
+            });
             candidates.release();
         }
 

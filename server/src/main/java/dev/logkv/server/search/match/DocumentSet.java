@@ -57,12 +57,11 @@ public final class DocumentSet {
     }
 
     void forEach(LongConsumer visitor) {
-        forEachBlock(
-                block -> {
-                    for (long number : block) {
-                        visitor.accept(number);
-                    }
-                });
+        forEachBlock(block -> {
+            for (long number : block) {
+                visitor.accept(number);
+            }
+        });
     }
 
     void add(long number) {

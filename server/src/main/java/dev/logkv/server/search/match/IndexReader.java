@@ -75,11 +75,10 @@ public final class IndexReader {
 
     void forEachDocument(LongConsumer visitor) {
         effort.spend(Effort.SEEK + totals.documents());
-        store.forEachNumber(
-                number -> {
-                    effort.spend(1);
-                    visitor.accept(number);
-                });
+        store.forEachNumber(number -> {
+            effort.spend(1);
+            visitor.accept(number);
+        });
     }
 
     byte @Nullable [] posting(String head, long number) {

@@ -62,13 +62,12 @@ final class Nearness {
                                 }
                             });
         } else {
-            among.forEach(
-                    number -> {
-                        double found = of(number);
-                        if (!Double.isNaN(found)) {
-                            visitor.visit(number, found);
-                        }
-                    });
+            among.forEach(number -> {
+                double found = of(number);
+                if (!Double.isNaN(found)) {
+                    visitor.visit(number, found);
+                }
+            });
         }
     }
 

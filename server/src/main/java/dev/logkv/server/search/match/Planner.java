@@ -103,13 +103,12 @@ final class Planner {
 
     private List<Condition> resolveAll(List<Query> parts) {
         return parts.stream()
-                .<Condition>mapMulti(
-                        (part, sink) -> {
-                            Condition condition = resolve(part);
-                            if (condition != null) {
-                                sink.accept(condition);
-                            }
-                        })
+                .<Condition>mapMulti((part, sink) -> {
+                    Condition condition = resolve(part);
+                    if (condition != null) {
+                        sink.accept(condition);
+                    }
+                })
                 .toList();
     }
 
@@ -218,10 +217,8 @@ final class Planner {
     private List<Field> textFields(List<String> names) {
         return names.isEmpty()
                 ? schema.fields().stream()
-                        .filter(
-                                field ->
-                                        field.kind() == Field.Kind.TEXT
-                                                && !field.has(Field.Option.NOINDEX))
+                        .filter(field ->
+                                field.kind() == Field.Kind.TEXT && !field.has(Field.Option.NOINDEX))
                         .toList()
                 : names.stream().map(name -> field(name, Field.Kind.TEXT)).toList();
     }

@@ -52,34 +52,32 @@ public final class Scorer {
     /** Returns the scores of documents, whose numbers must be in ascending order. */
     public double[] scores(long[] block) {
         double[] scores = new double[block.length];
-        rarities.forEach(
-                (term, rarity) -> {
-                    double factor = rarity * term.field().weight() * index.schema().score();
-                    double meanLength =
-                            (double) index.totals().words(term.field())
-                                    / index.totals().documents();
-                    index.visit(
-                            term.head(),
-                            block,
-                            (position, value) -> {
-                                Occurrences found = Occurrences.decode(value.get());
-                                double count = found.positions().length;
-                                scores[position] +=
-                                        factor
-                                                * (formula == Formula.BM25
-                                                        ? count
-                                                                * (K1 + 1)
-                                                                / (count
-                                                                        + K1
-                                                                                * (1
-                                                                                        - B
-                                                                                        + B
-                                                                                                * found
-                                                                                                        .length()
-                                                                                                / meanLength))
-                                                        : count / found.length());
-                            });
-                });
+        rarities.forEach((term, rarity) -> {
+            double factor = rarity * term.field().weight() * index.schema().score();
+            double meanLength =
+                    (double) index.totals().words(term.field()) / index.totals().documents();
+            index.visit(
+                    term.head(),
+                    block,
+                    (position, value) -> {
+                        Occurrences found = Occurrences.decode(value.get());
+                        double count = found.positions().length;
+                        scores[position] +=
+                                factor
+                                        * (formula == Formula.BM25
+                                                ? count
+                                                        * (K1 + 1)
+                                                        / (count
+                                                                + K1
+                                                                        * (1
+                                                                                - B
+                                                                                + B
+                                                                                        * found
+                                                                                                .length()
+                                                                                        / meanLength))
+                                                : count / found.length());
+                    });
+        });
         return scores;
     }
 

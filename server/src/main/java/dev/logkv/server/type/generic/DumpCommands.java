@@ -51,12 +51,11 @@ public final class DumpCommands {
             return;
         }
         call.reply()
-                .bulkInParts(
-                        parts -> {
-                            var out = new PayloadWriter(parts);
-                            ValuePayloads.dump(item, out);
-                            out.finish();
-                        });
+                .bulkInParts(parts -> {
+                    var out = new PayloadWriter(parts);
+                    ValuePayloads.dump(item, out);
+                    out.finish();
+                });
     }
 
     private static void restore(Call call, StreamNodeLimits limits, boolean hasJson) {

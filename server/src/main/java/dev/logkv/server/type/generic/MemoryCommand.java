@@ -91,12 +91,11 @@ final class MemoryCommand {
 
     private static double meanBytes(MemberTable table, long samples, boolean withValues) {
         var lengths = new LongSummaryStatistics();
-        table.forEachWhile(
-                entry -> {
-                    byte[] member = entry.member();
-                    lengths.accept(member.length + (withValues ? entry.value().length : 0));
-                    return lengths.getCount() < Math.max(samples, MEMBERS_MIN);
-                });
+        table.forEachWhile(entry -> {
+            byte[] member = entry.member();
+            lengths.accept(member.length + (withValues ? entry.value().length : 0));
+            return lengths.getCount() < Math.max(samples, MEMBERS_MIN);
+        });
         return lengths.getAverage();
     }
 }

@@ -210,14 +210,13 @@ final class SortCommand {
             case SET -> {
                 long[] visited = {0};
                 new SetValue(item)
-                        .forEachWhile(
-                                entry -> {
-                                    long index = visited[0]++;
-                                    if (index >= span.from() && index < span.to()) {
-                                        visitor.accept(entry.member());
-                                    }
-                                    return index < span.to();
-                                });
+                        .forEachWhile(entry -> {
+                            long index = visited[0]++;
+                            if (index >= span.from() && index < span.to()) {
+                                visitor.accept(entry.member());
+                            }
+                            return index < span.to();
+                        });
             }
             case ZSET -> {
                 var set = new SortedSetValue(item);

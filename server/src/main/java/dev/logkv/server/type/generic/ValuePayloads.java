@@ -85,14 +85,13 @@ public final class ValuePayloads {
         } else {
             out.beginExpiringHash(hash.size(), earliest);
         }
-        hash.forEach(
-                entry -> {
-                    long deadline = hash.deadline(entry.member());
-                    out.field(
-                            entry.member(),
-                            entry.value(),
-                            deadline == Item.NO_DEADLINE ? RdbValue.NO_DEADLINE : deadline);
-                });
+        hash.forEach(entry -> {
+            long deadline = hash.deadline(entry.member());
+            out.field(
+                    entry.member(),
+                    entry.value(),
+                    deadline == Item.NO_DEADLINE ? RdbValue.NO_DEADLINE : deadline);
+        });
     }
 
     private static Consumer<Element> adder(Item item, Shape shape) {

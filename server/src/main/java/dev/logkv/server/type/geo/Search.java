@@ -74,17 +74,16 @@ final class Search {
         Comparator<Hit> comparator =
                 Comparator.comparingLong(order::key).thenComparingLong(Hit::position);
         var best = new PriorityQueue<Hit>(comparator.reversed());
-        forEach(
-                hit -> {
-                    if (best.size() < count) {
-                        call.reserve((long) HIT_BYTES + hit.member().length);
-                        best.add(hit);
-                    } else if (comparator.compare(hit, best.element()) < 0) {
-                        call.keyspace().overlay().budget().unreserve(best.remove().member().length);
-                        call.reserve(hit.member().length);
-                        best.add(hit);
-                    }
-                });
+        forEach(hit -> {
+            if (best.size() < count) {
+                call.reserve((long) HIT_BYTES + hit.member().length);
+                best.add(hit);
+            } else if (comparator.compare(hit, best.element()) < 0) {
+                call.keyspace().overlay().budget().unreserve(best.remove().member().length);
+                call.reserve(hit.member().length);
+                best.add(hit);
+            }
+        });
         return best.stream().sorted(comparator).toList();
     }
 
@@ -111,24 +110,22 @@ final class Search {
             prefix = prefix << DIGIT_BITS | digit;
         }
         long lastKey = prefix;
-        forEach(
-                hit -> {
-                    long key = order.key(hit);
-                    if (key < lastKey || (key == lastKey && wanted[0]-- > 0)) {
-                        visitor.accept(hit);
-                    }
-                });
+        forEach(hit -> {
+            long key = order.key(hit);
+            if (key < lastKey || (key == lastKey && wanted[0]-- > 0)) {
+                visitor.accept(hit);
+            }
+        });
     }
 
     private long[] countDigits(Order order, long prefix, int shift) {
         long[] histogram = new long[1 << DIGIT_BITS];
-        forEach(
-                hit -> {
-                    long upper = order.key(hit) >>> shift;
-                    if (upper >>> DIGIT_BITS == prefix) {
-                        histogram[(int) upper & (histogram.length - 1)]++;
-                    }
-                });
+        forEach(hit -> {
+            long upper = order.key(hit) >>> shift;
+            if (upper >>> DIGIT_BITS == prefix) {
+                histogram[(int) upper & (histogram.length - 1)]++;
+            }
+        });
         return histogram;
     }
 }

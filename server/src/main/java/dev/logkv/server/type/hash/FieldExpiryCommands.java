@@ -40,10 +40,8 @@ final class FieldExpiryCommands {
         group.write("hgetdel", -5, "key " + FIELDS)
                 .key(READ_WRITE)
                 .ordinary(FAST)
-                .runs(
-                        call ->
-                                getAndExpire(
-                                        call, hash(call), FieldArguments.fieldsOnly(call), PAST));
+                .runs(call ->
+                        getAndExpire(call, hash(call), FieldArguments.fieldsOnly(call), PAST));
         group.write("hgetex", -5, "key [" + TimeForm.SYNTAX + " | PERSIST] " + FIELDS)
                 .key(READ_WRITE)
                 .ordinary(FAST)

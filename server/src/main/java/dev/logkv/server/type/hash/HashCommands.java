@@ -65,13 +65,12 @@ public final class HashCommands {
         group.read("hscan", -3, MemberCommands.SCAN_SYNTAX + " [NOVALUES]")
                 .key(READ)
                 .ordinary()
-                .runs(
-                        call ->
-                                MemberCommands.scan(
-                                        call,
-                                        HashCommands::hash,
-                                        ScanOptions.Extra.NOVALUES,
-                                        MemberTable.Entry::value));
+                .runs(call ->
+                        MemberCommands.scan(
+                                call,
+                                HashCommands::hash,
+                                ScanOptions.Extra.NOVALUES,
+                                MemberTable.Entry::value));
         group.grow("hset", -4, pairs)
                 .key(WRITE)
                 .ordinary(FAST)
@@ -120,11 +119,10 @@ public final class HashCommands {
     private static void hgetall(Call call) {
         HashValue hash = hash(call);
         call.reply().map(hash.size());
-        hash.forEach(
-                entry -> {
-                    call.reply().bulk(entry.member());
-                    call.reply().bulk(entry.value());
-                });
+        hash.forEach(entry -> {
+            call.reply().bulk(entry.member());
+            call.reply().bulk(entry.value());
+        });
     }
 
     private static void list(Call call, Function<MemberTable.Entry, byte[]> part) {

@@ -103,11 +103,10 @@ public final class HashValue extends MemberTable {
     public void deleteExpired(BooleanSupplier hasRoom) {
         long before = item.size();
         deadlines()
-                .removeExpired(
-                        name -> {
-                            removeUnlinked(name);
-                            return hasRoom.getAsBoolean();
-                        });
+                .removeExpired(name -> {
+                    removeUnlinked(name);
+                    return hasRoom.getAsBoolean();
+                });
         expiredCount = UNCOUNTED;
         item.save();
         item.notifyFieldsExpired(before - item.size());

@@ -65,19 +65,12 @@ final class Batch {
 
     /** Applies the writes, after which the batch must not be used. */
     void save() {
-        added.forEach(
-                (parent, members) -> {
-                    var parts = new ArrayList<byte[]>();
-                    members.forEach(
-                            (name, value) ->
-                                    parts.addAll(
-                                            List.of(
-                                                    Edits.COMMA,
-                                                    name.array(),
-                                                    Edits.COLON,
-                                                    value)));
-                    edits.append(parent, parts, members.size(), text.first(parent) == null);
-                });
+        added.forEach((parent, members) -> {
+            var parts = new ArrayList<byte[]>();
+            members.forEach((name, value) ->
+                    parts.addAll(List.of(Edits.COMMA, name.array(), Edits.COLON, value)));
+            edits.append(parent, parts, members.size(), text.first(parent) == null);
+        });
         if (!edits.isEmpty()) {
             JsonValue.edit(item, edits, work);
             item.save();

@@ -66,13 +66,12 @@ final class DocumentWrites {
                 }
             }
             work.noteRewrite(key);
-            work.briefly(
-                    () -> {
-                        var target = new Target(call, work, keyIndex, true);
-                        if (!set(call, target, target.input(keyIndex + 2), Condition.NONE)) {
-                            throw target.path().absent();
-                        }
-                    });
+            work.briefly(() -> {
+                var target = new Target(call, work, keyIndex, true);
+                if (!set(call, target, target.input(keyIndex + 2), Condition.NONE)) {
+                    throw target.path().absent();
+                }
+            });
         }
         batches.values().forEach(Batch::save);
         call.reply().ok();

@@ -53,18 +53,15 @@ final class GetCommands {
             JsonText text = JsonValue.open(item, work);
             boolean isLegacy = wanted.stream().allMatch(Path::isLegacy);
             call.reply()
-                    .bulkInParts(
-                            reply -> {
-                                Consumer<byte[]> sink =
-                                        style.isCompact()
-                                                ? reply
-                                                : new Formatter(style, reply, work);
-                                if (wanted.size() == 1) {
-                                    writeMatches(text, first, isLegacy, sink);
-                                } else {
-                                    writeByPath(text, wanted, isLegacy, sink);
-                                }
-                            });
+                    .bulkInParts(reply -> {
+                        Consumer<byte[]> sink =
+                                style.isCompact() ? reply : new Formatter(style, reply, work);
+                        if (wanted.size() == 1) {
+                            writeMatches(text, first, isLegacy, sink);
+                        } else {
+                            writeByPath(text, wanted, isLegacy, sink);
+                        }
+                    });
         }
     }
 

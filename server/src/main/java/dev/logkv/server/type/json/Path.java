@@ -32,11 +32,10 @@ record Path(
      */
     boolean isDefinite() {
         return steps.stream()
-                .allMatch(
-                        step ->
-                                (step instanceof Selector.Names(var names) && names.size() == 1)
-                                        || (step instanceof Selector.Indexes(var indexes)
-                                                && indexes.size() == 1));
+                .allMatch(step ->
+                        (step instanceof Selector.Names(var names) && names.size() == 1)
+                                || (step instanceof Selector.Indexes(var indexes)
+                                        && indexes.size() == 1));
     }
 
     /** Returns this path without its last step. */

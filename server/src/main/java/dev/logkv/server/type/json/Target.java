@@ -116,21 +116,20 @@ final class Target {
     void replyForEach(@Nullable Kind kind, Consumer<Place> result) {
         JsonText document = text();
         ReplyBuffer reply = call.reply();
-        reply.countedArray(
-                () -> {
-                    long[] count = {0};
-                    path.forEach(
-                            document,
-                            match -> {
-                                count[0]++;
-                                if (kind == null || document.kind(match) == kind) {
-                                    result.accept(match);
-                                } else {
-                                    reply.nil();
-                                }
-                            });
-                    return count[0];
-                });
+        reply.countedArray(() -> {
+            long[] count = {0};
+            path.forEach(
+                    document,
+                    match -> {
+                        count[0]++;
+                        if (kind == null || document.kind(match) == kind) {
+                            result.accept(match);
+                        } else {
+                            reply.nil();
+                        }
+                    });
+            return count[0];
+        });
     }
 
     /** Applies the edits, if there are any, and publishes the command's name. */

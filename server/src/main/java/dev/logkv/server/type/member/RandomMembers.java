@@ -144,19 +144,17 @@ public final class RandomMembers {
         }
         long[] wanted = {count};
         long[] places = {mayRepeat ? candidates + count - 1 : candidates};
-        table.forEachWhile(
-                entry -> {
-                    boolean isCandidate =
-                            skipped.isEmpty() || !skipped.contains(new Bytes(entry.member()));
-                    while (isCandidate
-                            && wanted[0] > 0
-                            && call.keyspace().random().nextLong(places[0]--) < wanted[0]) {
-                        write(entry);
-                        wanted[0]--;
-                        isCandidate = mayRepeat;
-                    }
-                    return wanted[0] > 0;
-                });
+        table.forEachWhile(entry -> {
+            boolean isCandidate = skipped.isEmpty() || !skipped.contains(new Bytes(entry.member()));
+            while (isCandidate
+                    && wanted[0] > 0
+                    && call.keyspace().random().nextLong(places[0]--) < wanted[0]) {
+                write(entry);
+                wanted[0]--;
+                isCandidate = mayRepeat;
+            }
+            return wanted[0] > 0;
+        });
         if (wanted[0] > 0) {
             throw new IllegalStateException(
                     "a collection has fewer members than its size of " + table.size());

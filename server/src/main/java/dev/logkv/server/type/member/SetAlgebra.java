@@ -29,14 +29,13 @@ public final class SetAlgebra {
         try (var others = new Probes(bySize.getFirst(), bySize.subList(1, bySize.size()))) {
             others.open();
             bySize.getFirst()
-                    .forEachWhile(
-                            entry -> {
-                                if (others.all(true, entry.member())) {
-                                    visitor.accept(entry.member());
-                                    count[0]++;
-                                }
-                                return count[0] < limit;
-                            });
+                    .forEachWhile(entry -> {
+                        if (others.all(true, entry.member())) {
+                            visitor.accept(entry.member());
+                            count[0]++;
+                        }
+                        return count[0] < limit;
+                    });
         }
         return count[0];
     }
@@ -47,12 +46,11 @@ public final class SetAlgebra {
         try (var others = new Probes(inputs.getFirst(), rest)) {
             others.open();
             inputs.getFirst()
-                    .forEach(
-                            entry -> {
-                                if (others.all(false, entry.member())) {
-                                    visitor.accept(entry);
-                                }
-                            });
+                    .forEach(entry -> {
+                        if (others.all(false, entry.member())) {
+                            visitor.accept(entry);
+                        }
+                    });
         }
     }
 }

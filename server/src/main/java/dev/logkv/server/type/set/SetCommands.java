@@ -67,10 +67,8 @@ public final class SetCommands {
         group.read("sscan", -3, MemberCommands.SCAN_SYNTAX)
                 .key(READ)
                 .ordinary()
-                .runs(
-                        call ->
-                                MemberCommands.scan(
-                                        call, SetCommands::set, ScanOptions.Extra.NONE, null));
+                .runs(call ->
+                        MemberCommands.scan(call, SetCommands::set, ScanOptions.Extra.NONE, null));
         group.grow("sadd", -3, members)
                 .key(WRITE)
                 .ordinary(FAST)

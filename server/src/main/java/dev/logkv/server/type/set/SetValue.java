@@ -49,20 +49,17 @@ public final class SetValue extends MemberTable {
     static void inRedisOrder(Consumer<Consumer<byte[]>> source, Consumer<byte[]> visitor) {
         var integers = new ArrayList<byte[]>();
         boolean[] isSorted = {true};
-        source.accept(
-                member -> {
-                    if (isSorted[0]
-                            && integers.size() < SORTED_INTEGERS_MAX
-                            && Numbers.isInteger(member)) {
-                        integers.add(member);
-                        return;
-                    }
-                    if (isSorted[0]) {
-                        isSorted[0] = false;
-                        integers.forEach(visitor);
-                    }
-                    visitor.accept(member);
-                });
+        source.accept(member -> {
+            if (isSorted[0] && integers.size() < SORTED_INTEGERS_MAX && Numbers.isInteger(member)) {
+                integers.add(member);
+                return;
+            }
+            if (isSorted[0]) {
+                isSorted[0] = false;
+                integers.forEach(visitor);
+            }
+            visitor.accept(member);
+        });
         if (isSorted[0]) {
             integers.sort(
                     Comparator.comparingLong(

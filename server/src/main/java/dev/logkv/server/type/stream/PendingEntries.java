@@ -191,17 +191,15 @@ final class PendingEntries {
     /** Returns the first id from a start to an end that an existing consumer owns, or null. */
     private @Nullable StreamId firstOwned(StreamId start, StreamId end, boolean reversed) {
         var firsts = new TreeSet<StreamId>();
-        consumers.forEach(
-                consumer -> {
-                    if (consumer.pendingCount() > 0) {
-                        try (Scan owned =
-                                scan(ownedPrefix(consumer.number()), start, end, reversed)) {
-                            if (owned.next()) {
-                                firsts.add(StreamId.ofKey(owned.key()));
-                            }
-                        }
+        consumers.forEach(consumer -> {
+            if (consumer.pendingCount() > 0) {
+                try (Scan owned = scan(ownedPrefix(consumer.number()), start, end, reversed)) {
+                    if (owned.next()) {
+                        firsts.add(StreamId.ofKey(owned.key()));
                     }
-                });
+                }
+            }
+        });
         return reversed ? firsts.pollLast() : firsts.pollFirst();
     }
 

@@ -80,16 +80,15 @@ public final class StreamCommands {
             boolean reversed,
             long countMax) {
         long[] left = {countMax};
-        reply.countedArray(
-                () ->
-                        stream.forEach(
-                                min,
-                                max,
-                                reversed,
-                                entry -> {
-                                    entry.writeTo(reply);
-                                    return --left[0] > 0;
-                                }));
+        reply.countedArray(() ->
+                stream.forEach(
+                        min,
+                        max,
+                        reversed,
+                        entry -> {
+                            entry.writeTo(reply);
+                            return --left[0] > 0;
+                        }));
     }
 
     private static void add(Call call, StreamNodeLimits limits) {

@@ -23,18 +23,14 @@ public final class StreamPayloads {
     public static void dump(Item item, PayloadWriter payload) {
         var stream = new StreamValue(item);
         var out = new StreamWriter(payload);
-        out.entries(
-                visitor ->
-                        stream.forEach(
-                                StreamId.MIN,
-                                StreamId.MAX,
-                                false,
-                                all(
-                                        entry ->
-                                                visitor.accept(
-                                                        new RdbStream.Entry(
-                                                                id(entry.id()),
-                                                                entry.strings())))));
+        out.entries(visitor ->
+                stream.forEach(
+                        StreamId.MIN,
+                        StreamId.MAX,
+                        false,
+                        all(entry ->
+                                visitor.accept(
+                                        new RdbStream.Entry(id(entry.id()), entry.strings())))));
         out.counters(
                 new RdbStream.Counters(
                         stream.length(),
@@ -75,25 +71,17 @@ public final class StreamPayloads {
                 StreamId.MIN,
                 StreamId.MAX,
                 false,
-                all(
-                        entry ->
-                                out.pending(
-                                        id(entry.id()),
-                                        entry.deliveredMillis(),
-                                        entry.deliveries())));
+                all(entry ->
+                        out.pending(id(entry.id()), entry.deliveredMillis(), entry.deliveries())));
         out.consumers(consumers.count());
-        consumers.forEach(
-                state -> {
-                    out.consumer(
-                            consumers.name(state.number()),
-                            state.seenMillis(),
-                            state.pendingCount());
-                    pending.forEachOf(
-                            state.number(),
-                            StreamId.MIN,
-                            StreamId.MAX,
-                            all(entry -> out.owned(id(entry.id()))));
-                });
+        consumers.forEach(state -> {
+            out.consumer(consumers.name(state.number()), state.seenMillis(), state.pendingCount());
+            pending.forEachOf(
+                    state.number(),
+                    StreamId.MIN,
+                    StreamId.MAX,
+                    all(entry -> out.owned(id(entry.id()))));
+        });
     }
 
     private static void restoreGroup(StreamGroup group, RdbGroup saved) {

@@ -28,14 +28,13 @@ final class StreamPendingCommands {
         group.read("xpending", -3, "key group [[IDLE min-idle-time] start end count [consumer]]")
                 .key(READ)
                 .ordinary()
-                .runs(
-                        call -> {
-                            if (call.count() == 3) {
-                                summarize(call);
-                            } else {
-                                list(call);
-                            }
-                        });
+                .runs(call -> {
+                    if (call.count() == 3) {
+                        summarize(call);
+                    } else {
+                        list(call);
+                    }
+                });
     }
 
     private static void acknowledge(Call call) {
@@ -80,15 +79,14 @@ final class StreamPendingCommands {
 
     private static long writeOwners(ReplyBuffer reply, StreamConsumers consumers) {
         long[] count = {0};
-        consumers.forEach(
-                consumer -> {
-                    if (consumer.pendingCount() > 0) {
-                        reply.array(2);
-                        reply.bulk(consumers.name(consumer.number()));
-                        reply.bulk(Numbers.digits(consumer.pendingCount()));
-                        count[0]++;
-                    }
-                });
+        consumers.forEach(consumer -> {
+            if (consumer.pendingCount() > 0) {
+                reply.array(2);
+                reply.bulk(consumers.name(consumer.number()));
+                reply.bulk(Numbers.digits(consumer.pendingCount()));
+                count[0]++;
+            }
+        });
         return count[0];
     }
 
@@ -118,17 +116,16 @@ final class StreamPendingCommands {
                     }
                     return count[0] < countMax;
                 };
-        reply.countedArray(
-                () -> {
-                    if (countMax > 0 && call.count() == first + 3) {
-                        group.pending().forEach(min, max, false, writer);
-                    } else if (countMax > 0) {
-                        long consumer = group.consumers().find(call.argument(first + 3));
-                        if (consumer != StreamConsumers.NONE) {
-                            group.pending().forEachOf(consumer, min, max, writer);
-                        }
-                    }
-                    return count[0];
-                });
+        reply.countedArray(() -> {
+            if (countMax > 0 && call.count() == first + 3) {
+                group.pending().forEach(min, max, false, writer);
+            } else if (countMax > 0) {
+                long consumer = group.consumers().find(call.argument(first + 3));
+                if (consumer != StreamConsumers.NONE) {
+                    group.pending().forEachOf(consumer, min, max, writer);
+                }
+            }
+            return count[0];
+        });
     }
 }

@@ -114,22 +114,21 @@ final class StreamReports {
                 countMax);
         reply.bulk("consumers");
         reply.array(consumers.count());
-        consumers.forEach(
-                consumer -> {
-                    reply.map(call.caller().knowsRedis72() ? 5 : 4);
-                    name(consumers.name(consumer.number()));
-                    field("seen-time", consumer.seenMillis());
-                    if (call.caller().knowsRedis72()) {
-                        field("active-time", consumer.activeMillis());
-                    }
-                    field("pel-count", consumer.pendingCount());
-                    pending(
-                            visitor ->
-                                    pending.forEachOf(
-                                            consumer.number(), StreamId.MIN, StreamId.MAX, visitor),
-                            null,
-                            countMax);
-                });
+        consumers.forEach(consumer -> {
+            reply.map(call.caller().knowsRedis72() ? 5 : 4);
+            name(consumers.name(consumer.number()));
+            field("seen-time", consumer.seenMillis());
+            if (call.caller().knowsRedis72()) {
+                field("active-time", consumer.activeMillis());
+            }
+            field("pel-count", consumer.pendingCount());
+            pending(
+                    visitor ->
+                            pending.forEachOf(
+                                    consumer.number(), StreamId.MIN, StreamId.MAX, visitor),
+                    null,
+                    countMax);
+        });
     }
 
     /**
@@ -152,11 +151,10 @@ final class StreamReports {
                     return ++count[0] < countMax;
                 };
         reply.bulk("pending");
-        reply.countedArray(
-                () -> {
-                    source.accept(writer);
-                    return count[0];
-                });
+        reply.countedArray(() -> {
+            source.accept(writer);
+            return count[0];
+        });
     }
 
     private void groups() {
@@ -174,21 +172,18 @@ final class StreamReports {
     private void consumers() {
         StreamConsumers consumers = StreamArguments.group(stream, call.argument(3)).consumers();
         reply.array(consumers.count());
-        consumers.forEach(
-                consumer -> {
-                    reply.map(call.caller().knowsRedis72() ? 4 : 3);
-                    name(consumers.name(consumer.number()));
-                    field("pending", consumer.pendingCount());
-                    field("idle", Math.max(0, call.now() - consumer.seenMillis()));
-                    if (call.caller().knowsRedis72()) {
-                        long active = consumer.activeMillis();
-                        field(
-                                "inactive",
-                                active == StreamConsumers.NEVER
-                                        ? -1
-                                        : Math.max(0, call.now() - active));
-                    }
-                });
+        consumers.forEach(consumer -> {
+            reply.map(call.caller().knowsRedis72() ? 4 : 3);
+            name(consumers.name(consumer.number()));
+            field("pending", consumer.pendingCount());
+            field("idle", Math.max(0, call.now() - consumer.seenMillis()));
+            if (call.caller().knowsRedis72()) {
+                long active = consumer.activeMillis();
+                field(
+                        "inactive",
+                        active == StreamConsumers.NEVER ? -1 : Math.max(0, call.now() - active));
+            }
+        });
     }
 
     /** Writes the three fields that say how far a group has read. */

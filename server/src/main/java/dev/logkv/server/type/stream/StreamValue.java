@@ -272,17 +272,16 @@ public final class StreamValue {
     private void trimAll(StreamTrim trim) {
         long before = length();
         StreamId[] dropped = {StreamId.MIN};
-        nodes.dropWhile(
-                (entries, end) -> {
-                    boolean drops =
-                            before - length() + entries <= trim.limit()
-                                    && trim.removes(length(), entries, end);
-                    if (drops) {
-                        item.setSize(length() - entries);
-                        dropped[0] = end;
-                    }
-                    return drops;
-                });
+        nodes.dropWhile((entries, end) -> {
+            boolean drops =
+                    before - length() + entries <= trim.limit()
+                            && trim.removes(length(), entries, end);
+            if (drops) {
+                item.setSize(length() - entries);
+                dropped[0] = end;
+            }
+            return drops;
+        });
         boolean isFirstKnown = length() == before;
         if (!isFirstKnown && item.elements().countPops(before - length()) > POINT_DELETES_MAX) {
             // Delete from the lowest id, so that this range tombstone covers the earlier ones and

@@ -103,26 +103,22 @@ final class SortedSetAlgebra {
         group.read("zintercard", -3, keys + " [LIMIT limit]")
                 .keys(counted, READ)
                 .ordinary()
-                .runs(
-                        call ->
-                                new SortedSetAlgebra(call, Operation.INTER, Output.CARDINALITY)
-                                        .count());
+                .runs(call ->
+                        new SortedSetAlgebra(call, Operation.INTER, Output.CARDINALITY).count());
     }
 
     private void reply() {
         var result = new ArrayList<Scored>();
-        compute(
-                entry -> {
-                    MemberCommands.reserve(call, entry.member());
-                    result.add(entry);
-                });
+        compute(entry -> {
+            MemberCommands.reserve(call, entry.member());
+            result.add(entry);
+        });
         result.sort(Scored.ORDER);
         ScoredReply.of(call, withScores)
-                .write(
-                        writer -> {
-                            result.forEach(writer);
-                            return result.size();
-                        });
+                .write(writer -> {
+                    result.forEach(writer);
+                    return result.size();
+                });
     }
 
     private void store() {

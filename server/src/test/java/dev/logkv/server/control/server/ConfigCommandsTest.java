@@ -62,23 +62,23 @@ class ConfigCommandsTest {
             quoteCharacter = '"',
             textBlock =
                     """
-            requirepass x | Unknown option or number of arguments for CONFIG SET - 'requirepass'
-            dir elsewhere | Unknown option
-            timeout 6 | (possibly related to argument 'timeout') - duplicate parameter
-            maxclients 0 | argument must be between 1 and 16384 inclusive
-            maxclients 16385 | argument must be between 1 and 16384 inclusive
-            maxclients many | argument couldn't be parsed into an integer
-            proto-max-bulk-len 1gb | argument must be between 1048576 and
-            maxmemory 9999999999999gb | argument must be a memory value
-            maxmemory 1mb | keys are never evicted
-            maxmemory-policy allkeys-lru | keys are never evicted
-            appendonly no | cannot be turned off
-            appendfsync always | --sync
-            save 60 | always on disk
-            databases 1 | can't set immutable config
-            notify-keyspace-events Q | Invalid event class character
-            maxclients | syntax error
-            """)
+                    requirepass x | Unknown option or number of arguments for CONFIG SET - 'requirepass'
+                    dir elsewhere | Unknown option
+                    timeout 6 | (possibly related to argument 'timeout') - duplicate parameter
+                    maxclients 0 | argument must be between 1 and 16384 inclusive
+                    maxclients 16385 | argument must be between 1 and 16384 inclusive
+                    maxclients many | argument couldn't be parsed into an integer
+                    proto-max-bulk-len 1gb | argument must be between 1048576 and
+                    maxmemory 9999999999999gb | argument must be a memory value
+                    maxmemory 1mb | keys are never evicted
+                    maxmemory-policy allkeys-lru | keys are never evicted
+                    appendonly no | cannot be turned off
+                    appendfsync always | --sync
+                    save 60 | always on disk
+                    databases 1 | can't set immutable config
+                    notify-keyspace-events Q | Invalid event class character
+                    maxclients | syntax error
+                    """)
     void set_oneOfSeveralIsRefused_changesNone(String refused, String reason) {
         String before = server.run("CONFIG GET *");
         assertThat(server.run("CONFIG SET timeout 5 " + refused))

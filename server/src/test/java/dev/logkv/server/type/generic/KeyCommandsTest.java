@@ -111,18 +111,12 @@ class KeyCommandsTest {
     void names_longerThanTheStoresKeys_areKeptApartAndListedInFull() {
         List<String> names =
                 Stream.of(511, 512, 513, 70_000)
-                        .flatMap(
-                                length ->
-                                        Stream.of("a", "b")
-                                                .map(end -> "n".repeat(length - 1) + end))
+                        .flatMap(length ->
+                                Stream.of("a", "b").map(end -> "n".repeat(length - 1) + end))
                         .toList();
-        names.forEach(
-                name ->
-                        server.client()
-                                .call(
-                                        "SET",
-                                        name,
-                                        name.length() + name.substring(name.length() - 1)));
+        names.forEach(name ->
+                server.client()
+                        .call("SET", name, name.length() + name.substring(name.length() - 1)));
 
         assertThat(server.client().list("KEYS", "*")).containsExactlyInAnyOrderElementsOf(names);
         assertThat(server.client().call("GET", names.getLast())).isEqualTo("70000b");

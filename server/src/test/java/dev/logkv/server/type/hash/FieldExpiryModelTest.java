@@ -123,10 +123,8 @@ class FieldExpiryModelTest {
         run.flush();
         server.advance(millis);
         now += millis;
-        deadlines.forEach(
-                (field, deadline) ->
-                        values.computeIfPresent(
-                                field, (_, value) -> deadline < now ? null : value));
+        deadlines.forEach((field, deadline) ->
+                values.computeIfPresent(field, (_, value) -> deadline < now ? null : value));
         deadlines.keySet().retainAll(values.keySet());
     }
 }

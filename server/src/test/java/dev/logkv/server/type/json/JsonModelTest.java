@@ -129,10 +129,9 @@ class JsonModelTest {
     private static Stream<Node> reachedBy(Node patch, Node node) {
         Stream<Node> below =
                 patch.children.stream()
-                        .flatMap(
-                                change ->
-                                        node.member(change.name)
-                                                .flatMap(child -> reachedBy(change, child)));
+                        .flatMap(change ->
+                                node.member(change.name)
+                                        .flatMap(child -> reachedBy(change, child)));
         return patch.isObject() ? Stream.concat(Stream.of(node), below) : Stream.empty();
     }
 
@@ -164,11 +163,8 @@ class JsonModelTest {
     private void clear() {
         List<Node> changed =
                 outermost().stream()
-                        .filter(
-                                node ->
-                                        node.isNumber()
-                                                ? !node.text.equals("0")
-                                                : !node.children.isEmpty())
+                        .filter(node ->
+                                node.isNumber() ? !node.text.equals("0") : !node.children.isEmpty())
                         .toList();
         run.expect(":" + changed.size(), "JSON.CLEAR", "k", path);
         changed.forEach(node -> node.become(new Node(node.isNumber() ? "0" : node.text)));

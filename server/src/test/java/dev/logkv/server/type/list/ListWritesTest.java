@@ -58,13 +58,12 @@ class ListWritesTest {
     void pushAndTrim_ofACappedList_mostlyWriteOnlyTheMetadata() {
         fill("LPUSH", SIZE);
         List<Change> changes =
-                writes(
-                        () -> {
-                            for (int i = 0; i < 300; i++) {
-                                server.expect("LPUSH l new", ":100001");
-                                server.expect("LTRIM l 0 99999", "+OK");
-                            }
-                        });
+                writes(() -> {
+                    for (int i = 0; i < 300; i++) {
+                        server.expect("LPUSH l new", ":100001");
+                        server.expect("LTRIM l 0 99999", "+OK");
+                    }
+                });
         assertThat(changes).hasSizeBetween(600, 640);
         assertThat(bytes(changes) / 600).isLessThan(700);
     }

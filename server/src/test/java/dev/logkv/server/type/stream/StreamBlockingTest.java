@@ -105,11 +105,8 @@ class StreamBlockingTest {
         server.run("XGROUP CREATE s h $");
         List<RespClient> readers =
                 Stream.of("g", "h", "g", "h", "g")
-                        .map(
-                                group ->
-                                        "XREADGROUP GROUP "
-                                                + group
-                                                + " c COUNT 1 BLOCK 0 STREAMS s >")
+                        .map(group ->
+                                "XREADGROUP GROUP " + group + " c COUNT 1 BLOCK 0 STREAMS s >")
                         .map(server::block)
                         .toList();
         List.of("MULTI", "XADD s 1 f v", "XADD s 2 f v", "EXEC", "XADD s 3 f v")

@@ -116,7 +116,8 @@ class StreamGroupsTest {
                         max-deleted-entry-id, 0-0, entries-added, :1, recorded-first-entry-id, 1-0, \
                         entries, [[1-0, [f, 1]]], groups, [[name, G, last-delivered-id, 1-0, \
                         entries-read, :1, lag, :0, pel-count, :1, pending, [[1-0, C, :NOW, :1]], \
-                        consumers, [[name, C, seen-time, :NOW, pel-count, :1, pending, [[1-0, :NOW, :1]]]]]]]""");
+                        consumers, [[name, C, seen-time, :NOW, pel-count, :1, pending, [[1-0, :NOW, :1]]]]]]]\
+                        """);
         assertThat(client.call("XGROUP", "DESTROY", "s", group + "x")).isEqualTo(":0");
         assertThat(client.call("XGROUP", "DESTROY", "s", group)).isEqualTo(":1");
         assertThat(server.elements()).isEqualTo(1);

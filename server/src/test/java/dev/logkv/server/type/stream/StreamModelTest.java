@@ -175,15 +175,12 @@ class StreamModelTest {
 
     private List<String> show(List<Integer> ids) {
         return ids.stream()
-                .map(
-                        id ->
-                                "["
-                                        + id
-                                        + "-0, "
-                                        + (entries.containsKey(id)
-                                                ? List.of("f", entries.get(id))
-                                                : "*nil")
-                                        + "]")
+                .map(id ->
+                        "["
+                                + id
+                                + "-0, "
+                                + (entries.containsKey(id) ? List.of("f", entries.get(id)) : "*nil")
+                                + "]")
                 .toList();
     }
 

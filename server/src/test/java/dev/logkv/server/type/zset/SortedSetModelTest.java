@@ -126,9 +126,8 @@ class SortedSetModelTest {
         String max = bound();
         List<String> selected =
                 ordered(key).stream()
-                        .filter(
-                                member ->
-                                        admits(key, member, min, 1) && admits(key, member, max, -1))
+                        .filter(member ->
+                                admits(key, member, min, 1) && admits(key, member, max, -1))
                         .toList();
         int offset = random.nextInt(5);
         int count = random.nextInt(universe);

@@ -159,12 +159,11 @@ class FailoverTest {
 
     /** Waits until a running node serves a key. */
     private TestNode leaderOf(String key) {
-        return Await.value(
-                () ->
-                        cluster.runningNodes().stream()
-                                .filter(node -> !node.call("EXISTS", key).isError())
-                                .findAny()
-                                .orElseThrow(() -> new AssertionError("no leader")));
+        return Await.value(() ->
+                cluster.runningNodes().stream()
+                        .filter(node -> !node.call("EXISTS", key).isError())
+                        .findAny()
+                        .orElseThrow(() -> new AssertionError("no leader")));
     }
 
     /** Waits until at least 200 more jobs have completed. */
@@ -175,18 +174,17 @@ class FailoverTest {
 
     /** Repeats a call until its client has found the new leader. */
     private static <T> T eventually(Supplier<T> call) {
-        return Await.value(
-                () -> {
-                    try {
-                        return call.get();
-                    } catch (RedisException | QueryTimeoutException e) {
-                        throw new AssertionError(e);
-                    } catch (RedisSystemException e) {
-                        if (e.contains(PartitionSelectorException.class)) {
-                            throw new AssertionError(e);
-                        }
-                        throw e;
-                    }
-                });
+        return Await.value(() -> {
+            try {
+                return call.get();
+            } catch (RedisException | QueryTimeoutException e) {
+                throw new AssertionError(e);
+            } catch (RedisSystemException e) {
+                if (e.contains(PartitionSelectorException.class)) {
+                    throw new AssertionError(e);
+                }
+                throw e;
+            }
+        });
     }
 }

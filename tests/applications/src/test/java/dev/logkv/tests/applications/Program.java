@@ -52,15 +52,14 @@ public final class Program implements AutoCloseable {
 
     /** Waits until the output contains a text, and fails at once if the process ends first. */
     void awaitOutput(String text) {
-        Await.until(
-                () -> {
-                    boolean wasAlive = process.isAlive();
-                    String output = output();
-                    if (!wasAlive && !output.contains(text)) {
-                        throw new IllegalStateException(command + " has exited:\n" + output);
-                    }
-                    assertThat(output).contains(text);
-                });
+        Await.until(() -> {
+            boolean wasAlive = process.isAlive();
+            String output = output();
+            if (!wasAlive && !output.contains(text)) {
+                throw new IllegalStateException(command + " has exited:\n" + output);
+            }
+            assertThat(output).contains(text);
+        });
     }
 
     /** Closes the input, asserts that the process ends with success, and returns its output. */

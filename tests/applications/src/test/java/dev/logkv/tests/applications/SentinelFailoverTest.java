@@ -113,11 +113,10 @@ class SentinelFailoverTest {
         List<String> acknowledged = jobs(producer, "acknowledged");
         var missing = new HashSet<>(acknowledged);
         while (!missing.isEmpty()) { // each job extends the timeout
-            Await.until(
-                    () ->
-                            assertThat(missing.removeAll(Set.copyOf(jobs(worker, "performed"))))
-                                    .withFailMessage("lost jobs: %s", missing)
-                                    .isTrue());
+            Await.until(() ->
+                    assertThat(missing.removeAll(Set.copyOf(jobs(worker, "performed"))))
+                            .withFailMessage("lost jobs: %s", missing)
+                            .isTrue());
         }
         List<String> performed = jobs(worker, "performed");
         System.out.printf(
@@ -152,11 +151,10 @@ class SentinelFailoverTest {
 
     private static void awaitMore(Program program, String event, int count) {
         int goal = jobs(program, event).size() + count;
-        Await.until(
-                () ->
-                        assertThat(jobs(program, event).size())
-                                .as("%s jobs", event)
-                                .isGreaterThanOrEqualTo(goal));
+        Await.until(() ->
+                assertThat(jobs(program, event).size())
+                        .as("%s jobs", event)
+                        .isGreaterThanOrEqualTo(goal));
     }
 
     private static List<String> jobs(Program program, String event) {

@@ -41,13 +41,12 @@ final class WebApplication implements AutoCloseable {
                 .addFirst(new MapPropertySource("test", Map.of("namespace", namespace)));
         context.registerBean(LettuceConnectionFactory.class, () -> connections);
         context.register(Sessions.class);
-        context.addApplicationListener(
-                event -> {
-                    if (event instanceof AbstractSessionEvent e) {
-                        String user = e.getSession().getAttribute(PRINCIPAL_NAME_INDEX_NAME);
-                        events.add(e.getClass().getSimpleName() + " " + user);
-                    }
-                });
+        context.addApplicationListener(event -> {
+            if (event instanceof AbstractSessionEvent e) {
+                String user = e.getSession().getAttribute(PRINCIPAL_NAME_INDEX_NAME);
+                events.add(e.getClass().getSimpleName() + " " + user);
+            }
+        });
         context.refresh();
     }
 
@@ -99,11 +98,10 @@ final class WebApplication implements AutoCloseable {
     /** Waits until events arrive again, after the connection for them has broken. */
     void awaitSubscription() {
         events.clear();
-        Await.until(
-                () -> {
-                    logIn("probe");
-                    assertThat(events).contains("SessionCreatedEvent probe");
-                });
+        Await.until(() -> {
+            logIn("probe");
+            assertThat(events).contains("SessionCreatedEvent probe");
+        });
     }
 
     @Override

@@ -91,12 +91,10 @@ class LostQuorumTest {
             }
         }
         assertThat(survivors).hasSizeBetween(1, 3);
-        survivors.forEach(
-                (shard, id) ->
-                        Await.until(
-                                () ->
-                                        assertThat(asked.call("CLUSTER", "RECOVER", shard, id))
-                                                .hasToString("+OK")));
+        survivors.forEach((shard, id) ->
+                Await.until(() ->
+                        assertThat(asked.call("CLUSTER", "RECOVER", shard, id))
+                                .hasToString("+OK")));
         for (int i = 0; i < KEYS; i++) {
             assertThat(cluster.client().run("GET key" + i)).isEqualTo("value" + i);
             setUntilAcknowledged("key" + i, "new");
@@ -116,9 +114,7 @@ class LostQuorumTest {
     }
 
     private void setUntilAcknowledged(String key, String value) {
-        Await.until(
-                () ->
-                        assertThat(cluster.client().run("SET " + key + " " + value))
-                                .isEqualTo("+OK"));
+        Await.until(() ->
+                assertThat(cluster.client().run("SET " + key + " " + value)).isEqualTo("+OK"));
     }
 }

@@ -144,10 +144,9 @@ final class CompactionModelTest {
             if (snapshots.isEmpty()) {
                 long live =
                         writes.places().stream()
-                                .filter(
-                                        place ->
-                                                place.compareTo(span.from()) >= 0
-                                                        && place.compareTo(span.to()) < 0)
+                                .filter(place ->
+                                        place.compareTo(span.from()) >= 0
+                                                && place.compareTo(span.to()) < 0)
                                 .filter(place -> tree.read(place, sequence, nowMillis) != null)
                                 .count();
                 assertEquals(live, tree.entriesIn(span), () -> "seed " + seed);
@@ -229,14 +228,13 @@ final class CompactionModelTest {
                 assertEquals(Version.BOTTOM, tree.version.runs().getFirst().level());
             }
             tree.allTables()
-                    .forEach(
-                            table -> {
-                                TableProperties properties = table.properties();
-                                assertEquals(0, properties.tombstones());
-                                assertEquals(0, properties.deadBytes());
-                                assertEquals(0, properties.rangeDeletions());
-                                assertNull(table.cutFrom());
-                            });
+                    .forEach(table -> {
+                        TableProperties properties = table.properties();
+                        assertEquals(0, properties.tombstones());
+                        assertEquals(0, properties.deadBytes());
+                        assertEquals(0, properties.rangeDeletions());
+                        assertNull(table.cutFrom());
+                    });
             for (BucketKey place : writes.places()) {
                 assertArrayEquals(
                         Source.read(List.of(model), place, sequence, nowMillis),

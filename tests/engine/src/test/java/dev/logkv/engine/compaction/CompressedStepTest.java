@@ -65,27 +65,24 @@ final class CompressedStepTest {
 
     private void flush(TreeFixture tree, IntStream keys) throws IOException {
         Source source = new Source();
-        keys.forEach(
-                key -> {
-                    byte[] value = ByteBuffer.allocate(VALUE_BYTES).putLong(++sequence).array();
-                    model.put(key, value);
-                    source.add(Written.put(place(key), sequence, value));
-                });
+        keys.forEach(key -> {
+            byte[] value = ByteBuffer.allocate(VALUE_BYTES).putLong(++sequence).array();
+            model.put(key, value);
+            source.add(Written.put(place(key), sequence, value));
+        });
         var ignored = tree.flush(source, new long[] {sequence}, 0);
     }
 
     private void assertContent(TreeFixture tree) {
         List<byte[]> values = new ArrayList<>();
         tree.allTables()
-                .forEach(
-                        meta -> {
-                            var table = tree.table(meta.number());
-                            table.verify();
-                            for (var cursor = table.cursor(null, null, false); cursor.next(); ) {
-                                values.add(
-                                        Written.of(cursor.operation(), cursor.sequence()).value());
-                            }
-                        });
+                .forEach(meta -> {
+                    var table = tree.table(meta.number());
+                    table.verify();
+                    for (var cursor = table.cursor(null, null, false); cursor.next(); ) {
+                        values.add(Written.of(cursor.operation(), cursor.sequence()).value());
+                    }
+                });
         assertThat(Arrays.deepEquals(values.toArray(), model.values().toArray())).isTrue();
     }
 

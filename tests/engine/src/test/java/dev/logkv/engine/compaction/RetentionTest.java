@@ -192,11 +192,10 @@ final class RetentionTest {
             assertTrue(output.deletions().isEmpty(), "seed " + seed);
             assertTrue(
                     output.inOrder().stream()
-                            .allMatch(
-                                    kept ->
-                                            kept.sequence() == 0
-                                                    && kept.kind() != OperationKind.DELETE
-                                                    && kept.isLiveAt(nowMillis)),
+                            .allMatch(kept ->
+                                    kept.sequence() == 0
+                                            && kept.kind() != OperationKind.DELETE
+                                            && kept.isLiveAt(nowMillis)),
                     "seed " + seed);
         }
     }

@@ -222,9 +222,8 @@ final class TreeFixture implements AutoCloseable {
         BucketKey cutFrom = table.cutFrom();
         long before =
                 contents(table.number()).inOrder().stream()
-                        .filter(
-                                operation ->
-                                        cutFrom != null && operation.place().compareTo(cutFrom) < 0)
+                        .filter(operation ->
+                                cutFrom != null && operation.place().compareTo(cutFrom) < 0)
                         .count();
         assertEquals(before, table.cutEntries(), () -> "cut of " + table);
     }
@@ -256,10 +255,9 @@ final class TreeFixture implements AutoCloseable {
             BucketKey from = BucketKey.later(span.from(), meta.first());
             count +=
                     contents(meta.number()).inOrder().stream()
-                            .filter(
-                                    one ->
-                                            one.place().compareTo(from) >= 0
-                                                    && one.place().compareTo(span.to()) < 0)
+                            .filter(one ->
+                                    one.place().compareTo(from) >= 0
+                                            && one.place().compareTo(span.to()) < 0)
                             .count();
         }
         return count;
@@ -283,12 +281,10 @@ final class TreeFixture implements AutoCloseable {
 
     private boolean hasNothingOn(Source source) {
         return allTables()
-                .noneMatch(
-                        table ->
-                                source.inOrder().stream()
-                                                .anyMatch(one -> isWithin(one.place(), table))
-                                        || source.deletions().stream()
-                                                .anyMatch(one -> overlaps(one, table)));
+                .noneMatch(table ->
+                        source.inOrder().stream().anyMatch(one -> isWithin(one.place(), table))
+                                || source.deletions().stream()
+                                        .anyMatch(one -> overlaps(one, table)));
     }
 
     private static boolean isWithin(BucketKey place, TableMeta table) {

@@ -273,10 +273,8 @@ class LogAnchorTest {
     private static void recoverThroughCrashes(
             SimulatedFileSystem crashing, LogAnchor anchor, int[] images, int depth)
             throws IOException {
-        crashing.onBoundary(
-                boundary ->
-                        boundary.images(0)
-                                .forEach(image -> recover(image, anchor, ++images[0], depth)));
+        crashing.onBoundary(boundary ->
+                boundary.images(0).forEach(image -> recover(image, anchor, ++images[0], depth)));
         assertEmptyAt(crashing, anchor);
     }
 

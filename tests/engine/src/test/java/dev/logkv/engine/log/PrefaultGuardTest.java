@@ -52,13 +52,12 @@ class PrefaultGuardTest {
         PrefaultGuard prefaultGuard = new PrefaultGuard(0);
         AtomicLong taken = new AtomicLong();
         FutureTask<Void> touching =
-                new FutureTask<>(
-                        () -> {
-                            for (long from = 0; from < BYTES; from = taken.get()) {
-                                prefaultGuard.touch(file, bytes, from, from + (256 << 10));
-                            }
-                            return null;
-                        });
+                new FutureTask<>(() -> {
+                    for (long from = 0; from < BYTES; from = taken.get()) {
+                        prefaultGuard.touch(file, bytes, from, from + (256 << 10));
+                    }
+                    return null;
+                });
         Thread.ofPlatform().start(touching);
         for (long at = 0; at < BYTES; at += 64) {
             if (at + 64 > taken.get()) {

@@ -143,13 +143,8 @@ class PieceTableTest {
     void randomValues_stayUncompressed_withLittleOverhead() throws IOException {
         List<Entry> entries =
                 IntStream.range(0, 3_000)
-                        .mapToObj(
-                                i ->
-                                        Entry.put(
-                                                1,
-                                                Change.bytes("k" + (10_000 + i)),
-                                                0,
-                                                noise(i, 100)))
+                        .mapToObj(i ->
+                                Entry.put(1, Change.bytes("k" + (10_000 + i)), 0, noise(i, 100)))
                         .toList();
 
         TableProperties written = tables.write(1, SETTINGS, entries, List.of());
@@ -222,12 +217,11 @@ class PieceTableTest {
     private static long dictionaries(Table table) {
         BlockIndex index = table.contents().index();
         return IntStream.range(0, index.blocks())
-                .filter(
-                        i ->
-                                index.offset(i)
-                                        != (i == 0
-                                                ? TableHeader.BYTES
-                                                : index.offset(i - 1) + index.storedBytes(i - 1)))
+                .filter(i ->
+                        index.offset(i)
+                                != (i == 0
+                                        ? TableHeader.BYTES
+                                        : index.offset(i - 1) + index.storedBytes(i - 1)))
                 .count();
     }
 

@@ -22,13 +22,8 @@ class SideArraysTest {
     /** Enough blocks for an index of several coarse pieces. */
     private static final List<Entry> ENTRIES =
             IntStream.range(0, 3_000)
-                    .mapToObj(
-                            i ->
-                                    Entry.put(
-                                            1,
-                                            ByteBuffer.allocate(4).putInt(i).array(),
-                                            1,
-                                            new byte[60]))
+                    .mapToObj(i ->
+                            Entry.put(1, ByteBuffer.allocate(4).putInt(i).array(), 1, new byte[60]))
                     .toList();
 
     @ParameterizedTest

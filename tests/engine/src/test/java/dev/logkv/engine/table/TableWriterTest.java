@@ -244,13 +244,12 @@ class TableWriterTest {
     void copiedView_ofACompressedTable_outlivesTheStepsOfItsCursor() throws IOException {
         List<Entry> entries =
                 IntStream.range(0, 500)
-                        .mapToObj(
-                                i ->
-                                        Entry.put(
-                                                1,
-                                                new byte[] {1, (byte) (i >> 8), (byte) i},
-                                                1,
-                                                new byte[40]))
+                        .mapToObj(i ->
+                                Entry.put(
+                                        1,
+                                        new byte[] {1, (byte) (i >> 8), (byte) i},
+                                        1,
+                                        new byte[40]))
                         .toList();
         tables.write(1, TableFixture.settings(256, new ZeroRuns()), entries, List.of());
         TableCursor cursor = tables.open(1).cursor(null, null, false);

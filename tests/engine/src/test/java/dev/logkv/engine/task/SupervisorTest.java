@@ -224,13 +224,12 @@ final class SupervisorTest {
     void giveUp_throws_isTriedAgainUntilItReturns() {
         int[] calls = {0};
         Supervisor stubborn =
-                supervisor(
-                        (task, cause) -> {
-                            if (++calls[0] < 3) {
-                                throw new OutOfMemoryError("injected");
-                            }
-                            escalate(task, cause);
-                        });
+                supervisor((task, cause) -> {
+                    if (++calls[0] < 3) {
+                        throw new OutOfMemoryError("injected");
+                    }
+                    escalate(task, cause);
+                });
         IOException cause = new IOException("disk");
         SupervisedTask task = stubborn.supervise("syncer", () -> fail(cause));
 

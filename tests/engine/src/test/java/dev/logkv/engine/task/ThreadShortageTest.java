@@ -42,13 +42,12 @@ final class ThreadShortageTest {
     private final AtomicInteger startsLeft = new AtomicInteger(Integer.MAX_VALUE);
 
     private final EngineThreads threads =
-            new EngineThreads(
-                    thread -> {
-                        if (startsLeft.getAndDecrement() <= 0) {
-                            throw new OutOfMemoryError(NO_THREAD);
-                        }
-                        thread.start();
-                    });
+            new EngineThreads(thread -> {
+                if (startsLeft.getAndDecrement() <= 0) {
+                    throw new OutOfMemoryError(NO_THREAD);
+                }
+                thread.start();
+            });
 
     @AfterEach
     void logAgain() {

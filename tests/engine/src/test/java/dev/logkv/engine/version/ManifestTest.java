@@ -158,10 +158,8 @@ class ManifestTest {
     void install_editThatDoesNotFit_writesNothing() throws IOException {
         try (Manifest manifest = ManifestHome.create(fs)) {
             long writes = changes();
-            assertThatThrownBy(
-                            () ->
-                                    manifest.install(
-                                            new Edit(List.of(new VersionChange.RemoveRun(1)))))
+            assertThatThrownBy(() ->
+                            manifest.install(new Edit(List.of(new VersionChange.RemoveRun(1)))))
                     .isInstanceOf(IllegalStateException.class);
             assertThat(changes()).isEqualTo(writes);
             manifest.install(flush(1));

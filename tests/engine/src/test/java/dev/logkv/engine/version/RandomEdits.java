@@ -34,12 +34,11 @@ final class RandomEdits {
             changes.add(new VersionChange.RemoveRun(source.id()));
         } else {
             version.runs()
-                    .forEach(
-                            run -> {
-                                if (run.into() != 0) {
-                                    changes.add(new VersionChange.MergeInto(run.id(), 0));
-                                }
-                            });
+                    .forEach(run -> {
+                        if (run.into() != 0) {
+                            changes.add(new VersionChange.MergeInto(run.id(), 0));
+                        }
+                    });
         }
         return new Edit(changes);
     }

@@ -221,20 +221,19 @@ final class VersionModel {
 
     private Version version(List<SegmentMeta> segments) {
         List<Run> runs = new ArrayList<>();
-        states.forEach(
-                (id, state) ->
-                        runs.add(
-                                new Run(
-                                        id,
-                                        state.level,
-                                        state.into,
-                                        rows.stream()
-                                                .filter(row -> row.run == id)
-                                                .map(Row::table)
-                                                .sorted(
-                                                        Comparator.comparing(TableMeta::first)
-                                                                .thenComparing(TableMeta::last))
-                                                .toList())));
+        states.forEach((id, state) ->
+                runs.add(
+                        new Run(
+                                id,
+                                state.level,
+                                state.into,
+                                rows.stream()
+                                        .filter(row -> row.run == id)
+                                        .map(Row::table)
+                                        .sorted(
+                                                Comparator.comparing(TableMeta::first)
+                                                        .thenComparing(TableMeta::last))
+                                        .toList())));
         runs.sort((left, right) -> isNewer(left.id(), right.id()) ? -1 : 1);
         return new Version(log, nextNumber, runs, segments, branch);
     }

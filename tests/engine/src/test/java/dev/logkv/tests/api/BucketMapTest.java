@@ -71,15 +71,14 @@ class BucketMapTest {
     @Test
     void mergeAndCompute_manyThreads_loseNothing() throws InterruptedException {
         ConcurrentNavigableMap<Integer, Long> map = counters();
-        inThreads(
-                ignored -> {
-                    for (int i = 0; i < CHANGES; i++) {
-                        map.merge(1, 1L, Long::sum);
-                        map.compute(2, (unused, old) -> old == null ? 1 : old + 1);
-                        map.computeIfAbsent(3, unused -> 0L);
-                        map.computeIfPresent(3, (unused, old) -> old + 1);
-                    }
-                });
+        inThreads(ignored -> {
+            for (int i = 0; i < CHANGES; i++) {
+                map.merge(1, 1L, Long::sum);
+                map.compute(2, (unused, old) -> old == null ? 1 : old + 1);
+                map.computeIfAbsent(3, unused -> 0L);
+                map.computeIfPresent(3, (unused, old) -> old + 1);
+            }
+        });
         long all = (long) THREADS * CHANGES;
         assertThat(map).containsExactly(Map.entry(1, all), Map.entry(2, all), Map.entry(3, all));
     }
@@ -91,16 +90,15 @@ class BucketMapTest {
             map.put(i, (long) i);
         }
         Map<Integer, Integer> taken = new ConcurrentSkipListMap<>();
-        inThreads(
-                thread -> {
-                    boolean isFirst = thread % 2 == 0;
-                    for (int i = 0; i < CHANGES; i++) {
-                        var entry = isFirst ? map.pollFirstEntry() : map.pollLastEntry();
-                        if (entry != null) {
-                            taken.merge(entry.getKey(), 1, Integer::sum);
-                        }
-                    }
-                });
+        inThreads(thread -> {
+            boolean isFirst = thread % 2 == 0;
+            for (int i = 0; i < CHANGES; i++) {
+                var entry = isFirst ? map.pollFirstEntry() : map.pollLastEntry();
+                if (entry != null) {
+                    taken.merge(entry.getKey(), 1, Integer::sum);
+                }
+            }
+        });
         assertThat(taken).hasSize(CHANGES);
         assertThat(taken.values()).containsOnly(1);
         assertThat(map).isEmpty();
@@ -147,11 +145,10 @@ class BucketMapTest {
         ConcurrentNavigableMap<Integer, Long> map = counters();
         map.putAll(Map.of(1, 1L, 2, 2L, 3, 3L));
         map.values()
-                .removeIf(
-                        value -> {
-                            map.replace(2, 20L); // as another thread might
-                            return value < 3;
-                        });
+                .removeIf(value -> {
+                    map.replace(2, 20L); // as another thread might
+                    return value < 3;
+                });
         assertThat(map).containsExactly(Map.entry(2, 20L), Map.entry(3, 3L));
     }
 

@@ -54,10 +54,9 @@ class ExpiringUpdateTest {
                                 db.asMap(KeyCodec.ofString(), Codec.ofLong(), e)
                                         .merge("key", 1L, Long::sum),
                         e ->
-                                db.transact(
-                                        t ->
-                                                t.asMap(db, KeyCodec.ofString(), Codec.ofLong(), e)
-                                                        .put("key", 1L)));
+                                db.transact(t ->
+                                        t.asMap(db, KeyCodec.ofString(), Codec.ofLong(), e)
+                                                .put("key", 1L)));
         Instant old = clock.instant().plusSeconds(10);
         Instant next = clock.instant().plus(MINUTE);
         for (Consumer<Expiry> update : updates) {

@@ -45,11 +45,10 @@ class ExpiryClockTest {
     private final AtomicLong clockReads = new AtomicLong();
     private final Options options =
             Options.builder()
-                    .expiryClock(
-                            () -> {
-                                clockReads.incrementAndGet();
-                                return expiryClock.instant();
-                            })
+                    .expiryClock(() -> {
+                        clockReads.incrementAndGet();
+                        return expiryClock.instant();
+                    })
                     .build();
     private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
     private final SimulatedStore simulated =

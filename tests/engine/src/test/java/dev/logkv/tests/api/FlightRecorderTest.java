@@ -90,11 +90,10 @@ class FlightRecorderTest {
         List<RecordedEvent> flushes = named(events, "Flush");
         assertThat(flushes).hasSize(2);
         assertThat(flushes)
-                .allSatisfy(
-                        flush -> {
-                            assertThat(flush.getInt("tables")).isEqualTo(1);
-                            assertThat(flush.getLong("bytes")).isPositive();
-                        });
+                .allSatisfy(flush -> {
+                    assertThat(flush.getInt("tables")).isEqualTo(1);
+                    assertThat(flush.getLong("bytes")).isPositive();
+                });
         assertThat(named(events, "Merge"))
                 .extracting(merge -> merge.getString("plan"))
                 .contains("Merge");

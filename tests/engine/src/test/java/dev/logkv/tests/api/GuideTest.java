@@ -52,25 +52,23 @@ class GuideTest {
             store.bucket("claims", KeyCodec.ofLong(), Codec.ofString());
 
     boolean transfer(LogKV db, String from, String to, long amount) {
-        return db.transact(
-                tx -> {
-                    Long balance = accounts.in(tx).get(from);
-                    if (balance == null || balance < amount) {
-                        return false;
-                    }
-                    accounts.in(tx).put(from, balance - amount);
-                    accounts.in(tx).add(to, amount);
-                    return true;
-                });
+        return db.transact(tx -> {
+            Long balance = accounts.in(tx).get(from);
+            if (balance == null || balance < amount) {
+                return false;
+            }
+            accounts.in(tx).put(from, balance - amount);
+            accounts.in(tx).add(to, amount);
+            return true;
+        });
     }
 
     boolean register(LogKV db, String name, User user) {
         try {
-            db.update(
-                    tx -> {
-                        accounts.in(tx).putIfAbsent(name, 0L);
-                        users.in(tx).put(name, user);
-                    });
+            db.update(tx -> {
+                accounts.in(tx).putIfAbsent(name, 0L);
+                users.in(tx).put(name, user);
+            });
             return true;
         } catch (DuplicateKey e) {
             return false; // another user has this email address
@@ -79,13 +77,12 @@ class GuideTest {
 
     Optional<Long> claim(LogKV db, String worker) {
         Expiry term = Expiry.after(Duration.ofMinutes(5));
-        return db.transact(
-                tx -> {
-                    Stream<Long> ids = jobs.in(tx).query().keys();
-                    var free = ids.filter(id -> claims.in(tx).get(id) == null).findFirst();
-                    free.ifPresent(id -> claims.in(tx).put(id, worker, term));
-                    return free;
-                });
+        return db.transact(tx -> {
+            Stream<Long> ids = jobs.in(tx).query().keys();
+            var free = ids.filter(id -> claims.in(tx).get(id) == null).findFirst();
+            free.ifPresent(id -> claims.in(tx).put(id, worker, term));
+            return free;
+        });
     }
 
     boolean allow(Bucket limits, byte[] client) {

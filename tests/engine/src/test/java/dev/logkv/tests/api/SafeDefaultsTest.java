@@ -58,10 +58,8 @@ class SafeDefaultsTest {
                             () -> map.replace(1, 5L, 6L),
                             () -> map.replaceAll((ignored, old) -> old + 1),
                             () ->
-                                    db.transact(
-                                            tx ->
-                                                    tx.asMap(db, INTS, LONGS)
-                                                            .merge(1, 1L, Long::sum)));
+                                    db.transact(tx ->
+                                            tx.asMap(db, INTS, LONGS).merge(1, 1L, Long::sum)));
             for (Runnable update : updates) {
                 db.put(key, five, EXPIRY);
                 update.run();
@@ -128,14 +126,9 @@ class SafeDefaultsTest {
             var trades =
                     db.bucket("b", KeyCodec.ofRecord(MethodHandles.lookup(), Trade.class), LONGS);
             Stream.of("a", "b", "c")
-                    .forEach(
-                            symbol ->
-                                    List.of(1L, 9L)
-                                            .forEach(
-                                                    time ->
-                                                            trades.put(
-                                                                    new Trade(symbol, time),
-                                                                    time)));
+                    .forEach(symbol ->
+                            List.of(1L, 9L)
+                                    .forEach(time -> trades.put(new Trade(symbol, time), time)));
 
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> trades.query().toPrefix("b", 5L).delete())

@@ -150,13 +150,11 @@ class StoreArgumentsTest {
     @Test
     void batch_thatThrows_writesNothing() {
         long before = store.stats().sequence();
-        assertThatThrownBy(
-                        () ->
-                                store.write(
-                                        batch -> {
-                                            batch.put(KEY, VALUE);
-                                            throw new UnsupportedOperationException("of the user");
-                                        }))
+        assertThatThrownBy(() ->
+                        store.write(batch -> {
+                            batch.put(KEY, VALUE);
+                            throw new UnsupportedOperationException("of the user");
+                        }))
                 .isInstanceOf(UnsupportedOperationException.class);
         store.write(batch -> {});
         assertThat(store.stats().sequence()).isEqualTo(before);
@@ -272,11 +270,10 @@ class StoreArgumentsTest {
                         () -> store.write(batch -> batch.put(KEY, VALUE).put(dropped, KEY, VALUE)),
                         () -> after.get(dropped, KEY),
                         () -> after.scan(dropped, Range.all()))
-                .forEach(
-                        call ->
-                                assertThatThrownBy(call)
-                                        .isInstanceOf(IllegalStateException.class)
-                                        .hasMessage("bucket 'dropped' was dropped"));
+                .forEach(call ->
+                        assertThatThrownBy(call)
+                                .isInstanceOf(IllegalStateException.class)
+                                .hasMessage("bucket 'dropped' was dropped"));
         assertThat(store.stats().sequence()).isEqualTo(sequence);
         assertThat(before.get(dropped, KEY)).isEqualTo(VALUE);
         assertThat(again.get(KEY)).isNull();

@@ -91,14 +91,13 @@ class StoreListenerTest {
         CompletableFuture<LogKV> opened = new CompletableFuture<>();
         CompletableFuture<byte[]> read = new CompletableFuture<>();
         LogKV store =
-                openHastily(
-                        ignored -> {
-                            LogKV db = opened.join();
-                            db.put(new byte[] {2}, new byte[] {3});
-                            db.flush();
-                            read.complete(db.get(new byte[] {2}));
-                            db.close();
-                        });
+                openHastily(ignored -> {
+                    LogKV db = opened.join();
+                    db.put(new byte[] {2}, new byte[] {3});
+                    db.flush();
+                    read.complete(db.get(new byte[] {2}));
+                    db.close();
+                });
 
         opened.complete(store);
 
@@ -124,11 +123,10 @@ class StoreListenerTest {
         CompletableFuture<Thread> called = new CompletableFuture<>();
         CountDownLatch release = new CountDownLatch(1);
         LogKV store =
-                openHastily(
-                        ignored -> {
-                            called.complete(Thread.currentThread());
-                            awaitOrFail(release);
-                        });
+                openHastily(ignored -> {
+                    called.complete(Thread.currentThread());
+                    awaitOrFail(release);
+                });
         Thread listening = called.join();
         assertThat(store.get(KEY)).isEqualTo(KEY);
         store.put(KEY, new byte[] {2});

@@ -116,10 +116,9 @@ class StoreOrderTest {
         db.put(bytes("a"), bytes("1"), soon);
         db.put(bytes("b"), bytes("1"), soon.plusNanos(1), Durability.SYNC);
         db.put(bytes("c"), bytes("1"));
-        db.write(
-                batch ->
-                        batch.put(bytes("d"), bytes("1"), soon)
-                                .put(db, bytes("e"), bytes("1"), soon.minusSeconds(5)));
+        db.write(batch ->
+                batch.put(bytes("d"), bytes("1"), soon)
+                        .put(db, bytes("e"), bytes("1"), soon.minusSeconds(5)));
         assertThat(Objects.requireNonNull(db.entry(bytes("a"))).expiry()).isEqualTo(soon);
         assertThat(Objects.requireNonNull(db.entry(bytes("b"))).expiry())
                 .as("rounded up")
@@ -146,16 +145,13 @@ class StoreOrderTest {
     @Test
     void compute_manyThreads_loseNothing() throws InterruptedException {
         Codec<Long> number = Codec.ofLong();
-        onThreads(
-                ignored -> {
-                    for (int i = 0; i < 200; i++) {
-                        db.compute(
-                                key(i % 2),
-                                present ->
-                                        number.encode(
-                                                present == null ? 1 : number.decode(present) + 1));
-                    }
-                });
+        onThreads(ignored -> {
+            for (int i = 0; i < 200; i++) {
+                db.compute(
+                        key(i % 2),
+                        present -> number.encode(present == null ? 1 : number.decode(present) + 1));
+            }
+        });
         for (int i = 0; i < 2; i++) {
             assertThat(number.decode(Objects.requireNonNull(db.get(key(i)))))
                     .isEqualTo(THREADS * 100);
@@ -191,18 +187,17 @@ class StoreOrderTest {
                 db.put(key(i), key(i));
             }
             Set<Integer> taken = ConcurrentHashMap.newKeySet();
-            onThreads(
-                    ignored -> {
-                        int last = reversed ? Integer.MAX_VALUE : -1;
-                        Entry entry = db.takeFirst(queue, durability);
-                        while (entry != null) {
-                            int number = ByteBuffer.wrap(entry.key()).getInt();
-                            assertThat(taken.add(number)).as("%s, once", number).isTrue();
-                            assertThat(number > last).isNotEqualTo(reversed);
-                            last = number;
-                            entry = db.takeFirst(queue, durability);
-                        }
-                    });
+            onThreads(ignored -> {
+                int last = reversed ? Integer.MAX_VALUE : -1;
+                Entry entry = db.takeFirst(queue, durability);
+                while (entry != null) {
+                    int number = ByteBuffer.wrap(entry.key()).getInt();
+                    assertThat(taken.add(number)).as("%s, once", number).isTrue();
+                    assertThat(number > last).isNotEqualTo(reversed);
+                    last = number;
+                    entry = db.takeFirst(queue, durability);
+                }
+            });
             assertThat(taken).hasSize(count);
             assertThat(db.get(key(count))).as("outside of the range").isNotNull();
             assertThat(db.takeFirst(queue)).isNull();
@@ -265,15 +260,9 @@ class StoreOrderTest {
     /** Only a scan discovers that entries have expired. */
     @Test
     void estimateCount_manyExpiredKeys_givesUpAndContinuesAtTheNextCall() {
-        db.write(
-                batch ->
-                        IntStream.range(0, 30_000)
-                                .forEach(
-                                        i ->
-                                                batch.put(
-                                                        key(i),
-                                                        key(i),
-                                                        Instant.EPOCH.plusSeconds(1))));
+        db.write(batch ->
+                IntStream.range(0, 30_000)
+                        .forEach(i -> batch.put(key(i), key(i), Instant.EPOCH.plusSeconds(1))));
         db.put(key(30_000), key(0));
 
         assertThat(db.estimateCount(Range.all())).isGreaterThan(20_000);

@@ -91,13 +91,12 @@ class StoreUpdateTest {
                 int thread = n;
                 threads.add(
                         Thread.ofPlatform()
-                                .start(
-                                        () -> {
-                                            for (int i = 0; i < ADDITIONS; i++) {
-                                                db.add(new byte[] {(byte) (i % 2)}, 1, durability);
-                                                swap(db, thread, i, durability, failed);
-                                            }
-                                        }));
+                                .start(() -> {
+                                    for (int i = 0; i < ADDITIONS; i++) {
+                                        db.add(new byte[] {(byte) (i % 2)}, 1, durability);
+                                        swap(db, thread, i, durability, failed);
+                                    }
+                                }));
             }
             for (Thread thread : threads) {
                 thread.join();

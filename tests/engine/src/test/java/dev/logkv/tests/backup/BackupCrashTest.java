@@ -67,11 +67,10 @@ public class BackupCrashTest {
 
     private void atEveryCrash(Runnable work, Consumer<SimulatedFileSystem> check) {
         List<Throwable> failures = new ArrayList<>();
-        fs.onBoundary(
-                boundary ->
-                        boundary.images(0)
-                                .limit(IMAGES_MAX)
-                                .forEach(image -> checkOne(image, check, failures)));
+        fs.onBoundary(boundary ->
+                boundary.images(0)
+                        .limit(IMAGES_MAX)
+                        .forEach(image -> checkOne(image, check, failures)));
         work.run();
         fs.onBoundary(null);
         checkOne(fs.boundary("done").powerLoss(), check, failures);

@@ -373,13 +373,12 @@ class BackupRetentionTest {
     void verify_ofBackupsThatArePrunedMeanwhile_checksTheirSuccessors() {
         begin();
         Backup.Verified verified =
-                site.backups.verify(
-                        (ignored, unused) -> {
-                            if (site.numbers().contains(1L)) {
-                                site.create(STORE);
-                                site.backups.prune(1);
-                            }
-                        });
+                site.backups.verify((ignored, unused) -> {
+                    if (site.numbers().contains(1L)) {
+                        site.create(STORE);
+                        site.backups.prune(1);
+                    }
+                });
         assertThat(verified.sound()).containsExactly(2L);
     }
 }

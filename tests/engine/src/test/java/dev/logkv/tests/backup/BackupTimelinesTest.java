@@ -257,15 +257,14 @@ class BackupTimelinesTest {
     @Test
     void follow_aStoreThatIsReplacedByAnother_isRefused_andKeepsTheBackups() throws IOException {
         write(home, 20);
-        assertThatThrownBy(
-                        () ->
-                                home.backups()
-                                        .follow(
-                                                home.path,
-                                                Duration.ofMinutes(1),
-                                                1,
-                                                ignored -> replaceByAnother(),
-                                                ProgressListener.NONE))
+        assertThatThrownBy(() ->
+                        home.backups()
+                                .follow(
+                                        home.path,
+                                        Duration.ofMinutes(1),
+                                        1,
+                                        ignored -> replaceByAnother(),
+                                        ProgressListener.NONE))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("has backups of another store");
         assertThat(DamagedStore.filesOf(fs, home.path).keySet())

@@ -92,15 +92,14 @@ class BackupTimesTest {
         }
         site.create(STORE);
         List<String> refused = new ArrayList<>();
-        states.forEach(
-                (millis, text) -> {
-                    try {
-                        assertThat(site.textAt(millis)).isEqualTo(text);
-                    } catch (IllegalArgumentException e) {
-                        assertThat(e).hasMessageContaining("is ambiguous");
-                        refused.add(text);
-                    }
-                });
+        states.forEach((millis, text) -> {
+            try {
+                assertThat(site.textAt(millis)).isEqualTo(text);
+            } catch (IllegalArgumentException e) {
+                assertThat(e).hasMessageContaining("is ambiguous");
+                refused.add(text);
+            }
+        });
         assertThat(refused).contains("v7").hasSizeLessThan(8);
     }
 

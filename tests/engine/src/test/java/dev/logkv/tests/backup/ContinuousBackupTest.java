@@ -186,10 +186,9 @@ class ContinuousBackupTest {
     void outage_withABrokenLogger_isReportedAndCaughtUp() {
         Logger logger = Logger.getLogger("dev.logkv");
         logger.setLevel(Level.ALL);
-        logger.setFilter(
-                ignored -> {
-                    throw new NoClassDefFoundError("as after a heap shortage");
-                });
+        logger.setFilter(ignored -> {
+            throw new NoClassDefFoundError("as after a heap shortage");
+        });
         try (LogKV store = site.open(STORE)) {
             BackgroundBackup backup =
                     writer.unstarted(
@@ -234,19 +233,16 @@ class ContinuousBackupTest {
             int[] left = {nth};
             BackupRepository old =
                     site.backups(
-                            shared.client(
-                                    () -> {
-                                        // Until the old writer has claimed the repository, it is
-                                        // not the older one.
-                                        if (!shared.objects
-                                                        .lastKey()
-                                                        .equals(bucket.objects.lastKey())
-                                                && shared.objects.tailMap("head").size() == 1
-                                                && left[0]-- == 0) {
-                                            successor.create(COPY, NONE);
-                                        }
-                                        return Fault.NONE;
-                                    }));
+                            shared.client(() -> {
+                                // Until the old writer has claimed the repository, it is
+                                // not the older one.
+                                if (!shared.objects.lastKey().equals(bucket.objects.lastKey())
+                                        && shared.objects.tailMap("head").size() == 1
+                                        && left[0]-- == 0) {
+                                    successor.create(COPY, NONE);
+                                }
+                                return Fault.NONE;
+                            }));
             try {
                 old.follow(STORE, Duration.ofHours(1), 1, ignored -> false, NONE);
             } catch (LogKVException.Locked e) {

@@ -82,17 +82,13 @@ class DamagedRestoreTest {
         backUpManyFiles();
         long end = site.scheduler.millis() + 10 * BackupSite.MINUTE;
 
-        assertThatThrownBy(
-                        () ->
-                                site.newestText(
-                                        unavailableWhile(() -> site.scheduler.millis() < end)))
+        assertThatThrownBy(() ->
+                        site.newestText(unavailableWhile(() -> site.scheduler.millis() < end)))
                 .hasMessageContaining("down");
         assertThat(
                         site.newestText(
-                                unavailableWhile(
-                                        () ->
-                                                downloads.size() == 2
-                                                        && site.scheduler.millis() < end)))
+                                unavailableWhile(() ->
+                                        downloads.size() == 2 && site.scheduler.millis() < end)))
                 .isEqualTo("text");
     }
 
@@ -127,10 +123,9 @@ class DamagedRestoreTest {
         assertThat(all).isGreaterThan(4);
         downloads.clear();
 
-        assertThatThrownBy(
-                        () ->
-                                unavailableWhile(() -> downloads.size() == all - 1)
-                                        .restore(RESTORED, new RestorePoint.Newest(), NONE))
+        assertThatThrownBy(() ->
+                        unavailableWhile(() -> downloads.size() == all - 1)
+                                .restore(RESTORED, new RestorePoint.Newest(), NONE))
                 .hasMessageContaining("Run the restore again");
         assertThatThrownBy(() -> site.open(RESTORED)).hasMessageContaining("has not finished");
         SortedMap<String, byte[]> files = DamagedStore.filesOf(site.fs, RESTORED);

@@ -75,10 +75,9 @@ class EncryptedBackupTest {
                 isDirectory ? DamagedStore.filesOf(site.fs, BackupFixture.BACKUPS) : bucket.objects;
         assertThat(objects.values())
                 .isNotEmpty()
-                .noneMatch(
-                        bytes ->
-                                new String(bytes, StandardCharsets.ISO_8859_1)
-                                        .matches("(?s).*(secret|/store).*"));
+                .noneMatch(bytes ->
+                        new String(bytes, StandardCharsets.ISO_8859_1)
+                                .matches("(?s).*(secret|/store).*"));
         assertThat(plain.encrypted(keys(1)).create(STORE, NONE).newBytes()).isZero();
         assertThatThrownBy(plain::isEmpty).hasMessageContaining("are encrypted");
         assertThatThrownBy(() -> plain.create(STORE, NONE)).hasMessageContaining("are encrypted");

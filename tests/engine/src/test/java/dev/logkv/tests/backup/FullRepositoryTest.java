@@ -257,11 +257,10 @@ class FullRepositoryTest {
             int[] left = {nth};
             BackupRepository failing =
                     site.backups(
-                            bucket.client(
-                                    () ->
-                                            left[0]-- <= 0
-                                                    ? MemoryBucket.Fault.THROTTLED
-                                                    : MemoryBucket.Fault.NONE));
+                            bucket.client(() ->
+                                    left[0]-- <= 0
+                                            ? MemoryBucket.Fault.THROTTLED
+                                            : MemoryBucket.Fault.NONE));
 
             requests += catchThrowable(() -> failing.prune(1)) == null ? 0 : 1;
 
@@ -388,14 +387,13 @@ class FullRepositoryTest {
 
     private void load(int kilobytes) {
         var random = new SplittableRandom(kilobytes);
-        store.load(
-                load -> {
-                    for (int i = 0; i < 10 * kilobytes; i++) {
-                        byte[] value = new byte[100];
-                        random.nextBytes(value);
-                        load.put(ByteBuffer.allocate(Integer.BYTES).putInt(i).array(), value);
-                    }
-                });
+        store.load(load -> {
+            for (int i = 0; i < 10 * kilobytes; i++) {
+                byte[] value = new byte[100];
+                random.nextBytes(value);
+                load.put(ByteBuffer.allocate(Integer.BYTES).putInt(i).array(), value);
+            }
+        });
     }
 
     /** Makes four backups that share no table. */

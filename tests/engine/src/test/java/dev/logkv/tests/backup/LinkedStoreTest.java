@@ -114,14 +114,12 @@ class LinkedStoreTest {
             Map<String, ByteBuffer> linked = files(fs, copy);
             List<String> wrong = new ArrayList<>();
             LongAdder images = new LongAdder();
-            fs.onBoundary(
-                    boundary ->
-                            boundary.images(0)
-                                    .forEach(
-                                            image -> {
-                                                images.increment();
-                                                wrong.addAll(goOnFrom(image, copy, linked));
-                                            }));
+            fs.onBoundary(boundary ->
+                    boundary.images(0)
+                            .forEach(image -> {
+                                images.increment();
+                                wrong.addAll(goOnFrom(image, copy, linked));
+                            }));
             store = open(fs);
             fs.onBoundary(null);
             store.db().close();

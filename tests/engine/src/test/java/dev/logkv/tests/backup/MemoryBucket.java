@@ -130,13 +130,12 @@ public final class MemoryBucket {
             public SortedMap<String, Long> list(String prefix) throws IOException {
                 SortedMap<String, Long> sizes = new TreeMap<>();
                 send("LIST", () -> objects.subMap(prefix, prefix + Character.MAX_VALUE))
-                        .forEach(
-                                (name, bytes) -> {
-                                    int slash = name.indexOf('/', prefix.length());
-                                    sizes.put(
-                                            slash < 0 ? name : name.substring(0, slash + 1),
-                                            slash < 0 ? bytes.length : 0L);
-                                });
+                        .forEach((name, bytes) -> {
+                            int slash = name.indexOf('/', prefix.length());
+                            sizes.put(
+                                    slash < 0 ? name : name.substring(0, slash + 1),
+                                    slash < 0 ? bytes.length : 0L);
+                        });
                 requests.merge("LIST", sizes.size() / 1_000, Integer::sum);
                 return sizes;
             }

@@ -109,18 +109,16 @@ class StoreCheckpointTest {
         try (LogKV db = TreeStore.open(temp.resolve("store"))) {
             Thread writer =
                     Thread.ofPlatform()
-                            .start(
-                                    () -> {
-                                        for (int i = 0; !ended.get(); i++) {
-                                            byte[] value = key(i);
-                                            db.write(
-                                                    batch -> {
-                                                        for (int k = 0; k < 10; k++) {
-                                                            batch.put(key(k), value);
-                                                        }
-                                                    });
+                            .start(() -> {
+                                for (int i = 0; !ended.get(); i++) {
+                                    byte[] value = key(i);
+                                    db.write(batch -> {
+                                        for (int k = 0; k < 10; k++) {
+                                            batch.put(key(k), value);
                                         }
                                     });
+                                }
+                            });
             for (int i = 0; i < Effort.of(4, 12); i++) {
                 Path directory = temp.resolve("copy " + i);
                 db.checkpoint(directory);

@@ -72,16 +72,15 @@ class StoredStateTest {
         try (LogKV db = TreeStore.open(store)) {
             Thread writer =
                     Thread.ofPlatform()
-                            .start(
-                                    () -> {
-                                        for (int i = 0; i < 40 * WRITES; i++) {
-                                            writes.acquireUninterruptibly();
-                                            db.put(key(i % 1_000), new byte[i % 300]);
-                                            if (i % 500 == 0) {
-                                                db.sync();
-                                            }
-                                        }
-                                    });
+                            .start(() -> {
+                                for (int i = 0; i < 40 * WRITES; i++) {
+                                    writes.acquireUninterruptibly();
+                                    db.put(key(i % 1_000), new byte[i % 300]);
+                                    if (i % 500 == 0) {
+                                        db.sync();
+                                    }
+                                }
+                            });
             long before = 0;
             for (int i = 0; i < 40; i++) {
                 writes.release(WRITES);

@@ -59,11 +59,10 @@ class GoldenSegmentTest {
             db.put(bytes("btc"), bytes("4412.50"), Durability.SYNC);
             clock.set(1_700_000_000_250L);
             Bucket trades = db.bucket("trades");
-            db.write(
-                    batch ->
-                            batch.put(trades, bytes("xrp-eth/1"), bytes("buy"))
-                                    .put(trades, bytes("xrp-eth/2"), new byte[200])
-                                    .delete(bytes("eth")));
+            db.write(batch ->
+                    batch.put(trades, bytes("xrp-eth/1"), bytes("buy"))
+                            .put(trades, bytes("xrp-eth/2"), new byte[200])
+                            .delete(bytes("eth")));
             db.put(new byte[0], new byte[0], Duration.ofHours(1));
         }
         assertThat(hex(read(SEGMENT))).isEqualTo(hex(golden()));

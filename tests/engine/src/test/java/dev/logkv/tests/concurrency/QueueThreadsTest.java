@@ -89,13 +89,12 @@ class QueueThreadsTest {
         int head = counter(db.get(key(queue, HEAD)));
         int tail = counter(db.get(key(queue, TAIL)));
         int end = Math.min(head + SLOTS, tail + random.nextInt(1, 30));
-        db.write(
-                batch -> {
-                    for (int item = tail; item < end; item++) {
-                        batch.put(key(queue, item % SLOTS), bytes(item));
-                    }
-                    batch.put(key(queue, TAIL), bytes(end));
-                });
+        db.write(batch -> {
+            for (int item = tail; item < end; item++) {
+                batch.put(key(queue, item % SLOTS), bytes(item));
+            }
+            batch.put(key(queue, TAIL), bytes(end));
+        });
     }
 
     /** Removes the oldest items of a queue. One transaction in four rolls back. */

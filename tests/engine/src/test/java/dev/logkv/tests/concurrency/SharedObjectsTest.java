@@ -58,11 +58,10 @@ class SharedObjectsTest {
                 case BATCH -> db.write(batch -> callback.accept(key -> batch.put(db, key, key)));
                 case LOAD -> db.load(load -> callback.accept(key -> load.put(key, key)));
                 case TRANSACTION ->
-                        db.transact(
-                                t -> {
-                                    callback.accept(key -> t.put(key, key));
-                                    return t;
-                                });
+                        db.transact(t -> {
+                            callback.accept(key -> t.put(key, key));
+                            return t;
+                        });
             }
         }
     }
@@ -137,14 +136,10 @@ class SharedObjectsTest {
     }
 
     private static void inCommonPool(int count, IntConsumer action) {
-        CompletableFuture.supplyAsync(
-                        () ->
-                                IntStream.range(0, count)
-                                        .mapToObj(
-                                                i ->
-                                                        CompletableFuture.runAsync(
-                                                                () -> action.accept(i)))
-                                        .toArray(CompletableFuture[]::new))
+        CompletableFuture.supplyAsync(() ->
+                        IntStream.range(0, count)
+                                .mapToObj(i -> CompletableFuture.runAsync(() -> action.accept(i)))
+                                .toArray(CompletableFuture[]::new))
                 .thenCompose(CompletableFuture::allOf)
                 .join();
     }
@@ -157,17 +152,16 @@ class SharedObjectsTest {
         CompletableFuture<Boolean> running = new CompletableFuture<>();
         CompletableFuture<Boolean> committed = new CompletableFuture<>();
         var straggler =
-                start(
-                        () -> {
-                            for (int i = 0; i <= ENTRIES; i++) {
-                                if (i == ENTRIES) {
-                                    committed.join();
-                                }
-                                handed.join().accept(INTS.encode(i));
-                                returned.incrementAndGet();
-                                running.complete(true);
-                            }
-                        });
+                start(() -> {
+                    for (int i = 0; i <= ENTRIES; i++) {
+                        if (i == ENTRIES) {
+                            committed.join();
+                        }
+                        handed.join().accept(INTS.encode(i));
+                        returned.incrementAndGet();
+                        running.complete(true);
+                    }
+                });
         writer.fill(
                 db,
                 put -> {
@@ -223,12 +217,11 @@ class SharedObjectsTest {
 
     @Test
     void transaction_mapSharedByThreads_losesNoUpdate() {
-        db.transact(
-                t -> {
-                    var map = t.asMap(db, INTS, INTS);
-                    inParallel(2_000, i -> map.merge(i / 4, 1, Integer::sum));
-                    return t;
-                });
+        db.transact(t -> {
+            var map = t.asMap(db, INTS, INTS);
+            inParallel(2_000, i -> map.merge(i / 4, 1, Integer::sum));
+            return t;
+        });
         assertThat(db.asMap(INTS, INTS).values()).hasSize(500).containsOnly(4);
     }
 
@@ -279,15 +272,14 @@ class SharedObjectsTest {
         try (Transaction t = db.begin();
                 Cursor cursor = isInTransaction ? t.scan(Range.all()) : db.scan(Range.all())) {
             Throwable thrown =
-                    catchThrowable(
-                            () ->
-                                    inParallel(
-                                            ENTRIES,
-                                            ignored -> {
-                                                assertThat(cursor.next()).isTrue();
-                                                assertThat(INTS.decode(cursor.value()))
-                                                        .isBetween(0, ENTRIES);
-                                            }));
+                    catchThrowable(() ->
+                            inParallel(
+                                    ENTRIES,
+                                    ignored -> {
+                                        assertThat(cursor.next()).isTrue();
+                                        assertThat(INTS.decode(cursor.value()))
+                                                .isBetween(0, ENTRIES);
+                                    }));
             if (thrown == null) { // the threads happened to take turns
                 assertThat(cursor.next()).isFalse();
                 return;

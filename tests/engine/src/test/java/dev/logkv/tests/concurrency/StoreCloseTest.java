@@ -157,11 +157,10 @@ class StoreCloseTest {
         assertThat(allEnded).as(() -> "hanging: " + stacks(threads)).isTrue();
         assertThat(ends)
                 .hasSize(threads.size())
-                .allSatisfy(
-                        end ->
-                                assertThat(end)
-                                        .isInstanceOf(IllegalStateException.class)
-                                        .hasMessage("the store is closed"));
+                .allSatisfy(end ->
+                        assertThat(end)
+                                .isInstanceOf(IllegalStateException.class)
+                                .hasMessage("the store is closed"));
         store.close();
     }
 

@@ -234,13 +234,12 @@ class StoreConcurrencyTest {
             List<Callable<@Nullable Void>> work = new ArrayList<>();
             for (int i = 0; i < SYNC_WRITERS; i++) {
                 int writer = i;
-                work.add(
-                        () -> {
-                            for (long n = 0; n < SYNC_WRITES; n++) {
-                                store.put(account(writer), counter(n), Durability.SYNC);
-                            }
-                            return null;
-                        });
+                work.add(() -> {
+                    for (long n = 0; n < SYNC_WRITES; n++) {
+                        store.put(account(writer), counter(n), Durability.SYNC);
+                    }
+                    return null;
+                });
             }
             runAll(threads, work);
             Stats stats = store.stats();

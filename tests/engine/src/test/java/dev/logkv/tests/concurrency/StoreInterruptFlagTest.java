@@ -41,16 +41,15 @@ class StoreInterruptFlagTest {
             for (int i = 0; i < READERS; i++) {
                 readers.add(
                         Thread.ofPlatform()
-                                .start(
-                                        () -> {
-                                            for (int n = 0; !done.get(); n++) {
-                                                byte[] value = store.get(key(n % KEYS));
-                                                reads.addAndGet(value == null ? 0 : 1);
-                                                if (Thread.interrupted()) {
-                                                    interrupted.incrementAndGet();
-                                                }
-                                            }
-                                        }));
+                                .start(() -> {
+                                    for (int n = 0; !done.get(); n++) {
+                                        byte[] value = store.get(key(n % KEYS));
+                                        reads.addAndGet(value == null ? 0 : 1);
+                                        if (Thread.interrupted()) {
+                                            interrupted.incrementAndGet();
+                                        }
+                                    }
+                                }));
             }
             for (int round = 1; round < ROUNDS; round++) {
                 write(store, round);

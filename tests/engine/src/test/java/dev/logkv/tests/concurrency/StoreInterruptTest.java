@@ -62,16 +62,15 @@ class StoreInterruptTest {
             for (int i = 0; i < writers; i++) {
                 int writer = i;
                 Thread thread =
-                        factory.newThread(
-                                () -> {
-                                    try {
-                                        write(store, writer);
-                                    } catch (Throwable t) {
-                                        failures.add(t);
-                                    } finally {
-                                        ended.countDown();
-                                    }
-                                });
+                        factory.newThread(() -> {
+                            try {
+                                write(store, writer);
+                            } catch (Throwable t) {
+                                failures.add(t);
+                            } finally {
+                                ended.countDown();
+                            }
+                        });
                 thread.start();
                 threads.add(thread);
             }

@@ -170,14 +170,13 @@ public class StoreLincheckTest {
     /** Replaces two values with their sum, in one transaction. */
     @Operation
     public int join(@Param(name = "key") int key, @Param(name = "key") int other) {
-        return store().transact(
-                        transaction -> {
-                            int sum = valueOf(transaction.get(key(key)));
-                            sum += valueOf(transaction.get(key(other)));
-                            byte[] bytes = {(byte) sum};
-                            transaction.put(key(key), bytes).put(key(other), bytes);
-                            return sum;
-                        });
+        return store().transact(transaction -> {
+            int sum = valueOf(transaction.get(key(key)));
+            sum += valueOf(transaction.get(key(other)));
+            byte[] bytes = {(byte) sum};
+            transaction.put(key(key), bytes).put(key(other), bytes);
+            return sum;
+        });
     }
 
     /** Counts the entries and adds one more, in one transaction. Returns the count. */

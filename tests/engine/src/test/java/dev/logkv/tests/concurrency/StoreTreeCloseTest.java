@@ -99,11 +99,10 @@ class StoreTreeCloseTest {
         assertThat(allEnded).as(() -> "hanging: " + stacks(threads)).isTrue();
         assertThat(ends)
                 .hasSize(threads.size())
-                .allSatisfy(
-                        end ->
-                                assertThat(end)
-                                        .isInstanceOf(IllegalStateException.class)
-                                        .hasMessage("the store is closed"));
+                .allSatisfy(end ->
+                        assertThat(end)
+                                .isInstanceOf(IllegalStateException.class)
+                                .hasMessage("the store is closed"));
     }
 
     private static void loadUntilClosed(

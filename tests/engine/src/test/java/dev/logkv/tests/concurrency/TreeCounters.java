@@ -74,15 +74,14 @@ final class TreeCounters {
     }
 
     private void putBlock(int first) {
-        store.write(
-                batch -> {
-                    for (int number = first; number < first + BLOCK_KEYS; number++) {
-                        long version = acknowledged.get(number) + 1;
-                        version += version % DELETE_EACH == 0 ? 1 : 0;
-                        started.set(number, version);
-                        batch.put(key(number), StampedValue.of(key(number), version, FILLER_BYTES));
-                    }
-                });
+        store.write(batch -> {
+            for (int number = first; number < first + BLOCK_KEYS; number++) {
+                long version = acknowledged.get(number) + 1;
+                version += version % DELETE_EACH == 0 ? 1 : 0;
+                started.set(number, version);
+                batch.put(key(number), StampedValue.of(key(number), version, FILLER_BYTES));
+            }
+        });
         acknowledge(first);
     }
 

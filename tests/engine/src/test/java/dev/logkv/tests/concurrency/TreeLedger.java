@@ -40,38 +40,36 @@ final class TreeLedger {
         this.store = store;
         this.bucket = store.bucket("ledger");
         this.writers = writers;
-        store.write(
-                batch -> {
-                    for (int account = 0; account < ACCOUNTS; account++) {
-                        balances[account] = OPENING_BALANCE;
-                        batch.put(bucket, key(account), value(account));
-                    }
-                });
+        store.write(batch -> {
+            for (int account = 0; account < ACCOUNTS; account++) {
+                balances[account] = OPENING_BALANCE;
+                batch.put(bucket, key(account), value(account));
+            }
+        });
     }
 
     /** Moves amounts between some accounts of one writer. */
     void transfer(int writer, SplittableRandom random) {
-        store.write(
-                batch -> {
-                    for (int i = random.nextInt(1, 4); i > 0; i--) {
-                        int from = account(writer, random);
-                        int to = account(writer, random);
-                        // Sometimes empty the account, so that its entry is deleted.
-                        long amount =
-                                random.nextInt(4) == 0
-                                        ? balances[from]
-                                        : random.nextLong(balances[from] + 1);
-                        balances[from] -= amount;
-                        balances[to] += amount;
-                        for (int account : new int[] {from, to}) {
-                            if (balances[account] == 0) {
-                                batch.delete(bucket, key(account));
-                            } else {
-                                batch.put(bucket, key(account), value(account));
-                            }
-                        }
+        store.write(batch -> {
+            for (int i = random.nextInt(1, 4); i > 0; i--) {
+                int from = account(writer, random);
+                int to = account(writer, random);
+                // Sometimes empty the account, so that its entry is deleted.
+                long amount =
+                        random.nextInt(4) == 0
+                                ? balances[from]
+                                : random.nextLong(balances[from] + 1);
+                balances[from] -= amount;
+                balances[to] += amount;
+                for (int account : new int[] {from, to}) {
+                    if (balances[account] == 0) {
+                        batch.delete(bucket, key(account));
+                    } else {
+                        batch.put(bucket, key(account), value(account));
                     }
-                });
+                }
+            }
+        });
     }
 
     private int account(int writer, SplittableRandom random) {

@@ -70,15 +70,14 @@ final class WorkerThreads {
         threads.add(
                 Thread.ofPlatform()
                         .name(name)
-                        .unstarted(
-                                () -> {
-                                    try {
-                                        work.accept(random);
-                                    } catch (Throwable t) {
-                                        broken = true;
-                                        failures.add(new AssertionError(name + " failed", t));
-                                    }
-                                }));
+                        .unstarted(() -> {
+                            try {
+                                work.accept(random);
+                            } catch (Throwable t) {
+                                broken = true;
+                                failures.add(new AssertionError(name + " failed", t));
+                            }
+                        }));
     }
 
     /** Runs all threads to completion. Throws the first failure, with the others suppressed. */

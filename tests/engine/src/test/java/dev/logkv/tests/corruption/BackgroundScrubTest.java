@@ -134,10 +134,8 @@ final class BackgroundScrubTest {
     private static List<String> reported(FlippableStore store) {
         return store.events.stream()
                 .filter(Event.TaskFailed.class::isInstance)
-                .map(
-                        event ->
-                                ((LogKVException.Corruption) ((Event.TaskFailed) event).cause())
-                                        .file())
+                .map(event ->
+                        ((LogKVException.Corruption) ((Event.TaskFailed) event).cause()).file())
                 .toList();
     }
 

@@ -143,16 +143,15 @@ class CorruptionModelTest {
             int from = random.nextInt(KEYS);
             int to = random.nextInt(from, KEYS);
             store.bucket(bucket)
-                    .load(
-                            load -> {
-                                for (int i = from; i <= to; i += random.nextInt(1, 4)) {
-                                    byte[] value = randomValue();
-                                    load.put(key(i), value);
-                                    model.put(
-                                            new Place(bucket, i),
-                                            new Value(ByteBuffer.wrap(value), Long.MAX_VALUE));
-                                }
-                            });
+                    .load(load -> {
+                        for (int i = from; i <= to; i += random.nextInt(1, 4)) {
+                            byte[] value = randomValue();
+                            load.put(key(i), value);
+                            model.put(
+                                    new Place(bucket, i),
+                                    new Value(ByteBuffer.wrap(value), Long.MAX_VALUE));
+                        }
+                    });
         }
 
         private byte[] randomValue() {
@@ -191,10 +190,8 @@ class CorruptionModelTest {
         private void deleteRange(String bucket, Range range) {
             store.bucket(bucket).deleteRange(range);
             model.keySet()
-                    .removeIf(
-                            place ->
-                                    place.bucket().equals(bucket)
-                                            && range.contains(key(place.key())));
+                    .removeIf(place ->
+                            place.bucket().equals(bucket) && range.contains(key(place.key())));
         }
 
         private void takeSnapshot() {
@@ -332,11 +329,10 @@ class CorruptionModelTest {
 
         private boolean isReported(String bucket, Range range) {
             return store.lostRanges().stream()
-                    .anyMatch(
-                            lost ->
-                                    lost.bucket().equals(bucket)
-                                            && isBefore(lost.range().from(), range.to())
-                                            && isBefore(range.from(), lost.range().to()));
+                    .anyMatch(lost ->
+                            lost.bucket().equals(bucket)
+                                    && isBefore(lost.range().from(), range.to())
+                                    && isBefore(range.from(), lost.range().to()));
         }
 
         private static boolean isBefore(byte @Nullable [] from, byte @Nullable [] to) {

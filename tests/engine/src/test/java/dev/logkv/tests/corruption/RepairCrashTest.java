@@ -62,11 +62,10 @@ class RepairCrashTest {
                 SimulatedFileSystem.crashable(CrashOptions.of(1, IMAGES_MAX))) {
             DamagedStore.write(fs, path, damaged);
             makeDurable(fs, path);
-            fs.onBoundary(
-                    boundary ->
-                            boundary.images(0)
-                                    .limit(IMAGES_MAX)
-                                    .forEach(image -> checkOne(image, check, failures)));
+            fs.onBoundary(boundary ->
+                    boundary.images(0)
+                            .limit(IMAGES_MAX)
+                            .forEach(image -> checkOne(image, check, failures)));
             work.accept(fs);
             fs.onBoundary(null);
             checkOne(fs.boundary("done").powerLoss(), check, failures);
@@ -179,14 +178,13 @@ class RepairCrashTest {
                             Pattern.quote(PATH.toString()),
                             1,
                             Faults.Kind.IO_ERROR);
-            assertThatThrownBy(
-                            () ->
-                                    SimulatedAdmin.of(fs)
-                                            .repairInPlace(
-                                                    PATH,
-                                                    (ignored, unused) -> {
-                                                        throw new AssertionError("it has begun");
-                                                    }))
+            assertThatThrownBy(() ->
+                            SimulatedAdmin.of(fs)
+                                    .repairInPlace(
+                                            PATH,
+                                            (ignored, unused) -> {
+                                                throw new AssertionError("it has begun");
+                                            }))
                     .isInstanceOf(LogKVException.Io.class)
                     .hasMessageContaining("cannot be renamed")
                     .hasMessageContaining("repair it into another directory");

@@ -179,14 +179,11 @@ class RepairTest {
         for (int point = 0; point <= store.history.begun(); point++) {
             store.history
                     .readable(point, VirtualClock.START_MILLIS)
-                    .forEach(
-                            (bucket, content) ->
-                                    content.forEach(
-                                            (key, value) ->
-                                                    ever.computeIfAbsent(
-                                                                    bucket + "/" + key,
-                                                                    ignored -> new HashSet<>())
-                                                            .add(value)));
+                    .forEach((bucket, content) ->
+                            content.forEach((key, value) ->
+                                    ever.computeIfAbsent(
+                                                    bucket + "/" + key, ignored -> new HashSet<>())
+                                            .add(value)));
         }
         return ever;
     }
@@ -263,12 +260,11 @@ class RepairTest {
 
         assertThat(repaired.report().losses())
                 .singleElement()
-                .satisfies(
-                        loss -> {
-                            assertThat(loss.file()).isEqualTo(record.file());
-                            assertThat(loss.offset()).isEqualTo(record.from());
-                            assertThat(loss.operations()).isEqualTo(1);
-                        });
+                .satisfies(loss -> {
+                    assertThat(loss.file()).isEqualTo(record.file());
+                    assertThat(loss.offset()).isEqualTo(record.from());
+                    assertThat(loss.operations()).isEqualTo(1);
+                });
     }
 
     @Test
@@ -282,13 +278,12 @@ class RepairTest {
 
         assertThat(repaired.report().losses())
                 .singleElement()
-                .satisfies(
-                        loss -> {
-                            assertThat(loss.file()).isEqualTo(name);
-                            assertThat(loss.operations()).isBetween(1L, 8L);
-                            assertThat(loss.from()).isNotNull();
-                            assertThat(loss.to()).isNotNull();
-                        });
+                .satisfies(loss -> {
+                    assertThat(loss.file()).isEqualTo(name);
+                    assertThat(loss.operations()).isBetween(1L, 8L);
+                    assertThat(loss.from()).isNotNull();
+                    assertThat(loss.to()).isNotNull();
+                });
         assertThat(repaired.content()).isNotEqualTo(store.content());
     }
 

@@ -147,14 +147,12 @@ class StoreWitnessTest {
         }
         SimulatedFileSystem crashing = crashable(blankBehind);
         int[] images = {0};
-        crashing.onBoundary(
-                boundary ->
-                        boundary.images(1)
-                                .forEach(
-                                        image -> {
-                                            open(image.open()).close();
-                                            images[0]++;
-                                        }));
+        crashing.onBoundary(boundary ->
+                boundary.images(1)
+                        .forEach(image -> {
+                            open(image.open()).close();
+                            images[0]++;
+                        }));
         open(crashing).close();
         assertThat(images[0]).isGreaterThan(3);
     }
@@ -171,14 +169,13 @@ class StoreWitnessTest {
         }
         SimulatedFileSystem crashing = crashable(unnamed);
         List<String> refused = new ArrayList<>();
-        crashing.onBoundary(
-                boundary -> {
-                    try {
-                        open(boundary.processDeath().open()).close();
-                    } catch (LogKVException e) {
-                        refused.add(boundary.label() + ": " + e.getMessage());
-                    }
-                });
+        crashing.onBoundary(boundary -> {
+            try {
+                open(boundary.processDeath().open()).close();
+            } catch (LogKVException e) {
+                refused.add(boundary.label() + ": " + e.getMessage());
+            }
+        });
         open(crashing).close();
         assertThat(refused).isEmpty();
     }
@@ -199,14 +196,11 @@ class StoreWitnessTest {
         try (LogKV store = open(fs)) {
             Bucket bucket = store.bucket("b");
             assertThatIllegalStateException()
-                    .isThrownBy(
-                            () ->
-                                    store.write(
-                                            batch -> {
-                                                batch.put(key(1), key(1))
-                                                        .put(bucket, key(2), key(2));
-                                                store.dropBucket("b");
-                                            }))
+                    .isThrownBy(() ->
+                            store.write(batch -> {
+                                batch.put(key(1), key(1)).put(bucket, key(2), key(2));
+                                store.dropBucket("b");
+                            }))
                     .withMessageContaining("'b' was dropped");
             assertThat(store.get(key(1))).isNull();
         }

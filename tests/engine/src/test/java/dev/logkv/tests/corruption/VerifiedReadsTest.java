@@ -139,14 +139,13 @@ final class VerifiedReadsTest {
         Options.Builder options = Options.builder().segmentBytes(16 << 20);
         try (FlippableStore store = new FlippableStore(options)) {
             LogKV db = store.db();
-            db.write(
-                    batch -> {
-                        for (int i = 0; i < count; i++) {
-                            batch.put(
-                                    ByteBuffer.allocate(4).putInt(i).array(),
-                                    i == count - 2 ? COUNTER : new byte[0]);
-                        }
-                    });
+            db.write(batch -> {
+                for (int i = 0; i < count; i++) {
+                    batch.put(
+                            ByteBuffer.allocate(4).putInt(i).array(),
+                            i == count - 2 ? COUNTER : new byte[0]);
+                }
+            });
             byte[] flipped = ByteBuffer.allocate(4).putInt(count - 2).array();
             assertThat(db.get(new byte[4])).isEmpty();
             assertThat(db.get(flipped)).isEqualTo(COUNTER);
@@ -245,13 +244,10 @@ final class VerifiedReadsTest {
                         db,
                         transaction ->
                                 IntStream.range(0, KEYS)
-                                        .forEach(
-                                                i ->
-                                                        expect(
-                                                                model.get(i),
-                                                                () ->
-                                                                        transaction.get(
-                                                                                db, key(i)))));
+                                        .forEach(i ->
+                                                expect(
+                                                        model.get(i),
+                                                        () -> transaction.get(db, key(i)))));
             }
         }
     }

@@ -108,10 +108,8 @@ class VerifyTest {
                     Verification found = store.verify(store.with(name, flipped));
                     boolean isNoted =
                             found.notes().stream()
-                                    .anyMatch(
-                                            note ->
-                                                    note.file().equals(name)
-                                                            && !usual.contains(note));
+                                    .anyMatch(note ->
+                                            note.file().equals(name) && !usual.contains(note));
                     assertThat(isNoted || !found.isSound())
                             .as("%s, byte %d: %s", name, at, found)
                             .isTrue();
@@ -276,13 +274,12 @@ class VerifyTest {
 
             assertThat(found.problems())
                     .singleElement()
-                    .satisfies(
-                            problem -> {
-                                assertThat(problem.file()).isEqualTo(name);
-                                assertThat(problem.operations().orElse(0)).isPositive();
-                                assertThat(found.operations() + problem.operations().orElse(0))
-                                        .isEqualTo(all);
-                            });
+                    .satisfies(problem -> {
+                        assertThat(problem.file()).isEqualTo(name);
+                        assertThat(problem.operations().orElse(0)).isPositive();
+                        assertThat(found.operations() + problem.operations().orElse(0))
+                                .isEqualTo(all);
+                    });
         }
     }
 
@@ -375,11 +372,10 @@ class VerifyTest {
 
         assertThat(store.verify(store.with(name, content)).problems())
                 .singleElement()
-                .satisfies(
-                        problem -> {
-                            assertThat(problem.file()).isEqualTo(name);
-                            assertThat(problem.offset()).isEqualTo(from);
-                        });
+                .satisfies(problem -> {
+                    assertThat(problem.file()).isEqualTo(name);
+                    assertThat(problem.offset()).isEqualTo(from);
+                });
     }
 
     /** Once tables point into the segment, they would look like a corrupt last record. */
@@ -440,10 +436,8 @@ class VerifyTest {
             assertThatThrownBy(() -> SimulatedAdmin.of(fs).verify(PATH, ProgressListener.NONE))
                     .isInstanceOf(LogKVException.Locked.class);
             store.db().close();
-            assertThatThrownBy(
-                            () ->
-                                    SimulatedAdmin.of(fs)
-                                            .verify(Path.of("/other"), ProgressListener.NONE))
+            assertThatThrownBy(() ->
+                            SimulatedAdmin.of(fs).verify(Path.of("/other"), ProgressListener.NONE))
                     .isInstanceOf(IllegalArgumentException.class);
         }
     }

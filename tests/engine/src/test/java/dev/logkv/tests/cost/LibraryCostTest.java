@@ -107,11 +107,10 @@ class LibraryCostTest {
     private static void scheduledJob(Life life, int runs) {
         for (int run = 0; run < runs; run++) {
             int valueBytes = SMALL_BYTES + run; // so that a lost update is noticed
-            life.run(
-                    () -> {
-                        repeat(3, key -> life.put(key, valueBytes));
-                        life.pause(500);
-                    });
+            life.run(() -> {
+                repeat(3, key -> life.put(key, valueBytes));
+                life.pause(500);
+            });
         }
     }
 
@@ -127,34 +126,31 @@ class LibraryCostTest {
     /** The photos have ascending keys, and never change. */
     private static void addPhotos(Life life, int runs) {
         for (int run = 0; run < runs; run++) {
-            life.run(
-                    () -> {
-                        repeat(11, put -> life.append(PHOTO_BYTES));
-                        life.pause(3_500);
-                    });
+            life.run(() -> {
+                repeat(11, put -> life.append(PHOTO_BYTES));
+                life.pause(3_500);
+            });
         }
     }
 
     private static void trickle(Life life, int puts, int valueBytes, long pauseMillis) {
-        life.run(
-                () -> {
-                    life.startCounting();
-                    for (int i = 0; i < puts; i++) {
-                        life.insert(valueBytes);
-                        life.pause(pauseMillis);
-                    }
-                });
+        life.run(() -> {
+            life.startCounting();
+            for (int i = 0; i < puts; i++) {
+                life.insert(valueBytes);
+                life.pause(pauseMillis);
+            }
+        });
     }
 
     /** Puts as fast as possible, after a quiet time that includes a background fsync. */
     private static void burst(Life life, int puts, int valueBytes) {
-        life.run(
-                () -> {
-                    life.insert(SMALL_BYTES);
-                    life.pause(3_000);
-                    life.startCounting();
-                    repeat(puts, put -> life.insert(valueBytes));
-                });
+        life.run(() -> {
+            life.insert(SMALL_BYTES);
+            life.pause(3_000);
+            life.startCounting();
+            repeat(puts, put -> life.insert(valueBytes));
+        });
     }
 
     private static Life fill(Life life, int puts, int valueBytes) {

@@ -154,17 +154,16 @@ final class Life implements AutoCloseable {
 
     /** Reopens the store, and checks that it has the last value of each key and nothing else. */
     void checkContent() {
-        run(
-                () -> {
-                    int entries = 0;
-                    try (Cursor cursor = db().scan(Range.all())) {
-                        for (; cursor.next(); entries++) {
-                            checkEntry(ByteBuffer.wrap(cursor.key()).getLong(), cursor.value());
-                        }
-                    }
-                    assertThat(entries).as("entries").isEqualTo(expected.size());
-                    assertThat(db().bucketNames()).doesNotContain(CACHE);
-                });
+        run(() -> {
+            int entries = 0;
+            try (Cursor cursor = db().scan(Range.all())) {
+                for (; cursor.next(); entries++) {
+                    checkEntry(ByteBuffer.wrap(cursor.key()).getLong(), cursor.value());
+                }
+            }
+            assertThat(entries).as("entries").isEqualTo(expected.size());
+            assertThat(db().bucketNames()).doesNotContain(CACHE);
+        });
     }
 
     @Override

@@ -36,10 +36,8 @@ class ReaderCostTest {
             Compression compression, int bytes) {
         int count = (6 << 20) / bytes; // more than the cache holds
         try (LogKV db = openWithSmallCache(compression)) {
-            db.load(
-                    load ->
-                            IntStream.range(0, count)
-                                    .forEach(i -> load.put(key(2 * i), value(i, bytes))));
+            db.load(load ->
+                    IntStream.range(0, count).forEach(i -> load.put(key(2 * i), value(i, bytes))));
             readHot(db, bytes);
             try (Cursor cursor = db.scan(Range.all())) {
                 for (int i = 0; cursor.next(); i++) {
@@ -62,14 +60,9 @@ class ReaderCostTest {
         int small = 6_000; // more than half of the cache
         int large = (6 << 20) / bytes;
         try (LogKV db = openWithSmallCache(compression)) {
-            db.load(
-                    load ->
-                            IntStream.range(0, small + large)
-                                    .forEach(
-                                            i ->
-                                                    load.put(
-                                                            key(2 * i),
-                                                            value(i, i < small ? 400 : bytes))));
+            db.load(load ->
+                    IntStream.range(0, small + large)
+                            .forEach(i -> load.put(key(2 * i), value(i, i < small ? 400 : bytes))));
             IntStream.range(0, small).forEach(i -> db.get(key(2 * i)));
             assertThat(db.stats().cache().bytes())
                     .isGreaterThan(db.stats().cache().capacityBytes() / 2);
@@ -89,10 +82,8 @@ class ReaderCostTest {
     void blocks_enterTheCache_onlyIfScansKeepReadingThem() {
         int count = 2_000;
         try (LogKV db = openWithSmallCache(Compression.LZ4)) {
-            db.load(
-                    load ->
-                            IntStream.range(0, count)
-                                    .forEach(i -> load.put(key(i), value(i, 200))));
+            db.load(load ->
+                    IntStream.range(0, count).forEach(i -> load.put(key(i), value(i, 200))));
             scanSmall(db, count);
             assertThat(db.stats().cache().bytes()).isZero();
 

@@ -64,16 +64,15 @@ class FullDeviceCrashTest {
         Failure failure = new Failure();
         try (SimulatedFileSystem fs = SimulatedFileSystem.crashable(workload.crashes(3))) {
             StoreDriver driver = driver(fs, workload, history, clock);
-            fs.onBoundary(
-                    boundary -> {
-                        CrashImage killed = boundary.processDeath();
-                        if (boundary.label().contains(".manifest")
-                                && Math.floorMod(killed.contentHash() >> 16, ONE_IN) == 0) {
-                            failure.of(
-                                    workload.name() + " " + workload.seed() + " " + killed,
-                                    () -> openFull(workload, killed, history, clock.millis()));
-                        }
-                    });
+            fs.onBoundary(boundary -> {
+                CrashImage killed = boundary.processDeath();
+                if (boundary.label().contains(".manifest")
+                        && Math.floorMod(killed.contentHash() >> 16, ONE_IN) == 0) {
+                    failure.of(
+                            workload.name() + " " + workload.seed() + " " + killed,
+                            () -> openFull(workload, killed, history, clock.millis()));
+                }
+            });
             driver.open();
             for (StoreAction action : workload.actions()) {
                 driver.perform(action);
@@ -97,20 +96,15 @@ class FullDeviceCrashTest {
             fs.limit(used + (killed.contentHash() >>> 40 & 3) * 2_000);
             int files = files(fs);
             StoreDriver driver = driver(fs, workload, found, clock);
-            fs.onBoundary(
-                    boundary ->
-                            boundary.images(found.obligations())
-                                    .forEach(
-                                            image ->
-                                                    failure.of(
-                                                            boundary.label() + " " + image,
-                                                            () -> {
-                                                                images++;
-                                                                oracle.check(
-                                                                        image,
-                                                                        found,
-                                                                        clock.millis());
-                                                            })));
+            fs.onBoundary(boundary ->
+                    boundary.images(found.obligations())
+                            .forEach(image ->
+                                    failure.of(
+                                            boundary.label() + " " + image,
+                                            () -> {
+                                                images++;
+                                                oracle.check(image, found, clock.millis());
+                                            })));
             opened++;
             try {
                 driver.open();

@@ -35,11 +35,10 @@ final class LossyDirectory implements LossyNode {
 
     void rename(String from, String to) {
         LossyNode node = requireNonNull(entries.get(from));
-        change(
-                names -> {
-                    names.remove(from);
-                    names.put(to, node);
-                });
+        change(names -> {
+            names.remove(from);
+            names.put(to, node);
+        });
     }
 
     private void change(Consumer<Map<String, LossyNode>> change) {

@@ -128,14 +128,13 @@ final class LossyDisk {
     private void keep(String path, LossyDirectory directory, Map<String, byte[]> left) {
         directory
                 .survivors(random)
-                .forEach(
-                        (name, node) -> {
-                            switch (node) {
-                                case LossyDirectory below -> keep(path + name + "/", below, left);
-                                case LossyFile file ->
-                                        left.put(path + name, file.survivors(random).clone());
-                            }
-                        });
+                .forEach((name, node) -> {
+                    switch (node) {
+                        case LossyDirectory below -> keep(path + name + "/", below, left);
+                        case LossyFile file ->
+                                left.put(path + name, file.survivors(random).clone());
+                    }
+                });
     }
 
     /** Returns the files that survived the power loss, by path. */

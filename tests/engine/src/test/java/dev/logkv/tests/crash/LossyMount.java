@@ -186,52 +186,49 @@ final class LossyMount implements FuseOperations {
 
     @Override
     public int getattr(String path, Stat stat, @Nullable FileInfo info) {
-        return answer(
-                () -> {
-                    LossyFile file = file(path, info);
-                    if (file != null) {
-                        stat.setMode(Stat.S_IFREG | 0600);
-                        stat.setNLink((short) 1);
-                        stat.setSize(file.size());
-                        return 0;
-                    }
-                    if (!path.equals("/") && !(node(path) instanceof LossyDirectory)) {
-                        return -errno.enoent();
-                    }
-                    stat.setMode(Stat.S_IFDIR | 0700);
-                    stat.setNLink((short) 2);
-                    return 0;
-                });
+        return answer(() -> {
+            LossyFile file = file(path, info);
+            if (file != null) {
+                stat.setMode(Stat.S_IFREG | 0600);
+                stat.setNLink((short) 1);
+                stat.setSize(file.size());
+                return 0;
+            }
+            if (!path.equals("/") && !(node(path) instanceof LossyDirectory)) {
+                return -errno.enoent();
+            }
+            stat.setMode(Stat.S_IFDIR | 0700);
+            stat.setNLink((short) 2);
+            return 0;
+        });
     }
 
     @Override
     public int statfs(String path, Statvfs statvfs) {
-        return answer(
-                () -> {
-                    statvfs.setBsize(BLOCK_BYTES);
-                    statvfs.setFrsize(BLOCK_BYTES);
-                    statvfs.setBlocks(BLOCKS);
-                    statvfs.setBfree(BLOCKS);
-                    statvfs.setBavail(BLOCKS);
-                    statvfs.setNameMax(255);
-                    return 0;
-                });
+        return answer(() -> {
+            statvfs.setBsize(BLOCK_BYTES);
+            statvfs.setFrsize(BLOCK_BYTES);
+            statvfs.setBlocks(BLOCKS);
+            statvfs.setBfree(BLOCKS);
+            statvfs.setBavail(BLOCKS);
+            statvfs.setNameMax(255);
+            return 0;
+        });
     }
 
     @Override
     public int readdir(String path, DirFiller filler, long offset, FileInfo info, int flags) {
-        return answer(
-                () -> {
-                    if (!(node(path) instanceof LossyDirectory directory)) {
-                        return -errno.enoent();
-                    }
-                    filler.fill(".");
-                    filler.fill("..");
-                    for (String name : directory.entries().keySet()) {
-                        filler.fill(name);
-                    }
-                    return 0;
-                });
+        return answer(() -> {
+            if (!(node(path) instanceof LossyDirectory directory)) {
+                return -errno.enoent();
+            }
+            filler.fill(".");
+            filler.fill("..");
+            for (String name : directory.entries().keySet()) {
+                filler.fill(name);
+            }
+            return 0;
+        });
     }
 
     @Override
@@ -241,15 +238,14 @@ final class LossyMount implements FuseOperations {
 
     @Override
     public int create(String path, int mode, FileInfo info) {
-        return answer(
-                () -> {
-                    LossyFile file = new LossyFile();
-                    int answer = put(path, file);
-                    if (answer == 0) {
-                        open(file, info);
-                    }
-                    return answer;
-                });
+        return answer(() -> {
+            LossyFile file = new LossyFile();
+            int answer = put(path, file);
+            if (answer == 0) {
+                open(file, info);
+            }
+            return answer;
+        });
     }
 
     private int put(String path, LossyNode node) throws IOException {
@@ -267,15 +263,14 @@ final class LossyMount implements FuseOperations {
 
     @Override
     public int open(String path, FileInfo info) {
-        return answer(
-                () -> {
-                    LossyFile file = file(path, null);
-                    if (file == null) {
-                        return -errno.enoent();
-                    }
-                    open(file, info);
-                    return 0;
-                });
+        return answer(() -> {
+            LossyFile file = file(path, null);
+            if (file == null) {
+                return -errno.enoent();
+            }
+            open(file, info);
+            return 0;
+        });
     }
 
     private void open(LossyFile file, FileInfo info) {
@@ -285,20 +280,18 @@ final class LossyMount implements FuseOperations {
 
     @Override
     public int release(String path, FileInfo info) {
-        return answer(
-                () -> {
-                    open.remove(info.getFh());
-                    return 0;
-                });
+        return answer(() -> {
+            open.remove(info.getFh());
+            return 0;
+        });
     }
 
     @Override
     public int read(String path, ByteBuffer target, long count, long offset, FileInfo info) {
-        return answer(
-                () -> {
-                    LossyFile file = file(path, info);
-                    return file == null ? -errno.ebadf() : file.read(target, offset, count);
-                });
+        return answer(() -> {
+            LossyFile file = file(path, info);
+            return file == null ? -errno.ebadf() : file.read(target, offset, count);
+        });
     }
 
     @Override
@@ -314,59 +307,56 @@ final class LossyMount implements FuseOperations {
     /** Applies a change to a file. Late writeback to a disk that was already removed fails. */
     private int change(
             String path, @Nullable FileInfo info, Consumer<LossyFile> change, int result) {
-        return answer(
-                () -> {
-                    LossyFile file = file(path, info);
-                    Place place = place(path);
-                    if (file == null || place == null) {
-                        return -errno.eio();
-                    }
-                    place.disk().beforeChange();
-                    change.accept(file);
-                    return result;
-                });
+        return answer(() -> {
+            LossyFile file = file(path, info);
+            Place place = place(path);
+            if (file == null || place == null) {
+                return -errno.eio();
+            }
+            place.disk().beforeChange();
+            change.accept(file);
+            return result;
+        });
     }
 
     /** Supports renames within one directory only, which is all that a store needs. */
     @Override
     public int rename(String from, String to, int flags) {
-        return answer(
-                () -> {
-                    Place old = place(from);
-                    Place place = place(to);
-                    if (old == null || place == null || old.directory() != place.directory()) {
-                        return -errno.einval();
-                    }
-                    LossyNode node = old.directory().entries().get(old.name());
-                    if (node == null) {
-                        return -errno.enoent();
-                    }
-                    old.disk().beforeChange();
-                    if (place.name().startsWith(HIDDEN) && node instanceof LossyFile file) {
-                        hidden.put(to, file);
-                        old.directory().remove(old.name());
-                    } else {
-                        old.directory().rename(old.name(), place.name());
-                    }
-                    return 0;
-                });
+        return answer(() -> {
+            Place old = place(from);
+            Place place = place(to);
+            if (old == null || place == null || old.directory() != place.directory()) {
+                return -errno.einval();
+            }
+            LossyNode node = old.directory().entries().get(old.name());
+            if (node == null) {
+                return -errno.enoent();
+            }
+            old.disk().beforeChange();
+            if (place.name().startsWith(HIDDEN) && node instanceof LossyFile file) {
+                hidden.put(to, file);
+                old.directory().remove(old.name());
+            } else {
+                old.directory().rename(old.name(), place.name());
+            }
+            return 0;
+        });
     }
 
     @Override
     public int unlink(String path) {
-        return answer(
-                () -> {
-                    if (hidden.remove(path) != null) {
-                        return 0;
-                    }
-                    Place place = place(path);
-                    if (place == null || !place.directory().entries().containsKey(place.name())) {
-                        return -errno.enoent();
-                    }
-                    place.disk().beforeChange();
-                    place.directory().remove(place.name());
-                    return 0;
-                });
+        return answer(() -> {
+            if (hidden.remove(path) != null) {
+                return 0;
+            }
+            Place place = place(path);
+            if (place == null || !place.directory().entries().containsKey(place.name())) {
+                return -errno.enoent();
+            }
+            place.disk().beforeChange();
+            place.directory().remove(place.name());
+            return 0;
+        });
     }
 
     @Override
@@ -381,17 +371,16 @@ final class LossyMount implements FuseOperations {
 
     /** The root is not a disk. Its entries are created by {@link #obey} and need no sync. */
     private int sync(String path, @Nullable LossyNode node) {
-        return answer(
-                () -> {
-                    if (path.equals("/")) {
-                        return 0;
-                    }
-                    Place place = place(path);
-                    if (place == null || node == null) {
-                        return -errno.eio();
-                    }
-                    place.disk().sync(node);
-                    return 0;
-                });
+        return answer(() -> {
+            if (path.equals("/")) {
+                return 0;
+            }
+            Place place = place(path);
+            if (place == null || node == null) {
+                return -errno.eio();
+            }
+            place.disk().sync(node);
+            return 0;
+        });
     }
 }

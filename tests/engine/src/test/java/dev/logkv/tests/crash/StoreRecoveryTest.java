@@ -75,14 +75,12 @@ class StoreRecoveryTest {
         int[] images = {0};
         for (CrashImage kill : killed) {
             SimulatedFileSystem opening = kill.openCrashable(CrashOptions.of(1, 100));
-            opening.onBoundary(
-                    boundary ->
-                            boundary.images(1)
-                                    .forEach(
-                                            image -> {
-                                                open(image.open()).close();
-                                                images[0]++;
-                                            }));
+            opening.onBoundary(boundary ->
+                    boundary.images(1)
+                            .forEach(image -> {
+                                open(image.open()).close();
+                                images[0]++;
+                            }));
             open(opening).close();
         }
         assertThat(images[0]).isGreaterThan(100);

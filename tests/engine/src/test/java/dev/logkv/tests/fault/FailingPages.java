@@ -117,16 +117,15 @@ final class FailingPages {
                     ".table",
                     () -> {
                         Thread.ofPlatform()
-                                .start(
-                                        () -> {
-                                            try {
-                                                store.compact();
-                                            } catch (LogKVException e) {
-                                                // as expected
-                                            } finally {
-                                                merged.complete(null);
-                                            }
-                                        });
+                                .start(() -> {
+                                    try {
+                                        store.compact();
+                                    } catch (LogKVException e) {
+                                        // as expected
+                                    } finally {
+                                        merged.complete(null);
+                                    }
+                                });
                         CompletableFuture.anyOf(merged, taskFailed).join();
                     });
             merged.join();

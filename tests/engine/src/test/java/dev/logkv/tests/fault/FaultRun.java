@@ -145,15 +145,13 @@ final class FaultRun {
         }
         fs.boundary("after a fault")
                 .images(history.obligations())
-                .forEach(
-                        image -> {
-                            try {
-                                oracle.check(image, history, clock.millis());
-                            } catch (RuntimeException | AssertionError e) {
-                                throw new AssertionError(
-                                        "image " + image + ": " + e.getMessage(), e);
-                            }
-                        });
+                .forEach(image -> {
+                    try {
+                        oracle.check(image, history, clock.millis());
+                    } catch (RuntimeException | AssertionError e) {
+                        throw new AssertionError("image " + image + ": " + e.getMessage(), e);
+                    }
+                });
     }
 
     private void closeAndJudge() {

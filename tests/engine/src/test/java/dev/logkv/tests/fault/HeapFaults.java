@@ -92,13 +92,12 @@ public final class HeapFaults {
 
     private static String place() {
         return StackWalker.getInstance()
-                .walk(
-                        frames ->
-                                frames.skip(2)
-                                        .limit(3)
-                                        .map(StackWalker.StackFrame::toStackTraceElement)
-                                        .map(StackTraceElement::toString)
-                                        .collect(Collectors.joining(" < ")));
+                .walk(frames ->
+                        frames.skip(2)
+                                .limit(3)
+                                .map(StackWalker.StackFrame::toStackTraceElement)
+                                .map(StackTraceElement::toString)
+                                .collect(Collectors.joining(" < ")));
     }
 
     /** Returns an engine class, instrumented to call {@link #allocate}. */
@@ -106,13 +105,12 @@ public final class HeapFaults {
         ClassFile classFile = ClassFile.of();
         return classFile.transformClass(
                 classFile.parse(bytes),
-                ClassTransform.transformingMethodBodies(
-                        (builder, element) -> {
-                            if (allocates(element)) {
-                                builder.invokestatic(SELF, "allocate", NOTHING);
-                            }
-                            builder.with(element);
-                        }));
+                ClassTransform.transformingMethodBodies((builder, element) -> {
+                    if (allocates(element)) {
+                        builder.invokestatic(SELF, "allocate", NOTHING);
+                    }
+                    builder.with(element);
+                }));
     }
 
     private static boolean allocates(CodeElement element) {

@@ -41,18 +41,16 @@ class StoreClockTest {
 
     @Test
     void timeToLive_inABatchThatTakesLong_countsFromThePut() {
-        store.write(
-                batch -> {
-                    clock.advance(DAY_MILLIS);
-                    batch.put(KEY, NEW, HOUR);
-                });
+        store.write(batch -> {
+            clock.advance(DAY_MILLIS);
+            batch.put(KEY, NEW, HOUR);
+        });
         assertThat(store.get(KEY)).isEqualTo(NEW);
-        store.transact(
-                transaction -> {
-                    clock.advance(DAY_MILLIS);
-                    transaction.put(KEY, OLD, HOUR);
-                    return 0;
-                });
+        store.transact(transaction -> {
+            clock.advance(DAY_MILLIS);
+            transaction.put(KEY, OLD, HOUR);
+            return 0;
+        });
         assertThat(store.get(KEY)).isEqualTo(OLD);
     }
 

@@ -113,11 +113,10 @@ class StoreSlowDeviceTest {
                                     wasDelayed[0] = true;
                                     Thread.yield();
                                 }
-                                db.write(
-                                        b ->
-                                                ((ServingBatch) b)
-                                                        .deferThrottling()
-                                                        .put(key(written), value(written)));
+                                db.write(b ->
+                                        ((ServingBatch) b)
+                                                .deferThrottling()
+                                                .put(key(written), value(written)));
                             }
                         })
                 .isInstanceOf(LogKVException.Io.class)
@@ -217,13 +216,12 @@ class StoreSlowDeviceTest {
                                 new VirtualClock(),
                                 Arena::allocate)
                         .db()) {
-            duringSync.add(
-                    () -> {
-                        Throwable refusal = catchThrowable(() -> store.put(key(0), value(0)));
-                        if (refusal != null) {
-                            refusals.add(refusal.getMessage());
-                        }
-                    });
+            duringSync.add(() -> {
+                Throwable refusal = catchThrowable(() -> store.put(key(0), value(0)));
+                if (refusal != null) {
+                    refusals.add(refusal.getMessage());
+                }
+            });
             store.load(load -> load.put(key(1), value(1)));
             duringSync.clear();
         }

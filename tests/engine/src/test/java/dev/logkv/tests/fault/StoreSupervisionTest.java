@@ -82,14 +82,13 @@ class StoreSupervisionTest {
             scheduler.runUntilIdle();
             assertThat(events)
                     .singleElement()
-                    .satisfies(
-                            event -> {
-                                Event.TaskFailed failed = (Event.TaskFailed) event;
-                                assertThat(failed.task()).isEqualTo(SUPPLY);
-                                assertThat(failed.failures()).isEqualTo(1);
-                                assertThat(failed.retryMillis()).isEqualTo(10);
-                                assertThat(failed.cause()).hasMessageContaining("output error");
-                            });
+                    .satisfies(event -> {
+                        Event.TaskFailed failed = (Event.TaskFailed) event;
+                        assertThat(failed.task()).isEqualTo(SUPPLY);
+                        assertThat(failed.failures()).isEqualTo(1);
+                        assertThat(failed.retryMillis()).isEqualTo(10);
+                        assertThat(failed.cause()).hasMessageContaining("output error");
+                    });
             assertThat(supply(store).state()).isEqualTo("backing off");
             assertThat(supply(store).failures()).isEqualTo(1);
             assertThat(supply(store).lastFailure()).isPresent();
@@ -170,10 +169,9 @@ class StoreSupervisionTest {
             assertThat(writes)
                     .filteredOn(write -> write.acknowledged().isCompletedExceptionally())
                     .isNotEmpty()
-                    .allSatisfy(
-                            write ->
-                                    assertThat(write.acknowledged().exceptionNow())
-                                            .isInstanceOf(LogKVException.class));
+                    .allSatisfy(write ->
+                            assertThat(write.acknowledged().exceptionNow())
+                                    .isInstanceOf(LogKVException.class));
         }
     }
 

@@ -63,10 +63,9 @@ class ChangeFeedTest {
 
             List<CompletableFuture<List<String>>> drains =
                     IntStream.range(0, 4)
-                            .mapToObj(
-                                    ignored ->
-                                            CompletableFuture.supplyAsync(
-                                                    () -> words(feed), Thread.ofPlatform()::start))
+                            .mapToObj(ignored ->
+                                    CompletableFuture.supplyAsync(
+                                            () -> words(feed), Thread.ofPlatform()::start))
                             .toList();
 
             assertThat(drains.stream().flatMap(drain -> drain.join().stream()))
@@ -101,18 +100,16 @@ class ChangeFeedTest {
         Instant expiry = Instant.now().plusSeconds(60).truncatedTo(ChronoUnit.MILLIS);
         try (ChangeFeed feed = db.changes(FeedStart.now())) {
             db.put(bytes("a"), bytes("1"));
-            db.write(
-                    batch -> {
-                        batch.put(users, bytes("b"), bytes("2"), expiry);
-                        batch.delete(users, bytes("c"));
-                        batch.deleteRange(users, Range.of(bytes("d"), bytes("e")));
-                        batch.deleteRange(users, Range.from(bytes("f")));
-                    });
-            db.transact(
-                    transaction -> {
-                        transaction.put(users, bytes("t"), bytes("3"));
-                        return 0;
-                    });
+            db.write(batch -> {
+                batch.put(users, bytes("b"), bytes("2"), expiry);
+                batch.delete(users, bytes("c"));
+                batch.deleteRange(users, Range.of(bytes("d"), bytes("e")));
+                batch.deleteRange(users, Range.from(bytes("f")));
+            });
+            db.transact(transaction -> {
+                transaction.put(users, bytes("t"), bytes("3"));
+                return 0;
+            });
             db.dropBucket("users");
 
             assertThat(words(feed))
@@ -206,12 +203,11 @@ class ChangeFeedTest {
             feed.keep(0, Duration.ofDays(1));
             db.put(bytes("a"), bytes("1"));
             for (int i = 0; i < 5; i++) {
-                db.write(
-                        batch -> {
-                            for (int key = 0; key < 2_000; key++) {
-                                batch.put(bytes("k" + key), new byte[300]);
-                            }
-                        });
+                db.write(batch -> {
+                    for (int key = 0; key < 2_000; key++) {
+                        batch.put(bytes("k" + key), new byte[300]);
+                    }
+                });
                 db.flush();
             }
 
@@ -327,13 +323,12 @@ class ChangeFeedTest {
         Bucket users = db.bucket("users");
         db.changes("slow", FeedStart.now()).close();
         db.put(bytes("a"), bytes("1"));
-        users.load(
-                load -> {
-                    load.put(bytes("c"), large);
-                    load.put(bytes("b"), bytes("2"), Instant.EPOCH.plusSeconds(1));
-                    load.put(bytes("d"), large);
-                    load.put(bytes("e"), bytes("3"));
-                });
+        users.load(load -> {
+            load.put(bytes("c"), large);
+            load.put(bytes("b"), bytes("2"), Instant.EPOCH.plusSeconds(1));
+            load.put(bytes("d"), large);
+            load.put(bytes("e"), bytes("3"));
+        });
         users.put(bytes("b"), bytes("later"));
         users.delete(bytes("c"));
         db.compact();

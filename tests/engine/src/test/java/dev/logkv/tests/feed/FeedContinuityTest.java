@@ -408,12 +408,11 @@ public class FeedContinuityTest {
 
     /** Bulk-loads enough data for a feed to return it in three pieces. */
     private void load(int prefix) {
-        db.load(
-                load -> {
-                    for (byte i = 0; i < 3; i++) {
-                        load.put(new byte[] {(byte) prefix, i}, new byte[1 << 20]);
-                    }
-                });
+        db.load(load -> {
+            for (byte i = 0; i < 3; i++) {
+                load.put(new byte[] {(byte) prefix, i}, new byte[1 << 20]);
+            }
+        });
     }
 
     private FeedPosition end() {

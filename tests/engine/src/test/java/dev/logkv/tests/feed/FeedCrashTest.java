@@ -112,11 +112,10 @@ class FeedCrashTest {
         LogKV db = SimulatedStore.open(fs, OPTIONS, 1, clock).db();
         put(db);
         int[] acknowledged = {0};
-        fs.onBoundary(
-                boundary ->
-                        boundary.images(0)
-                                .limit(IMAGES_MAX)
-                                .forEach(image -> check(image, acknowledged[0])));
+        fs.onBoundary(boundary ->
+                boundary.images(0)
+                        .limit(IMAGES_MAX)
+                        .forEach(image -> check(image, acknowledged[0])));
         try (ChangeFeed feed = db.changes("f", FeedStart.oldest())) {
             for (int i = 0; i < 4; i++) {
                 assertThat(FeedWords.words(feed)).hasSize(1);
@@ -127,11 +126,10 @@ class FeedCrashTest {
                 if (flushes) {
                     db.flush();
                 }
-                fs.onBoundary(
-                        boundary ->
-                                boundary.images(0)
-                                        .limit(IMAGES_MAX)
-                                        .forEach(image -> check(image, acknowledged[0])));
+                fs.onBoundary(boundary ->
+                        boundary.images(0)
+                                .limit(IMAGES_MAX)
+                                .forEach(image -> check(image, acknowledged[0])));
             }
         }
         fs.onBoundary(null);

@@ -128,20 +128,17 @@ class FeedModelTest {
             changes.forEach(change -> db.bucket(change.bucket())); // not reported by feeds
             db.write(
                     batch ->
-                            changes.forEach(
-                                    change -> {
-                                        Bucket bucket = db.bucket(change.bucket());
-                                        switch (change) {
-                                            case Change.Put put ->
-                                                    batch.put(bucket, put.key(), put.value());
-                                            case Change.Delete delete ->
-                                                    batch.delete(bucket, delete.key());
-                                            case Change.DeleteRange delete ->
-                                                    batch.deleteRange(bucket, delete.range());
-                                            case Change.DropBucket ignored ->
-                                                    throw new AssertionError();
-                                        }
-                                    }),
+                            changes.forEach(change -> {
+                                Bucket bucket = db.bucket(change.bucket());
+                                switch (change) {
+                                    case Change.Put put ->
+                                            batch.put(bucket, put.key(), put.value());
+                                    case Change.Delete delete -> batch.delete(bucket, delete.key());
+                                    case Change.DeleteRange delete ->
+                                            batch.deleteRange(bucket, delete.range());
+                                    case Change.DropBucket ignored -> throw new AssertionError();
+                                }
+                            }),
                     random.nextInt(20) == 0 ? Durability.SYNC : Durability.BUFFERED);
             written.put(db.stats().sequence(), FeedWords.words(changes));
         }
@@ -150,15 +147,14 @@ class FeedModelTest {
         private void load() {
             Bucket bucket = store.db().bucket(BUCKETS.get(random.nextInt(BUCKETS.size())));
             NavigableMap<byte[], byte[]> entries = new TreeMap<>(Arrays::compareUnsigned);
-            bucket.load(
-                    load -> {
-                        for (int i = random.nextInt(1, 100); i > 0; i--) {
-                            byte[] key = key();
-                            byte[] value = new byte[random.nextInt(100) == 0 ? 1 << 20 : 20];
-                            entries.put(key, value);
-                            load.put(key, value);
-                        }
-                    });
+            bucket.load(load -> {
+                for (int i = random.nextInt(1, 100); i > 0; i--) {
+                    byte[] key = key();
+                    byte[] value = new byte[random.nextInt(100) == 0 ? 1 << 20 : 20];
+                    entries.put(key, value);
+                    load.put(key, value);
+                }
+            });
             List<Change> changes = new ArrayList<>();
             entries.forEach(
                     (key, value) -> changes.add(new Change.Put(bucket.name(), key, value, null)));

@@ -62,12 +62,11 @@ class BulkLoadTest {
         db.put(bytes("a"), bytes("another bucket"));
 
         long count =
-                bucket.load(
-                        load -> {
-                            load.put(bytes("b"), bytes("first"));
-                            load.put(bytes("b"), bytes("new"));
-                            load.put(bytes("c"), bytes("new"));
-                        });
+                bucket.load(load -> {
+                    load.put(bytes("b"), bytes("first"));
+                    load.put(bytes("b"), bytes("new"));
+                    load.put(bytes("c"), bytes("new"));
+                });
 
         assertThat(count).isEqualTo(2);
         assertThat(text(bucket)).isEqualTo("a=old b=new c=new");
@@ -86,16 +85,15 @@ class BulkLoadTest {
     void order_doesNotMatter_andOfOneKeyTheLastCounts() throws IOException {
         Random random = new Random(7);
         NavigableMap<String, byte[]> expected = new TreeMap<>();
-        db.load(
-                load -> {
-                    for (int i = 0; i < 60_000; i++) {
-                        String key = "k" + (i < 20_000 ? 100_000 + i : random.nextInt(100_000));
-                        byte[] value = new byte[random.nextInt(100) == 0 ? 5_000 : 60];
-                        random.nextBytes(value);
-                        expected.put(key, value);
-                        load.put(bytes(key), value);
-                    }
-                });
+        db.load(load -> {
+            for (int i = 0; i < 60_000; i++) {
+                String key = "k" + (i < 20_000 ? 100_000 + i : random.nextInt(100_000));
+                byte[] value = new byte[random.nextInt(100) == 0 ? 5_000 : 60];
+                random.nextBytes(value);
+                expected.put(key, value);
+                load.put(bytes(key), value);
+            }
+        });
 
         assertThat(db.get(bytes(expected.firstKey()))).isEqualTo(expected.firstEntry().getValue());
         assertContent(expected);
@@ -110,27 +108,24 @@ class BulkLoadTest {
 
     @Test
     void entriesThatExpire_doSo() {
-        db.load(
-                load -> {
-                    load.put(bytes("a"), bytes("1"), Instant.now().plusSeconds(60));
-                    load.put(bytes("b"), bytes("2"), Instant.EPOCH);
-                    load.put(bytes("c"), bytes("3"), null);
-                });
+        db.load(load -> {
+            load.put(bytes("a"), bytes("1"), Instant.now().plusSeconds(60));
+            load.put(bytes("b"), bytes("2"), Instant.EPOCH);
+            load.put(bytes("c"), bytes("3"), null);
+        });
 
         assertThat(text(db)).isEqualTo("a=1 c=3");
     }
 
     @Test
     void nothingIsStored_whenTheSourceFails() {
-        assertThatThrownBy(
-                        () ->
-                                db.load(
-                                        load -> {
-                                            for (int i = 0; i < 50_000; i++) {
-                                                load.put(bytes("k" + i % 1_000), new byte[100]);
-                                            }
-                                            throw new IOException("no more");
-                                        }))
+        assertThatThrownBy(() ->
+                        db.load(load -> {
+                            for (int i = 0; i < 50_000; i++) {
+                                load.put(bytes("k" + i % 1_000), new byte[100]);
+                            }
+                            throw new IOException("no more");
+                        }))
                 .isInstanceOf(IOException.class)
                 .hasMessage("no more");
         assertThatThrownBy(() -> db.load(load -> load.put(new byte[70_000], bytes("v"))))
@@ -148,13 +143,12 @@ class BulkLoadTest {
     void snapshots_doNotSeeIt_andNobodySeesAPart() {
         db.put(bytes("a"), bytes("old"));
         try (Snapshot before = db.snapshot()) {
-            db.load(
-                    load -> {
-                        load.put(bytes("a"), bytes("new"));
-                        load.put(bytes("b"), bytes("new"));
-                        assertThat(text(db)).isEqualTo("a=old");
-                        db.put(bytes("c"), bytes("meanwhile"));
-                    });
+            db.load(load -> {
+                load.put(bytes("a"), bytes("new"));
+                load.put(bytes("b"), bytes("new"));
+                assertThat(text(db)).isEqualTo("a=old");
+                db.put(bytes("c"), bytes("meanwhile"));
+            });
             db.compact();
 
             assertThat(before.get(bytes("a"))).isEqualTo(bytes("old"));
@@ -165,12 +159,11 @@ class BulkLoadTest {
 
     @Test
     void loadsAtOnce_areBothStored() {
-        db.load(
-                outer -> {
-                    outer.put(bytes("a"), bytes("outer"));
-                    db.load(inner -> inner.put(bytes("a"), bytes("inner")));
-                    db.load(inner -> inner.put(bytes("b"), bytes("inner")));
-                });
+        db.load(outer -> {
+            outer.put(bytes("a"), bytes("outer"));
+            db.load(inner -> inner.put(bytes("a"), bytes("inner")));
+            db.load(inner -> inner.put(bytes("b"), bytes("inner")));
+        });
 
         assertThat(text(db)).isEqualTo("a=outer b=inner");
     }

@@ -56,13 +56,12 @@ class LoadCrashTest {
         BEFORE.forEach(entry -> put(db, entry));
         fs.onBoundary(boundary -> boundary.images(0).limit(IMAGES_MAX).forEach(this::check));
 
-        db.load(
-                load -> {
-                    for (String entry : List.of("d=first", "b=new", "c=new", "d=new")) {
-                        String[] parts = entry.split("=", 2);
-                        load.put(parts[0].getBytes(UTF_8), parts[1].getBytes(UTF_8));
-                    }
-                });
+        db.load(load -> {
+            for (String entry : List.of("d=first", "b=new", "c=new", "d=new")) {
+                String[] parts = entry.split("=", 2);
+                load.put(parts[0].getBytes(UTF_8), parts[1].getBytes(UTF_8));
+            }
+        });
 
         db.compact(); // compacts the loaded tables before the feed has read them
         fs.onBoundary(null);

@@ -42,14 +42,13 @@ class OvertakenLoadTest {
         try (LogKV ignored = db) {
             Runnable finishEarlier = beginEarlierLoad();
             write(LEAD);
-            db.load(
-                    load -> {
-                        load.put(KEY, bytes("later load"));
-                        finishEarlier.run();
-                        db.compact(); // so that the next version edit is that of the flush
-                        write(1);
-                        writesInNextFlush.set(true);
-                    });
+            db.load(load -> {
+                load.put(KEY, bytes("later load"));
+                finishEarlier.run();
+                db.compact(); // so that the next version edit is that of the flush
+                write(1);
+                writesInNextFlush.set(true);
+            });
 
             assertThat(writesInNextFlush).isFalse();
             assertThat(db.get(KEY)).isEqualTo(bytes("later load"));
@@ -70,12 +69,11 @@ class OvertakenLoadTest {
         CompletableFuture<Long> stored =
                 CompletableFuture.supplyAsync(
                         () ->
-                                db.load(
-                                        load -> {
-                                            load.put(KEY, bytes("earlier load"));
-                                            begun.complete(true);
-                                            released.join();
-                                        }),
+                                db.load(load -> {
+                                    load.put(KEY, bytes("earlier load"));
+                                    begun.complete(true);
+                                    released.join();
+                                }),
                         Thread::startVirtualThread);
         CompletableFuture.anyOf(begun, stored).join();
         return () -> {

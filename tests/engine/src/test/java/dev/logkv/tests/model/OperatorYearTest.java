@@ -27,9 +27,8 @@ class OperatorYearTest {
                     Budget.startShare(1, 2),
                     seed ->
                             OperatorYear.run(seed, DAYS, seed % 2 != 0, false)
-                                    .forEach(
-                                            (outcome, count) ->
-                                                    outcomes.merge(outcome, count, Integer::sum)));
+                                    .forEach((outcome, count) ->
+                                            outcomes.merge(outcome, count, Integer::sum)));
         }
         System.out.println("operator years: " + outcomes);
         if (!Seeds.areFixed()) {

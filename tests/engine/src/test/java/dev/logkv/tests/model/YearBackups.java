@@ -124,12 +124,11 @@ final class YearBackups {
         assertThat(isSound || number <= suspectUpTo).as("backup %s is sound", number).isTrue();
         boolean prunes = site.random.nextBoolean();
         FileSystem files =
-                site.observed(
-                        directory -> {
-                            if (prunes && directory.path().equals(RESTORED)) {
-                                prune();
-                            }
-                        });
+                site.observed(directory -> {
+                    if (prunes && directory.path().equals(RESTORED)) {
+                        prune();
+                    }
+                });
         try {
             check(repository(files), new RestorePoint.OfBackup(number), expected);
         } catch (LogKVException.Corruption e) {

@@ -170,11 +170,10 @@ final class YearSite {
 
     static void removeRange(Map<String, String> content, String bucket, Range range) {
         content.keySet()
-                .removeIf(
-                        name ->
-                                name.startsWith(bucket + "/")
-                                        && range.contains(
-                                                TEXT.encode(name.substring(bucket.length() + 1))));
+                .removeIf(name ->
+                        name.startsWith(bucket + "/")
+                                && range.contains(
+                                        TEXT.encode(name.substring(bucket.length() + 1))));
     }
 
     /** Fails with the keys that differ; the values are too long to print. */

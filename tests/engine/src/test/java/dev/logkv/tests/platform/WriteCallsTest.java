@@ -40,12 +40,11 @@ class WriteCallsTest {
             db.put(FIRST, FIRST);
             db.sync();
             var put =
-                    new FutureTask<>(
-                            () -> {
-                                Thread.currentThread().interrupt();
-                                db.put(SECOND, new byte[5_000]);
-                                return Thread.interrupted();
-                            });
+                    new FutureTask<>(() -> {
+                        Thread.currentThread().interrupt();
+                        db.put(SECOND, new byte[5_000]);
+                        return Thread.interrupted();
+                    });
             (isVirtual ? Thread.ofVirtual() : Thread.ofPlatform()).start(put);
 
             assertThat(put.get()).as("the thread is still interrupted").isTrue();

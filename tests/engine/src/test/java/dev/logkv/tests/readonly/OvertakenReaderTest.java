@@ -102,34 +102,31 @@ class OvertakenReaderTest {
     @Test
     void refresh_whileTheLogIsFlushed_showsAllThatWasThere() {
         try (LogKV reader = StoreOpener.openReadOnly(environment(), SimulatedStore.PATH, OPTIONS)) {
-            overtakeEverywhere(
-                    written -> {
-                        reader.refresh();
-                        assertThat(reader.stats().sequence()).as("%s", left).isEqualTo(written);
-                    });
+            overtakeEverywhere(written -> {
+                reader.refresh();
+                assertThat(reader.stats().sequence()).as("%s", left).isEqualTo(written);
+            });
         }
     }
 
     @Test
     void openReadOnly_whileTheLogIsFlushed_showsAllThatWasThere() {
-        overtakeEverywhere(
-                written -> {
-                    try (LogKV reader =
-                            StoreOpener.openReadOnly(environment(), SimulatedStore.PATH, OPTIONS)) {
-                        assertThat(reader.stats().sequence()).isEqualTo(written);
-                    }
-                });
+        overtakeEverywhere(written -> {
+            try (LogKV reader =
+                    StoreOpener.openReadOnly(environment(), SimulatedStore.PATH, OPTIONS)) {
+                assertThat(reader.stats().sequence()).isEqualTo(written);
+            }
+        });
     }
 
     @Test
     void storedState_whileTheLogIsFlushed_hasAllThatWasThere() {
-        overtakeEverywhere(
-                written -> {
-                    try (StoredState state = StoredState.open(watched(), SimulatedStore.PATH, 1)) {
-                        assertThat(state.nextSequence()).isEqualTo(written + 1);
-                    } catch (IOException e) {
-                        throw new AssertionError(e);
-                    }
-                });
+        overtakeEverywhere(written -> {
+            try (StoredState state = StoredState.open(watched(), SimulatedStore.PATH, 1)) {
+                assertThat(state.nextSequence()).isEqualTo(written + 1);
+            } catch (IOException e) {
+                throw new AssertionError(e);
+            }
+        });
     }
 }

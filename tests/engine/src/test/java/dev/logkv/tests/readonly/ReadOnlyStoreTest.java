@@ -235,18 +235,16 @@ class ReadOnlyStoreTest {
         try (LogKV db = TreeStore.open(store)) {
             Thread writer =
                     Thread.ofPlatform()
-                            .start(
-                                    () -> {
-                                        for (int i = 0; !ended.get(); i++) {
-                                            byte[] value = key(i);
-                                            db.write(
-                                                    batch -> {
-                                                        for (int k = 0; k < 10; k++) {
-                                                            batch.put(key(k), value);
-                                                        }
-                                                    });
+                            .start(() -> {
+                                for (int i = 0; !ended.get(); i++) {
+                                    byte[] value = key(i);
+                                    db.write(batch -> {
+                                        for (int k = 0; k < 10; k++) {
+                                            batch.put(key(k), value);
                                         }
                                     });
+                                }
+                            });
             try (LogKV reader = LogKV.openReadOnly(store)) {
                 for (int i = 0; i < Effort.of(60, 300); i++) {
                     if (i % 20 == 0) {

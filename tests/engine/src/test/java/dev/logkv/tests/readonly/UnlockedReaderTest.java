@@ -64,12 +64,11 @@ class UnlockedReaderTest {
     /** Fills most of a segment, so that a flush leaves the values in it. */
     private void overwrite() {
         round++;
-        db.write(
-                batch -> {
-                    for (int i = 0; i < KEYS; i++) {
-                        batch.put(key(i), value(round));
-                    }
-                });
+        db.write(batch -> {
+            for (int i = 0; i < KEYS; i++) {
+                batch.put(key(i), value(round));
+            }
+        });
     }
 
     private void recycle() {

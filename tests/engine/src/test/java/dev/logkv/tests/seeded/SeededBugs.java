@@ -53,7 +53,8 @@ public final class SeededBugs {
                         "appender.fsyncStaged();",
                         """
                         state.publish(log.nextSequence() - 1);
-                        appender.fsyncStaged();""",
+                        appender.fsyncStaged();\
+                        """,
                         "faults puts, durable#38"),
                 SeededBug.of(
                         "a force that fails is ignored",
@@ -90,7 +91,8 @@ public final class SeededBugs {
                         "log/retention/SegmentFactory.java",
                         """
                         file.fsync(bytes.asSlice(0, SegmentHeader.BYTES));
-                        directory.rename""",
+                        directory.rename\
+                        """,
                         "directory.rename",
                         "crash rolls"),
                 SeededBug.of(
@@ -99,10 +101,12 @@ public final class SeededBugs {
                         """
                         directory.rename(unfinished, SegmentFiles.name(number));
                         name = SegmentFiles.name(number);
-                        directory.sync();""",
+                        directory.sync();\
+                        """,
                         """
                         directory.rename(unfinished, SegmentFiles.name(number));
-                        name = SegmentFiles.name(number);""",
+                        name = SegmentFiles.name(number);\
+                        """,
                         "crash rolls"),
                 SeededBug.of(
                         "a recycled segment gets its name before it has lost its old header",
@@ -116,10 +120,12 @@ public final class SeededBugs {
                         "log/Log.java",
                         """
                         active.usedBytes(),
-                        active.lastChecksum());""",
+                        active.lastChecksum());\
+                        """,
                         """
                         active.usedBytes() - 1,
-                        active.lastChecksum());""",
+                        active.lastChecksum());\
+                        """,
                         "crash rolls"));
     }
 
@@ -156,7 +162,8 @@ public final class SeededBugs {
                             end = offset + RecordFormat.HEADER_BYTES;
                             return true;
                         }
-                        if (length == 0) {""",
+                        if (length == 0) {\
+                        """,
                         "crash rolls",
                         "damage of the log"),
                 SeededBug.of(
@@ -176,11 +183,13 @@ public final class SeededBugs {
                         "log/recovery/LogInspection.java",
                         """
                         if (!scanned.isEmpty() && !continues(header, scanned.getLast())) {
-                            return;""",
+                            return;\
+                        """,
                         """
                         if (scanned.size() > Integer.MAX_VALUE - 1) {
                             continues(header, scanned.getLast());
-                            return;""",
+                            return;\
+                        """,
                         "crash rolls"),
                 SeededBug.of(
                         "what lies behind a torn record is not filled with zeros",
@@ -222,7 +231,8 @@ public final class SeededBugs {
                         "version/ManifestFile.java",
                         """
                         file.fsync();
-                        end += record.length;""",
+                        end += record.length;\
+                        """,
                         "end += record.length;",
                         "crash flushes"),
                 SeededBug.of(
@@ -230,7 +240,8 @@ public final class SeededBugs {
                         "version/ManifestFile.java",
                         """
                         file.fsync();
-                        directory.rename""",
+                        directory.rename\
+                        """,
                         "directory.rename",
                         "crash create a store"),
                 SeededBug.of(
@@ -248,7 +259,8 @@ public final class SeededBugs {
                             directory.delete(name);
                         }
                         older.clear();
-                        lastFile++;""",
+                        lastFile++;\
+                        """,
                         "crash create a store",
                         "crash closed and opened"),
                 SeededBug.of(
@@ -256,20 +268,24 @@ public final class SeededBugs {
                         "version/ManifestFile.java",
                         """
                         file.fsync();
-                        end += record.length;""",
+                        end += record.length;\
+                        """,
                         """
                         try { file.fsync(); } catch (IOException e) { }
-                        end += record.length;""",
+                        end += record.length;\
+                        """,
                         "faults flushes#70"),
                 SeededBug.of(
                         "recovery deletes files without a new manifest",
                         "store/StoreOpener.java",
                         """
                         manifest.rollBegun();
-                        return true;""",
+                        return true;\
+                        """,
                         """
                         if (directory.freeBytes() < 0) { throw new IOException(); }
-                        return true;""",
+                        return true;\
+                        """,
                         "faults flushes#103",
                         "faults tables closed and opened"),
                 SeededBug.of(
@@ -301,17 +317,20 @@ public final class SeededBugs {
                         """
                             directory.sync();
                         } catch (Throwable failure) {
-                            closeAgain(outcome);""",
+                            closeAgain(outcome);\
+                        """,
                         """
                         } catch (Throwable failure) {
-                            closeAgain(outcome);""",
+                            closeAgain(outcome);\
+                        """,
                         "crash flushes"),
                 SeededBug.of(
                         "merged tables are deleted before the edit is durable",
                         "tree/TableSet.java",
                         """
                         try {
-                            manifest.install(outcome.edit());""",
+                            manifest.install(outcome.edit());\
+                        """,
                         """
                         Version next = manifest.version().apply(outcome.edit());
                         for (long number : open.keySet()) {
@@ -321,7 +340,8 @@ public final class SeededBugs {
                             }
                         }
                         try {
-                            manifest.install(outcome.edit());""",
+                            manifest.install(outcome.edit());\
+                        """,
                         "crash merges down the levels"),
                 SeededBug.of(
                         "checksums of pieces are not looked at",
@@ -381,7 +401,8 @@ public final class SeededBugs {
                         "entry/MergingCursor.java",
                         """
                         size--;
-                        second = 0;""",
+                        second = 0;\
+                        """,
                         "size--;",
                         "model",
                         "crash merges in steps"));
@@ -402,7 +423,8 @@ public final class SeededBugs {
                         "log/values/ValueSegmentWriter.java",
                         """
                         file.fsync();
-                        finished = true;""",
+                        finished = true;\
+                        """,
                         "finished = true;",
                         "crash large values"),
                 SeededBug.of(

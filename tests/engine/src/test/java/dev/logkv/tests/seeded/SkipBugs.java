@@ -55,10 +55,12 @@ final class SkipBugs {
                         "read/LiveEntries.java",
                         """
                         gaps.endBefore(current);
-                        hidden.passed(current, 1);""",
+                        hidden.passed(current, 1);\
+                        """,
                         """
                         gaps.passed(current, 1);
-                        hidden.passed(current, 1);""",
+                        hidden.passed(current, 1);\
+                        """,
                         TRANSACTIONS),
                 SeededBug.of(
                         "the keys that a transaction's scan skips cause no conflict",
@@ -66,7 +68,8 @@ final class SkipBugs {
                         "reads.add(range.first(), new BucketKey(range.bucket(), last).successor());",
                         """
                         reads.add(new BucketKey(range.bucket(), last),
-                        new BucketKey(range.bucket(), last).successor());""",
+                        new BucketKey(range.bucket(), last).successor());\
+                        """,
                         TRANSACTIONS),
                 SeededBug.of(
                         "a hint covers the keys that a seek jumps over",

@@ -96,10 +96,9 @@ final class SmallSuite implements Function<String, List<Callable<?>>> {
             case "faults" -> faults(workload(rest));
             case "damage" -> one(() -> damage(rest));
             case "corruption" ->
-                    one(
-                            () ->
-                                    new LocalCorruptionTest()
-                                            .compact_corruptBlock_reportsItOnceAndKeepsItAcrossRestarts());
+                    one(() ->
+                            new LocalCorruptionTest()
+                                    .compact_corruptBlock_reportsItOnceAndKeepsItAcrossRestarts());
             case "model" -> each(ModelOptions.sets(Compression.NONE), SmallSuite::model);
             case "compressed" -> each(ModelOptions.sets(Compression.LZ4), SmallSuite::model);
             case "cursors" ->
@@ -109,17 +108,13 @@ final class SmallSuite implements Function<String, List<Callable<?>>> {
             case "transactions" -> one(() -> new TransactionHistory(SEED).run(TRANSACTIONS));
             case "delete-heavy" -> each(DELETE_HEAVY_SEEDS, seed -> deleteHeavy(rest, seed));
             case "holds" ->
-                    one(
-                            () ->
-                                    new HoldCrashTest()
-                                            .crash_anywhere_keepsTheHoldAndItsLog(
-                                                    FsyncReach.STORED));
+                    one(() ->
+                            new HoldCrashTest()
+                                    .crash_anywhere_keepsTheHoldAndItsLog(FsyncReach.STORED));
             case "readers" ->
-                    one(
-                            () ->
-                                    new BatchReaderModelTest()
-                                            .next_whileOthersWrite_givesEveryDurableBatchOnce(
-                                                    SEED));
+                    one(() ->
+                            new BatchReaderModelTest()
+                                    .next_whileOthersWrite_givesEveryDurableBatchOnce(SEED));
             case "feeds" ->
                     SmallSuite.<Consumer<FeedContinuityTest>>each(
                             List.of(
@@ -133,21 +128,19 @@ final class SmallSuite implements Function<String, List<Callable<?>>> {
             case "year" -> one(() -> OperatorYear.run(Long.parseLong(rest)));
             case "space" -> each(spaceScenarios(), SpaceScenario::run);
             case "range" ->
-                    one(
-                            () ->
-                                    new RangeCompactionModelTest()
-                                            .compactRange_amidSkippedTombstones_bringsNoKeyBack());
+                    one(() ->
+                            new RangeCompactionModelTest()
+                                    .compactRange_amidSkippedTombstones_bringsNoKeyBack());
             case "heap" -> one(() -> ShortageRun.sweep(Long.parseLong(rest), SHORTAGES));
             default -> throw new IllegalArgumentException("there is no suite " + suite);
         };
     }
 
     private static List<Callable<?>> one(Check check) {
-        return List.of(
-                () -> {
-                    check.run();
-                    return check;
-                });
+        return List.of(() -> {
+            check.run();
+            return check;
+        });
     }
 
     private static <T> List<Callable<?>> each(List<T> cases, Consumer<T> check) {

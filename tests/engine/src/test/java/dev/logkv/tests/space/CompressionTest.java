@@ -153,13 +153,12 @@ class CompressionTest {
     @Test
     void load_documents_compressesThem() {
         reopen(Compression.LZ4);
-        db.load(
-                load -> {
-                    for (int i = 0; i < 50; i++) {
-                        values.add(json(32));
-                        load.put(key(i), values.get(i));
-                    }
-                });
+        db.load(load -> {
+            for (int i = 0; i < 50; i++) {
+                values.add(json(32));
+                load.put(key(i), values.get(i));
+            }
+        });
 
         assertThat(db.stats().tree().valueBytes()).isZero();
         assertThat(db.stats().tree().compressionRatio()).isGreaterThan(2.5);

@@ -46,12 +46,11 @@ class IndexMemoryTest {
         for (int i = 0; i < BATCHES; i++) {
             long first = (long) i * BATCH_ENTRIES;
             store.db()
-                    .write(
-                            batch -> {
-                                for (int k = 0; k < BATCH_ENTRIES; k++) {
-                                    batch.put(key(first + k), new byte[0]);
-                                }
-                            });
+                    .write(batch -> {
+                        for (int k = 0; k < BATCH_ENTRIES; k++) {
+                            batch.put(key(first + k), new byte[0]);
+                        }
+                    });
             assertThat(store.db().stats().tree().flushes()).isLessThan(FLUSHES_MAX);
         }
 

@@ -62,17 +62,15 @@ class LogShrinkFaultTest {
                 SimulatedFileSystem.crashable(CrashOptions.of(3, IMAGES_MAX))) {
             LogKV db = prepare(fs);
             AtomicInteger images = new AtomicInteger();
-            fs.onBoundary(
-                    boundary ->
-                            boundary.images(0)
-                                    .limit(IMAGES_MAX)
-                                    .forEach(
-                                            image -> {
-                                                images.incrementAndGet();
-                                                try (SimulatedFileSystem left = image.open()) {
-                                                    check(left, image.name());
-                                                }
-                                            }));
+            fs.onBoundary(boundary ->
+                    boundary.images(0)
+                            .limit(IMAGES_MAX)
+                            .forEach(image -> {
+                                images.incrementAndGet();
+                                try (SimulatedFileSystem left = image.open()) {
+                                    check(left, image.name());
+                                }
+                            }));
 
             if (compacts) {
                 db.compact();

@@ -212,12 +212,11 @@ class ManualCompactionTest {
     void close_manyShortRuns_keepUpWithCompaction() {
         for (int run = 0; run < 20; run++) {
             int number = run;
-            db.write(
-                    batch -> {
-                        for (int i = 0; i < 11; i++) {
-                            batch.put(key(i * 100 + number), new byte[100_000]);
-                        }
-                    });
+            db.write(batch -> {
+                for (int i = 0; i < 11; i++) {
+                    batch.put(key(i * 100 + number), new byte[100_000]);
+                }
+            });
             db.put(key(0), new byte[0]);
             reopen();
             assertThat(db.stats().tree().levels()).allMatch(level -> level.runs() < 12);

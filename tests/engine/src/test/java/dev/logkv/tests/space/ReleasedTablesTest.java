@@ -96,11 +96,10 @@ class ReleasedTablesTest {
     void get_whoseMemtableIsReplaced_keepsItUntilItEnds() {
         store.put(key(7), StampedValue.of(key(7), 1, 100), EXPIRY);
         Set<String> before = Set.of(store.stats().segments().getLast().file());
-        clock.set(
-                () -> {
-                    replaceEverything();
-                    assertThat(files()).containsAll(before);
-                });
+        clock.set(() -> {
+            replaceEverything();
+            assertThat(files()).containsAll(before);
+        });
 
         assertThat(get(7)).isEqualTo(1);
         assertThat(clock.sprung()).isEqualTo(1);
@@ -111,12 +110,11 @@ class ReleasedTablesTest {
     void get_whoseTableIsReplaced_keepsItUntilItEnds() {
         store.compact();
         Set<String> before = tables();
-        clock.set(
-                () -> {
-                    putAll(2);
-                    replaceEverything();
-                    assertThat(files()).containsAll(before);
-                });
+        clock.set(() -> {
+            putAll(2);
+            replaceEverything();
+            assertThat(files()).containsAll(before);
+        });
 
         assertThat(get(7)).as("what it had found").isEqualTo(1);
         assertThat(clock.sprung()).isEqualTo(1);
@@ -127,11 +125,10 @@ class ReleasedTablesTest {
     @Test
     void getAll_whoseTablesAreReplaced_seesOneMoment() {
         store.compact();
-        clock.set(
-                () -> {
-                    putAll(2);
-                    replaceEverything();
-                });
+        clock.set(() -> {
+            putAll(2);
+            replaceEverything();
+        });
 
         assertThat(numbers(store.getAll(SOME)).distinct()).hasSize(1);
         assertThat(clock.sprung()).isEqualTo(1);
@@ -143,12 +140,11 @@ class ReleasedTablesTest {
         try (Snapshot snapshot = store.snapshot()) {
             for (int turn = 2; turn < 6; turn++) {
                 int version = turn;
-                clock.set(
-                        () -> {
-                            putAll(version);
-                            store.deleteRange(Range.of(key(0), key(500)));
-                            replaceEverything();
-                        });
+                clock.set(() -> {
+                    putAll(version);
+                    store.deleteRange(Range.of(key(0), key(500)));
+                    replaceEverything();
+                });
                 assertThat(number(7, snapshot.get(key(7)))).isEqualTo(1);
                 assertThat(numbers(snapshot.getAll(store, SOME))).containsOnly(1L);
             }
@@ -252,12 +248,11 @@ class ReleasedTablesTest {
     }
 
     private void putAll(long version) {
-        store.write(
-                batch -> {
-                    for (int i = 0; i < KEYS; i++) {
-                        batch.put(key(i), StampedValue.of(key(i), version, 100), EXPIRY);
-                    }
-                });
+        store.write(batch -> {
+            for (int i = 0; i < KEYS; i++) {
+                batch.put(key(i), StampedValue.of(key(i), version, 100), EXPIRY);
+            }
+        });
     }
 
     private long get(int key) {
@@ -271,10 +266,8 @@ class ReleasedTablesTest {
     /** Returns the numbers in the values of {@link #SOME}. */
     private static Stream<Long> numbers(List<byte @Nullable []> values) {
         return IntStream.range(0, SOME.size())
-                .mapToObj(
-                        i ->
-                                StampedValue.number(
-                                        SOME.get(i), Objects.requireNonNull(values.get(i))));
+                .mapToObj(i ->
+                        StampedValue.number(SOME.get(i), Objects.requireNonNull(values.get(i))));
     }
 
     private static byte[] key(int number) {

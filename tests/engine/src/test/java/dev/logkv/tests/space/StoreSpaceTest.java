@@ -472,12 +472,11 @@ class StoreSpaceTest {
         SimulatedStore store =
                 SimulatedStore.open(small, OPTIONS, TreeShape.of(4 << 20), SEED, clock);
         LogKV db = store.db();
-        db.write(
-                batch -> {
-                    for (int i = 0; i < keys; i++) {
-                        batch.put(shortKey(i), new byte[0]);
-                    }
-                });
+        db.write(batch -> {
+            for (int i = 0; i < keys; i++) {
+                batch.put(shortKey(i), new byte[0]);
+            }
+        });
         small.limit(plenty - small.freeBytes() + room);
         tryTo(db::flush);
         store.scheduler().advance(60_000);
@@ -558,12 +557,11 @@ class StoreSpaceTest {
         SimulatedStore store = SimulatedStore.open(killed, OPTIONS, SHAPE, SEED, clock);
         put(store.db(), 10);
         store.db()
-                .load(
-                        load -> {
-                            for (int i = 0; i < 2_000; i++) {
-                                load.put(ByteBuffer.allocate(4).putInt(i).array(), new byte[50]);
-                            }
-                        });
+                .load(load -> {
+                    for (int i = 0; i < 2_000; i++) {
+                        load.put(ByteBuffer.allocate(4).putInt(i).array(), new byte[50]);
+                    }
+                });
         store.db().deleteRange(Range.to(new byte[] {1}));
         store.db().compact();
         SimulatedFileSystem left = killed.boundary("killed").processDeath().open();
@@ -623,8 +621,7 @@ class StoreSpaceTest {
         List<String> entries = new ArrayList<>();
         expected.forEach((key, value) -> entries.add(key + "=" + value));
         assertThat(found).isEqualTo(entries);
-        expected.forEach(
-                (key, value) ->
-                        assertThat(db.get(Change.bytes(key))).isEqualTo(Change.bytes(value)));
+        expected.forEach((key, value) ->
+                assertThat(db.get(Change.bytes(key))).isEqualTo(Change.bytes(value)));
     }
 }

@@ -179,17 +179,16 @@ class UnreservedSpaceTest {
             int from = n * WRITES;
             threads.add(
                     Thread.ofPlatform()
-                            .start(
-                                    () -> {
-                                        for (int key = from; key < from + WRITES; key++) {
-                                            try {
-                                                store.put(key(key), value);
-                                                acknowledged.add(key);
-                                            } catch (LogKVException.OutOfSpace e) {
-                                                // continue with the next key
-                                            }
-                                        }
-                                    }));
+                            .start(() -> {
+                                for (int key = from; key < from + WRITES; key++) {
+                                    try {
+                                        store.put(key(key), value);
+                                        acknowledged.add(key);
+                                    } catch (LogKVException.OutOfSpace e) {
+                                        // continue with the next key
+                                    }
+                                }
+                            }));
         }
         threads.forEach(UnreservedSpaceTest::join);
     }

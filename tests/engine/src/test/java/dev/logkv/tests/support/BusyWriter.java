@@ -27,12 +27,11 @@ public final class BusyWriter {
             long next = last == null ? 1 : ByteBuffer.wrap(last).getLong() + 1;
             for (boolean told = false; ; next++) {
                 byte[] value = value(next);
-                db.write(
-                        batch -> {
-                            for (int key = 0; key < KEYS; key++) {
-                                batch.put(key(key), value);
-                            }
-                        });
+                db.write(batch -> {
+                    for (int key = 0; key < KEYS; key++) {
+                        batch.put(key(key), value);
+                    }
+                });
                 if (next % SYNC_EACH == 0) {
                     db.sync();
                 }

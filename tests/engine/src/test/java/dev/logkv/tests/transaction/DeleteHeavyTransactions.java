@@ -132,13 +132,12 @@ public final class DeleteHeavyTransactions {
         long now = clock.millis();
         clock.set(now + random.nextInt(2 * TTL_MILLIS_MAX));
         history.checkStore(0, KEYS, random.nextBoolean(), KEYS);
-        inTransaction(
-                pair -> {
-                    scan(pair);
-                    if (pair.model().isOutdated(clock.millis())) {
-                        history.rollBack(pair);
-                    }
-                });
+        inTransaction(pair -> {
+            scan(pair);
+            if (pair.model().isOutdated(clock.millis())) {
+                history.rollBack(pair);
+            }
+        });
         clock.set(now);
         scanStore();
     }

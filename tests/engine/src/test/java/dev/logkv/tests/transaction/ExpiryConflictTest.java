@@ -51,11 +51,10 @@ class ExpiryConflictTest {
     @Test
     void transact_onlyReads_seesItsStartThroughout() {
         int second =
-                db.transact(
-                        transaction -> {
-                            count(transaction);
-                            return count(transaction);
-                        });
+                db.transact(transaction -> {
+                    count(transaction);
+                    return count(transaction);
+                });
 
         assertThat(second).isEqualTo(SESSIONS);
     }
@@ -77,13 +76,11 @@ class ExpiryConflictTest {
 
     @Test
     void transact_losesToExpiry_doesNotStallWriters() {
-        assertNamesExpiry(
-                () ->
-                        db.transact(
-                                transaction -> {
-                                    assertThat(StoreAccess.hasPriority(db)).isFalse();
-                                    return storeCount(transaction);
-                                }));
+        assertNamesExpiry(() ->
+                db.transact(transaction -> {
+                    assertThat(StoreAccess.hasPriority(db)).isFalse();
+                    return storeCount(transaction);
+                }));
     }
 
     @Test

@@ -81,10 +81,8 @@ class PendingGroupTest {
     void updatesAndTakes_inOneGroup_shareAnFsyncAndAreInvisibleBeforeIt() {
         SimulatedStore store = open();
         try (LogKV db = store.db()) {
-            db.write(
-                    batch ->
-                            IntStream.range(2, 100)
-                                    .forEach(i -> batch.put(new byte[] {(byte) i}, KEY)));
+            db.write(batch ->
+                    IntStream.range(2, 100).forEach(i -> batch.put(new byte[] {(byte) i}, KEY)));
             long syncs = db.stats().syncs();
             List<Byte> taken = new ArrayList<>();
             for (int i = 0; i < 60; i++) {
@@ -131,10 +129,8 @@ class PendingGroupTest {
             store.scheduler().runUntilIdle();
 
             assertThat(writes)
-                    .allMatch(
-                            write ->
-                                    write.acknowledged().exceptionNow()
-                                            instanceof LogKVException.Io);
+                    .allMatch(write ->
+                            write.acknowledged().exceptionNow() instanceof LogKVException.Io);
             assertThat(db.get(KEY)).hasSize(1);
         }
     }

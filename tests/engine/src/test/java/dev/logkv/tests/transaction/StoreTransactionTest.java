@@ -276,19 +276,18 @@ class StoreTransactionTest {
         db.put(bytes("t"), bytes("1"), Duration.ofSeconds(1));
         AtomicInteger runs = new AtomicInteger();
         String seen =
-                db.transact(
-                        transaction -> {
-                            runs.incrementAndGet();
-                            String first = text(transaction.get(bytes("t")));
-                            transaction.delete(bytes("c"));
-                            clock.advance(1_000);
-                            try {
-                                transaction.get(bytes("a"));
-                            } catch (LogKVException.Conflict e) {
-                                throw new IllegalStateException("the body's own words", e);
-                            }
-                            return first;
-                        });
+                db.transact(transaction -> {
+                    runs.incrementAndGet();
+                    String first = text(transaction.get(bytes("t")));
+                    transaction.delete(bytes("c"));
+                    clock.advance(1_000);
+                    try {
+                        transaction.get(bytes("a"));
+                    } catch (LogKVException.Conflict e) {
+                        throw new IllegalStateException("the body's own words", e);
+                    }
+                    return first;
+                });
         assertThat(seen).isNull();
         assertThat(runs).hasValue(2);
     }
@@ -310,16 +309,14 @@ class StoreTransactionTest {
     void transact_conflicts_runsAgainAndReturnsWhatTheLastRunDid() {
         AtomicInteger runs = new AtomicInteger();
         String result =
-                db.transact(
-                        transaction -> {
-                            String read = text(transaction.get(bytes("a")));
-                            if (runs.incrementAndGet() < 4) {
-                                inAnotherThread(
-                                        () -> db.put(bytes("a"), bytes("run " + runs.get())));
-                            }
-                            transaction.put(bytes("b"), bytes("after " + read));
-                            return read;
-                        });
+                db.transact(transaction -> {
+                    String read = text(transaction.get(bytes("a")));
+                    if (runs.incrementAndGet() < 4) {
+                        inAnotherThread(() -> db.put(bytes("a"), bytes("run " + runs.get())));
+                    }
+                    transaction.put(bytes("b"), bytes("after " + read));
+                    return read;
+                });
         assertThat(result).isEqualTo("run 3");
         assertThat(text(db.get(bytes("b")))).isEqualTo("after run 3");
         assertThat(runs).hasValue(4);
@@ -402,13 +399,11 @@ class StoreTransactionTest {
     @Test
     void transact_bodyThrows_nothingIsWrittenAndTheCallerGetsIt() {
         IOException reason = new IOException("no");
-        assertThatThrownBy(
-                        () ->
-                                db.transact(
-                                        transaction -> {
-                                            transaction.put(bytes("b"), bytes("1"));
-                                            throw reason;
-                                        }))
+        assertThatThrownBy(() ->
+                        db.transact(transaction -> {
+                            transaction.put(bytes("b"), bytes("1"));
+                            throw reason;
+                        }))
                 .isSameAs(reason);
         assertThat(db.get(bytes("b"))).isNull();
         db.put(bytes("b"), bytes("this thread may write again"));
@@ -417,40 +412,38 @@ class StoreTransactionTest {
     @Test
     void transact_bodyClosesIt_nothingIsWritten() {
         boolean done =
-                db.transact(
-                        transaction -> {
-                            transaction.put(bytes("b"), bytes("1"));
-                            transaction.close();
-                            return false;
-                        });
+                db.transact(transaction -> {
+                    transaction.put(bytes("b"), bytes("1"));
+                    transaction.close();
+                    return false;
+                });
         assertThat(done).isFalse();
         assertThat(db.get(bytes("b"))).isNull();
     }
 
     @Test
     void transact_writesByAnotherWay_areRefused() {
-        db.transact(
-                transaction -> {
-                    List<Runnable> writes =
-                            Arrays.asList(
-                                    () -> db.put(bytes("b"), bytes("1")),
-                                    () -> db.bucket("new").delete(bytes("b")),
-                                    () -> db.add(bytes("b"), 1),
-                                    () -> db.deleteRange(Range.all()),
-                                    () -> db.write(batch -> batch.delete(bytes("b"))),
-                                    () -> db.dropBucket("new"),
-                                    () -> db.transact(inner -> 1),
-                                    () -> db.takeFirst(Range.all()),
-                                    () -> db.compute(bytes("b"), old -> old),
-                                    () -> commit(db.begin()),
-                                    transaction::commit);
-                    for (Runnable write : writes) {
-                        assertThatThrownBy(write::run)
-                                .isInstanceOf(IllegalStateException.class)
-                                .hasMessageContaining("transact");
-                    }
-                    return transaction.put(bytes("own"), bytes("1"));
-                });
+        db.transact(transaction -> {
+            List<Runnable> writes =
+                    Arrays.asList(
+                            () -> db.put(bytes("b"), bytes("1")),
+                            () -> db.bucket("new").delete(bytes("b")),
+                            () -> db.add(bytes("b"), 1),
+                            () -> db.deleteRange(Range.all()),
+                            () -> db.write(batch -> batch.delete(bytes("b"))),
+                            () -> db.dropBucket("new"),
+                            () -> db.transact(inner -> 1),
+                            () -> db.takeFirst(Range.all()),
+                            () -> db.compute(bytes("b"), old -> old),
+                            () -> commit(db.begin()),
+                            transaction::commit);
+            for (Runnable write : writes) {
+                assertThatThrownBy(write::run)
+                        .isInstanceOf(IllegalStateException.class)
+                        .hasMessageContaining("transact");
+            }
+            return transaction.put(bytes("own"), bytes("1"));
+        });
         assertThat(db.get(bytes("b"))).isNull();
         assertThat(db.get(bytes("own"))).isNotNull();
     }

@@ -83,12 +83,11 @@ final class TransactionModel {
     /** Returns the live entries. */
     NavigableMap<Integer, Integer> live(long nowMillis) {
         NavigableMap<Integer, Integer> live = new TreeMap<>();
-        entries.forEach(
-                (key, value) -> {
-                    if (value.expiryMillis() > nowMillis) {
-                        live.put(key, value.value());
-                    }
-                });
+        entries.forEach((key, value) -> {
+            if (value.expiryMillis() > nowMillis) {
+                live.put(key, value.value());
+            }
+        });
         return live;
     }
 

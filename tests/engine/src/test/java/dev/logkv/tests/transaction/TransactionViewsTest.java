@@ -119,25 +119,22 @@ class TransactionViewsTest {
             all.add(s -> assertThat(typed.query().count()).isZero());
             for (Consumer<LogKV> read : all) {
                 assertThatIllegalStateException()
-                        .isThrownBy(
-                                () ->
-                                        store.transact(
-                                                t -> {
-                                                    read.accept(store);
-                                                    return t;
-                                                }))
+                        .isThrownBy(() ->
+                                store.transact(t -> {
+                                    read.accept(store);
+                                    return t;
+                                }))
                         .withMessageContaining("read through the transaction");
             }
 
             typed.put(1, 5L);
             Long outside =
-                    store.transact(
-                            t -> {
-                                typed.in(t).put(1, 6L);
-                                try (Snapshot snapshot = store.snapshot()) {
-                                    return typed.in(snapshot).get(1);
-                                }
-                            });
+                    store.transact(t -> {
+                        typed.in(t).put(1, 6L);
+                        try (Snapshot snapshot = store.snapshot()) {
+                            return typed.in(snapshot).get(1);
+                        }
+                    });
             assertThat(outside).isEqualTo(5L);
         }
     }
@@ -149,16 +146,15 @@ class TransactionViewsTest {
 
     private void readProperly(LogKV store) {
         try (Snapshot before = store.snapshot()) {
-            store.transact(
-                    t -> {
-                        t.asMap(store.bucket("new"), KeyCodec.ofInt(), Codec.ofLong())
-                                .merge(1, 1L, Long::sum);
-                        before.get(KEY);
-                        db.get(KEY); // another store
-                        return CompletableFuture.supplyAsync(
-                                        () -> store.get(KEY), Thread::startVirtualThread)
-                                .join();
-                    });
+            store.transact(t -> {
+                t.asMap(store.bucket("new"), KeyCodec.ofInt(), Codec.ofLong())
+                        .merge(1, 1L, Long::sum);
+                before.get(KEY);
+                db.get(KEY); // another store
+                return CompletableFuture.supplyAsync(
+                                () -> store.get(KEY), Thread::startVirtualThread)
+                        .join();
+            });
         }
         store.compute(KEY, ignored -> store.get(KEY));
         try (Transaction ignored = store.begin()) {

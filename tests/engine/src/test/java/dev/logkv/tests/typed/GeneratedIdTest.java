@@ -72,13 +72,12 @@ class GeneratedIdTest {
                         "raw put", () -> raw().put(KEY, VALUE),
                         "raw batch", () -> db.write(batch -> batch.put(raw(), KEY, VALUE)));
 
-        writes.forEach(
-                (kind, write) -> {
-                    name = kind;
-                    assertThat(typed().insert(1L)).isOne();
-                    write.run();
-                    assertThat(typed().insert(1L)).as(kind).isEqualTo(101);
-                });
+        writes.forEach((kind, write) -> {
+            name = kind;
+            assertThat(typed().insert(1L)).isOne();
+            write.run();
+            assertThat(typed().insert(1L)).as(kind).isEqualTo(101);
+        });
     }
 
     @Test
@@ -100,18 +99,16 @@ class GeneratedIdTest {
                         "raw update", () -> raw().compareAndSet(KEY, VALUE, null));
         var ordered = new TreeMap<>(removals);
         ordered.keySet()
-                .forEach(
-                        kind -> {
-                            name = kind;
-                            typed().put(100L, 1L);
-                        });
+                .forEach(kind -> {
+                    name = kind;
+                    typed().put(100L, 1L);
+                });
         restart();
 
-        ordered.forEach(
-                (kind, removal) -> {
-                    name = kind;
-                    removal.run();
-                });
+        ordered.forEach((kind, removal) -> {
+            name = kind;
+            removal.run();
+        });
         environment.advance(2_000);
         restart();
 
@@ -185,12 +182,8 @@ class GeneratedIdTest {
         assertThat(sequence() - before).isEqualTo(2010);
 
         LongStream.range(0, 1000)
-                .forEach(
-                        second ->
-                                bucket.put(
-                                        (1_800_000_000 + second) * 1_000_000,
-                                        1L,
-                                        Expiry.after(SECOND)));
+                .forEach(second ->
+                        bucket.put((1_800_000_000 + second) * 1_000_000, 1L, Expiry.after(SECOND)));
         assertThat(sequence() - before).as("with microseconds as keys").isEqualTo(3011);
     }
 

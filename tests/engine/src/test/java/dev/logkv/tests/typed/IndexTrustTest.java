@@ -162,11 +162,8 @@ class IndexTrustTest {
 
     /** Writes a record as a release that does not check for unique indexes. */
     private void putUnchecked(byte[] value) {
-        db.write(
-                batch ->
-                        ((ServingBatch) batch)
-                                .allowUncheckedPuts()
-                                .put(db.bucket("users"), KEY, value));
+        db.write(batch ->
+                ((ServingBatch) batch).allowUncheckedPuts().put(db.bucket("users"), KEY, value));
     }
 
     /** Opens the store as a release without indexes does, which deletes unfinished manifests. */
@@ -448,15 +445,9 @@ class IndexTrustTest {
         reopen();
 
         assertThatIllegalStateException()
-                .isThrownBy(
-                        () ->
-                                Users.open(
-                                        db,
-                                        List.of(
-                                                Index.of(
-                                                        "email",
-                                                        KeyCodec.ofString(),
-                                                        User::email))))
+                .isThrownBy(() ->
+                        Users.open(
+                                db, List.of(Index.of("email", KeyCodec.ofString(), User::email))))
                 .withMessageContaining("dropIndex");
     }
 
@@ -533,22 +524,18 @@ class IndexTrustTest {
         var many = db.bucket("many", KEYS, VALUES, List.of(BY_EMAIL.deferred()));
         var replaced = new ArrayList<TypedBucket<Integer, User>>();
 
-        many.buildIndexes(
-                (done, ignored) -> {
-                    if (done > 0 && replaced.isEmpty()) {
-                        replaced.add(
-                                CompletableFuture.supplyAsync(
-                                                () ->
-                                                        db.bucket(
-                                                                "many",
-                                                                KEYS,
-                                                                VALUES,
-                                                                List.of(
-                                                                        BY_EMAIL.version(2)
-                                                                                .deferred())))
-                                        .join());
-                    }
-                });
+        many.buildIndexes((done, ignored) -> {
+            if (done > 0 && replaced.isEmpty()) {
+                replaced.add(
+                        CompletableFuture.supplyAsync(() ->
+                                        db.bucket(
+                                                "many",
+                                                KEYS,
+                                                VALUES,
+                                                List.of(BY_EMAIL.version(2).deferred())))
+                                .join());
+            }
+        });
 
         assertThat(replaced.getFirst().verifyIndexes()).isEmpty();
     }
@@ -674,12 +661,11 @@ class IndexTrustTest {
 
         assertThatThrownBy(() -> users.load(Stream.of(new TypedEntry<>(7, user("new")))))
                 .isInstanceOf(DuplicateKey.class);
-        assertThatThrownBy(
-                        () ->
-                                users.load(
-                                        Stream.of(
-                                                new TypedEntry<>(7, user("x")),
-                                                new TypedEntry<>(8, user("x")))))
+        assertThatThrownBy(() ->
+                        users.load(
+                                Stream.of(
+                                        new TypedEntry<>(7, user("x")),
+                                        new TypedEntry<>(8, user("x")))))
                 .isInstanceOf(DuplicateKey.class);
         assertThat(users.get(7)).isNull();
 
@@ -703,10 +689,9 @@ class IndexTrustTest {
         try (var threads = Executors.newFixedThreadPool(2)) {
             var writers =
                     Stream.of(1, 2)
-                            .map(
-                                    seed ->
-                                            CompletableFuture.runAsync(
-                                                    () -> write(plain, seed, isDone), threads))
+                            .map(seed ->
+                                    CompletableFuture.runAsync(
+                                            () -> write(plain, seed, isDone), threads))
                             .toList();
             try {
                 for (int version = 1; version <= 3; version++) {
@@ -731,21 +716,19 @@ class IndexTrustTest {
     void query_afterARebuildAndAnOwnWrite_conflictsInsteadOfMissingTheWrite() {
         var attempts = new AtomicInteger();
         List<Integer> found =
-                db.transact(
-                        transaction -> {
-                            if (attempts.incrementAndGet() == 1) {
-                                CompletableFuture.runAsync(
-                                                () -> users.rebuildIndexes(ProgressListener.NONE))
-                                        .join();
-                            }
-                            TypedBucket<Integer, User> own = users.in(transaction);
-                            assertThat(own.query(BY_EMAIL).count()).isEqualTo(3);
-                            own.put(7, user("new"));
-                            List<Integer> keys =
-                                    own.query(BY_EMAIL).stream().map(TypedEntry::key).toList();
-                            assertThat(keys).containsExactly(7, 0, 1, 2);
-                            return keys;
-                        });
+                db.transact(transaction -> {
+                    if (attempts.incrementAndGet() == 1) {
+                        CompletableFuture.runAsync(
+                                        () -> users.rebuildIndexes(ProgressListener.NONE))
+                                .join();
+                    }
+                    TypedBucket<Integer, User> own = users.in(transaction);
+                    assertThat(own.query(BY_EMAIL).count()).isEqualTo(3);
+                    own.put(7, user("new"));
+                    List<Integer> keys = own.query(BY_EMAIL).stream().map(TypedEntry::key).toList();
+                    assertThat(keys).containsExactly(7, 0, 1, 2);
+                    return keys;
+                });
 
         assertThat(attempts).hasValue(2);
         assertThat(found).contains(7);

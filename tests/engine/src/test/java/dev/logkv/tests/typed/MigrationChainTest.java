@@ -298,20 +298,19 @@ class MigrationChainTest {
                         .isThrownBy(() -> old.bucket("skipping", KEYS, CENTS, List.of(), wrong))
                         .withMessageContaining("Migration.completed(2)");
             }
-            programs.forEach(
-                    (name, migrations) ->
-                            assertThat(
-                                            old
-                                                    .bucket(
-                                                            name,
-                                                            KEYS,
-                                                            CENTS,
-                                                            List.of(BY_PRICE),
-                                                            migrations)
-                                                    .query(BY_PRICE)
-                                                    .stream())
-                                    .hasSize(600)
-                                    .allMatch(each -> each.value().price == 100 * each.key()));
+            programs.forEach((name, migrations) ->
+                    assertThat(
+                                    old
+                                            .bucket(
+                                                    name,
+                                                    KEYS,
+                                                    CENTS,
+                                                    List.of(BY_PRICE),
+                                                    migrations)
+                                            .query(BY_PRICE)
+                                            .stream())
+                            .hasSize(600)
+                            .allMatch(each -> each.value().price == 100 * each.key()));
         }
     }
 

@@ -282,11 +282,8 @@ class RecordChangeTest {
                         Map.of(2, new Phone("x", "2"), 3, plain));
         assertThat(newer.get(1)).isEqualTo(expected);
         assertThatIllegalStateException()
-                .isThrownBy(
-                        () ->
-                                older.compute(
-                                        1,
-                                        old -> new Old(List.of(new Mail("y")), old.set, old.map)))
+                .isThrownBy(() ->
+                        older.compute(1, old -> new Old(List.of(new Mail("y")), old.set, old.map)))
                 .withMessageContainingAll("record '1'", "'phone'", "later release");
         assertThat(newer.get(1)).isEqualTo(expected);
     }
@@ -463,14 +460,9 @@ class RecordChangeTest {
         try (LogKV reader = LogKV.openReadOnly(directory)) {
             var following = reader.bucket("b", KEYS, named(Cents.class));
             assertThatIllegalStateException()
-                    .isThrownBy(
-                            () ->
-                                    reader.bucket(
-                                            "b",
-                                            KEYS,
-                                            named(Cents.class),
-                                            List.of(),
-                                            List.of(doubled)));
+                    .isThrownBy(() ->
+                            reader.bucket(
+                                    "b", KEYS, named(Cents.class), List.of(), List.of(doubled)));
             try (Snapshot before = reader.snapshot()) {
                 migrate(doubled, List.of());
                 reader.refresh();

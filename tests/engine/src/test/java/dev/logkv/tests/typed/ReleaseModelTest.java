@@ -387,12 +387,11 @@ class ReleaseModelTest {
         if (!hasResumed || random.nextBoolean()) {
             Migration<Record> pausing =
                     next.getFirst()
-                            .withProgress(
-                                    (done, total) -> {
-                                        if (2 * done > total && done < total) {
-                                            throw new UnsupportedOperationException("pause");
-                                        }
-                                    });
+                            .withProgress((done, total) -> {
+                                if (2 * done > total && done < total) {
+                                    throw new UnsupportedOperationException("pause");
+                                }
+                            });
             try {
                 open(to, List.of(pausing));
             } catch (UnsupportedOperationException paused) {
@@ -416,12 +415,11 @@ class ReleaseModelTest {
         reached.add("migrated");
         migrations = next;
         version = number;
-        model.replaceAll(
-                (ignored, row) -> {
-                    var facts = new HashMap<String, Object>();
-                    collect(convert.apply(fromFacts(from, row.facts)), facts);
-                    return new Row(facts, row.expires);
-                });
+        model.replaceAll((ignored, row) -> {
+            var facts = new HashMap<String, Object>();
+            collect(convert.apply(fromFacts(from, row.facts)), facts);
+            return new Row(facts, row.expires);
+        });
         compare();
         bucket.query().from(100).deleteInSteps();
         model.tailMap(100).clear();
@@ -450,13 +448,10 @@ class ReleaseModelTest {
 
     private void compare() {
         List<TypedEntry<Integer, Record>> expected = new ArrayList<>();
-        model.forEach(
-                (key, row) ->
-                        expected.add(
-                                new TypedEntry<>(
-                                        key,
-                                        fromFacts(release, row.facts),
-                                        row.expires ? EXPIRY : null)));
+        model.forEach((key, row) ->
+                expected.add(
+                        new TypedEntry<>(
+                                key, fromFacts(release, row.facts), row.expires ? EXPIRY : null)));
         assertThat(bucket.query().stream()).as("%s", release).containsExactlyElementsOf(expected);
         if (release != Constant.class) {
             expected.removeIf(entry -> indexKey(entry.value()) == null);
@@ -506,22 +501,20 @@ class ReleaseModelTest {
 
     private static List<String> paths(Class<?> type) {
         return Stream.of(type.getRecordComponents())
-                .flatMap(
-                        each ->
-                                each.getType().isRecord()
-                                        ? paths(each.getType()).stream()
-                                        : Stream.of(pathOf(each)))
+                .flatMap(each ->
+                        each.getType().isRecord()
+                                ? paths(each.getType()).stream()
+                                : Stream.of(pathOf(each)))
                 .toList();
     }
 
     private static Record build(Class<?> type, Function<RecordComponent, @Nullable Object> facts) {
         Object[] parts =
                 Stream.of(type.getRecordComponents())
-                        .map(
-                                each ->
-                                        each.getType().isRecord()
-                                                ? build(each.getType(), facts)
-                                                : as(each.getType(), facts.apply(each)))
+                        .map(each ->
+                                each.getType().isRecord()
+                                        ? build(each.getType(), facts)
+                                        : as(each.getType(), facts.apply(each)))
                         .toArray();
         try {
             return (Record) type.getDeclaredConstructors()[0].newInstance(parts);

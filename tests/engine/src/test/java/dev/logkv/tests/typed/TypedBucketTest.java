@@ -82,16 +82,14 @@ class TypedBucketTest {
     void put_duplicateKey_changesNothingAndLeavesTheTransactionUsable() {
         users.put(1, user("ada"));
 
-        db.transact(
-                tx -> {
-                    assertThatThrownBy(() -> users.in(tx).put(2, user("ada", "x")))
-                            .isInstanceOfSatisfying(
-                                    DuplicateKey.class,
-                                    e -> assertThat(e.index()).isEqualTo("email"))
-                            .hasMessageContainingAll("'users'", "'1'", "'2'", "'ada'");
-                    users.in(tx).put(3, user("bob"));
-                    return true;
-                });
+        db.transact(tx -> {
+            assertThatThrownBy(() -> users.in(tx).put(2, user("ada", "x")))
+                    .isInstanceOfSatisfying(
+                            DuplicateKey.class, e -> assertThat(e.index()).isEqualTo("email"))
+                    .hasMessageContainingAll("'users'", "'1'", "'2'", "'ada'");
+            users.in(tx).put(3, user("bob"));
+            return true;
+        });
 
         assertThat(users.query().keys()).containsExactly(1, 3);
     }
@@ -317,12 +315,11 @@ class TypedBucketTest {
                 () -> {
                     try (LogKV own = LogKV.inMemory()) {
                         var typed = Users.open(own, ALL);
-                        own.transact(
-                                tx -> {
-                                    tx.put(own.bucket("bytes"), A, B);
-                                    typed.in(tx).put(1, user("ada"));
-                                    return typed.in(tx).get(BY_EMAIL, "ada");
-                                });
+                        own.transact(tx -> {
+                            tx.put(own.bucket("bytes"), A, B);
+                            typed.in(tx).put(1, user("ada"));
+                            return typed.in(tx).get(BY_EMAIL, "ada");
+                        });
                     }
                 };
 
@@ -339,15 +336,14 @@ class TypedBucketTest {
                 .isInstanceOf(DuplicateKey.class);
         assertThat(db.get(A)).isNull();
 
-        db.write(
-                batch -> {
-                    batch.deleteRange(bytes, Range.all()).put(bytes, A, B, Duration.ofSeconds(1));
-                    batch.put(A, A).put(B, B).delete(B);
-                    users.in(batch).delete(1);
-                    users.in(batch).put(2, user("ada"));
-                    assertThat(batch.count()).isEqualTo(7);
-                    assertThatIllegalStateException().isThrownBy(() -> users.in(batch).get(1));
-                });
+        db.write(batch -> {
+            batch.deleteRange(bytes, Range.all()).put(bytes, A, B, Duration.ofSeconds(1));
+            batch.put(A, A).put(B, B).delete(B);
+            users.in(batch).delete(1);
+            users.in(batch).put(2, user("ada"));
+            assertThat(batch.count()).isEqualTo(7);
+            assertThatIllegalStateException().isThrownBy(() -> users.in(batch).get(1));
+        });
         assertThat(users.query(BY_EMAIL).keys()).containsExactly(2);
         assertThat(db.getAll(List.of(A, B))).containsExactly(A, null);
         assertThat(bytes.get(B)).isNull();
@@ -359,11 +355,10 @@ class TypedBucketTest {
         var raw = db.bucket("raw", KeyCodec.ofBytes(), Codec.ofBytes());
         byte[] reused = {1};
 
-        db.write(
-                batch -> {
-                    raw.in(batch).put(reused, reused);
-                    reused[0] = 2;
-                });
+        db.write(batch -> {
+            raw.in(batch).put(reused, reused);
+            reused[0] = 2;
+        });
 
         assertThat(raw.get(A)).isEqualTo(A);
     }
@@ -437,12 +432,9 @@ class TypedBucketTest {
                         () -> db.bucket("users", Users.KEYS, Codec.ofRecord(LOOKUP, Swapped.class)))
                 .withMessageContainingAll("record(email:string,", "record(age:int,city:string)");
         assertThatIllegalArgumentException()
-                .isThrownBy(
-                        () ->
-                                db.bucket(
-                                        "pairs",
-                                        KeyCodec.ofRecord(LOOKUP, Turned.class),
-                                        Codec.ofLong()));
+                .isThrownBy(() ->
+                        db.bucket(
+                                "pairs", KeyCodec.ofRecord(LOOKUP, Turned.class), Codec.ofLong()));
     }
 
     @Test
@@ -459,12 +451,8 @@ class TypedBucketTest {
         assertThat(people.compareAndSet(1, new New(3, "a", Set.of()), new New(4, "a", Set.of())))
                 .isTrue();
         assertThatIllegalArgumentException()
-                .isThrownBy(
-                        () ->
-                                db.bucket(
-                                        "people",
-                                        Users.KEYS,
-                                        Codec.ofNamedRecord(LOOKUP, Old.class)));
+                .isThrownBy(() ->
+                        db.bucket("people", Users.KEYS, Codec.ofNamedRecord(LOOKUP, Old.class)));
         assertThat(
                         db.bucket("people", Users.KEYS, Codec.ofNamedRecord(LOOKUP, Tidy.class))
                                 .get(1)
@@ -481,10 +469,8 @@ class TypedBucketTest {
                 .withMessageContaining("first record");
         assertThat(db.bucket("old", KeyCodec.ofString(), Codec.ofString()).get("a")).isEqualTo("b");
         Stream.of("", ".types", ".indexes")
-                .forEach(
-                        name ->
-                                assertThatIllegalArgumentException()
-                                        .isThrownBy(
-                                                () -> db.bucket(name, Users.KEYS, Users.VALUES)));
+                .forEach(name ->
+                        assertThatIllegalArgumentException()
+                                .isThrownBy(() -> db.bucket(name, Users.KEYS, Users.VALUES)));
     }
 }

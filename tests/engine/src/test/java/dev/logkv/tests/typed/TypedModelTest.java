@@ -198,11 +198,10 @@ class TypedModelTest {
         List<TypedEntry<Integer, User>> entries =
                 Stream.generate(() -> entry(false)).limit(3).toList();
         int deleted = key();
-        db.write(
-                batch -> {
-                    entries.forEach(entry -> put(users.in(batch), entry));
-                    users.in(batch).delete(deleted);
-                });
+        db.write(batch -> {
+            entries.forEach(entry -> put(users.in(batch), entry));
+            users.in(batch).delete(deleted);
+        });
         entries.forEach(model::put);
         model.delete(deleted);
         unsynced.add(model.copy());
@@ -229,15 +228,14 @@ class TypedModelTest {
         }
         boolean pauses = random.nextBoolean();
         try {
-            users.buildIndexes(
-                    (done, total) -> {
-                        for (int i = 0; i < 8; i++) {
-                            traffic();
-                        }
-                        if (pauses && done > 0 && done < total) {
-                            throw new CancellationException();
-                        }
-                    });
+            users.buildIndexes((done, total) -> {
+                for (int i = 0; i < 8; i++) {
+                    traffic();
+                }
+                if (pauses && done > 0 && done < total) {
+                    throw new CancellationException();
+                }
+            });
             hasIndexes = true;
             compareAll();
         } catch (CancellationException e) {
@@ -261,11 +259,10 @@ class TypedModelTest {
                     case 1 ->
                             () -> {
                                 hasIndexes = false;
-                                users.rebuildIndexes(
-                                        (ignored, unused) -> {
-                                            apply(operation(false));
-                                            db.sync();
-                                        });
+                                users.rebuildIndexes((ignored, unused) -> {
+                                    apply(operation(false));
+                                    db.sync();
+                                });
                             };
                     default ->
                             () -> {

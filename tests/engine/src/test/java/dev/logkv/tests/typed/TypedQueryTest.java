@@ -70,10 +70,9 @@ class TypedQueryTest {
 
     private static List<OffsetDateTime> hoursInThreeOffsets() {
         return IntStream.range(0, 12)
-                .mapToObj(
-                        n ->
-                                NOON.plusHours(n / 3)
-                                        .withOffsetSameInstant(ZoneOffset.ofHours(5 * (n % 3 - 1))))
+                .mapToObj(n ->
+                        NOON.plusHours(n / 3)
+                                .withOffsetSameInstant(ZoneOffset.ofHours(5 * (n % 3 - 1))))
                 .toList();
     }
 
@@ -267,12 +266,8 @@ class TypedQueryTest {
     @Test
     void writesWithoutAResult_whileTheirRecordsExpire_doNotConflict() {
         IntStream.range(0, 4)
-                .forEach(
-                        key ->
-                                users.put(
-                                        key,
-                                        user("u" + key, "a"),
-                                        Expiry.after(Duration.ofSeconds(1))));
+                .forEach(key ->
+                        users.put(key, user("u" + key, "a"), Expiry.after(Duration.ofSeconds(1))));
 
         try (Transaction tx = db.begin()) {
             users.in(tx).put(0, user("u0", "b"));
@@ -294,45 +289,34 @@ class TypedQueryTest {
         var query =
                 users.query(BY_TAG)
                         .equalTo("old")
-                        .filter(
-                                ignored -> {
-                                    if (!hasWritten.getAndSet(
-                                            true)) { // after the selection has begun
-                                        users.put(1, user("u1", "new"));
-                                        users.put(1100, user("changed", "old"));
-                                        users.delete(1101);
-                                        users.put(5000, user("later", "old"));
-                                    }
-                                    return true;
-                                });
+                        .filter(ignored -> {
+                            if (!hasWritten.getAndSet(true)) { // after the selection has begun
+                                users.put(1, user("u1", "new"));
+                                users.put(1100, user("changed", "old"));
+                                users.delete(1101);
+                                users.put(5000, user("later", "old"));
+                            }
+                            return true;
+                        });
 
         assertThat(query.deleteInSteps()).isEqualTo(1198);
         assertThat(users.query().keys()).containsExactly(1, 5000);
-        db.update(
-                tx ->
-                        assertThatIllegalStateException()
-                                .isThrownBy(() -> users.in(tx).query().deleteInSteps()));
+        db.update(tx ->
+                assertThatIllegalStateException()
+                        .isThrownBy(() -> users.in(tx).query().deleteInSteps()));
     }
 
     @Test
     void update_overSeveralKeysOfARecord_inATransaction_appliesOnce() {
         users.put(1, user("u", "a", "b", "c"));
 
-        db.update(
-                tx -> {
-                    var view = users.in(tx);
-                    assertThat(view.query(BY_TAG).keys()).containsExactly(1, 1, 1);
-                    view.query(BY_TAG).stream()
-                            .forEach(
-                                    each ->
-                                            view.put(
-                                                    each.key(),
-                                                    user(
-                                                            each.value().email() + "!",
-                                                            "a",
-                                                            "b",
-                                                            "c")));
-                });
+        db.update(tx -> {
+            var view = users.in(tx);
+            assertThat(view.query(BY_TAG).keys()).containsExactly(1, 1, 1);
+            view.query(BY_TAG).stream()
+                    .forEach(each ->
+                            view.put(each.key(), user(each.value().email() + "!", "a", "b", "c")));
+        });
 
         assertThat(users.get(1).email()).isEqualTo("u!");
     }

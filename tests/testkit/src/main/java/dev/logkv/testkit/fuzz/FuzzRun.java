@@ -31,11 +31,10 @@ public final class FuzzRun {
             check(target, "a seed", valid);
         }
         FuzzCorpus.of(target)
-                .forEach(
-                        (name, input) -> {
-                            check(target, "the saved input " + name, input);
-                            inputs.add(input);
-                        });
+                .forEach((name, input) -> {
+                    check(target, "the saved input " + name, input);
+                    inputs.add(input);
+                });
         InputMutator mutator = new InputMutator(seed);
         int mutations = MUTATIONS / target.cost();
         for (int i = 0; i < mutations; i++) {

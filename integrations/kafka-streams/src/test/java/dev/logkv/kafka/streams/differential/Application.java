@@ -176,19 +176,16 @@ final class Application implements AutoCloseable {
         close.accept(task);
         stores.values().stream().filter(StateStore::isOpen).forEach(StateStore::close);
         start();
-        stores().forEach(
-                        (name, store) -> {
-                            KafkaInternals.reopenHistory(
-                                    store,
-                                    history.getOrDefault(name, List.of()),
-                                    KafkaInternals.task(driver));
-                            if (store instanceof VersionedKeyValueStore) {
-                                withoutPosition.add(changelog(name));
-                            }
-                            if (isWiped || !store.persistent()) {
-                                restore(name, 1);
-                            }
-                        });
+        stores().forEach((name, store) -> {
+            KafkaInternals.reopenHistory(
+                    store, history.getOrDefault(name, List.of()), KafkaInternals.task(driver));
+            if (store instanceof VersionedKeyValueStore) {
+                withoutPosition.add(changelog(name));
+            }
+            if (isWiped || !store.persistent()) {
+                restore(name, 1);
+            }
+        });
     }
 
     /** Stops, deletes the state, and restores it from the changelogs. */
@@ -224,12 +221,8 @@ final class Application implements AutoCloseable {
                     log.stream()
                             .skip(from)
                             .limit(batchRecords)
-                            .map(
-                                    record ->
-                                            consumed(
-                                                    topic,
-                                                    record.offset(),
-                                                    new TestRecord<>(record)))
+                            .map(record ->
+                                    consumed(topic, record.offset(), new TestRecord<>(record)))
                             .toList();
             KafkaInternals.restore(KafkaInternals.task(driver), topic, batch);
         }

@@ -76,11 +76,9 @@ class DifferentialTest {
         assertThat(shapes).as("shapes named %s", Effort.only()).isNotEmpty();
         return Budget.start(count)
                 .rounds()
-                .mapToObj(
-                        run ->
-                                Arguments.of(
-                                        shapes.get((int) (run % count)),
-                                        Effort.seed(0) + run / count));
+                .mapToObj(run ->
+                        Arguments.of(
+                                shapes.get((int) (run % count)), Effort.seed(0) + run / count));
     }
 
     /** The short run, of the shape that the seed selects. */

@@ -59,15 +59,14 @@ final class ChildProcess implements AutoCloseable {
     static void endWithParent() {
         Thread.ofPlatform()
                 .daemon()
-                .start(
-                        () -> {
-                            try {
-                                System.in.transferTo(OutputStream.nullOutputStream());
-                            } catch (IOException e) {
-                                // the parent is gone
-                            }
-                            Runtime.getRuntime().halt(2);
-                        });
+                .start(() -> {
+                    try {
+                        System.in.transferTo(OutputStream.nullOutputStream());
+                    } catch (IOException e) {
+                        // the parent is gone
+                    }
+                    Runtime.getRuntime().halt(2);
+                });
     }
 
     boolean isAlive() {

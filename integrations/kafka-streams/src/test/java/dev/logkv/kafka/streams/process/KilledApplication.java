@@ -80,9 +80,8 @@ final class KilledApplication implements AutoCloseable {
                         reader);
         consumer.assign(
                 IntStream.range(0, PARTITIONS)
-                        .mapToObj(
-                                partition ->
-                                        new TopicPartition(stores.name() + "-output", partition))
+                        .mapToObj(partition ->
+                                new TopicPartition(stores.name() + "-output", partition))
                         .toList());
     }
 

@@ -197,13 +197,12 @@ enum Check {
     private static void awaitProbes(String prefix, Consumer<String> send, List<String> received) {
         var count = new AtomicInteger();
         for (String probe : inEveryShard(prefix)) {
-            Await.until(
-                    () -> {
-                        if (received.stream().noneMatch(event -> event.startsWith(probe))) {
-                            send.accept(probe + count.incrementAndGet());
-                            throw new AssertionError("no " + probe + " in " + received);
-                        }
-                    });
+            Await.until(() -> {
+                if (received.stream().noneMatch(event -> event.startsWith(probe))) {
+                    send.accept(probe + count.incrementAndGet());
+                    throw new AssertionError("no " + probe + " in " + received);
+                }
+            });
         }
     }
 

@@ -74,10 +74,9 @@ class DefaultSettingsTest {
             List<Check> checks =
                     script.stream()
                             .filter(check -> library.supports(check, deployment.topology()))
-                            .filter(
-                                    check ->
-                                            check != Check.MANY_GETS_AFTER_SETS
-                                                    || deployment.awaitReplicas() == null)
+                            .filter(check ->
+                                    check != Check.MANY_GETS_AFTER_SETS
+                                            || deployment.awaitReplicas() == null)
                             .filter(check -> Effort.selects(library + "/" + check))
                             .toList();
             if (!checks.isEmpty()) {

@@ -58,11 +58,10 @@ final class LogKVServers {
 
     private void startPeers(int count, int shards, String... settings) {
         List<TestNode> nodes = Stream.generate(this::newNode).limit(count).toList();
-        nodes.forEach(
-                node ->
-                        node.launch(
-                                Stream.concat(Stream.of(cluster.peers(shards)), Stream.of(settings))
-                                        .toArray(String[]::new)));
+        nodes.forEach(node ->
+                node.launch(
+                        Stream.concat(Stream.of(cluster.peers(shards)), Stream.of(settings))
+                                .toArray(String[]::new)));
         nodes.forEach(TestNode::awaitServing);
         cluster.awaitSettled();
     }
@@ -93,16 +92,15 @@ final class LogKVServers {
             String move = "CLUSTER MOVELEADER " + i + " " + leaders[i].id();
             Await.until(() -> assertThat(leaders[0].run(move)).isEqualTo("+OK"));
         }
-        Await.until(
-                () -> {
-                    cluster.assertSettled();
-                    for (TestNode node : cluster.nodes()) {
-                        ClusterStatus status = node.status();
-                        for (int i = 0; i < leaders.length; i++) {
-                            assertThat(status.leader(i)).isEqualTo(leaders[i].id());
-                        }
-                    }
-                });
+        Await.until(() -> {
+            cluster.assertSettled();
+            for (TestNode node : cluster.nodes()) {
+                ClusterStatus status = node.status();
+                for (int i = 0; i < leaders.length; i++) {
+                    assertThat(status.leader(i)).isEqualTo(leaders[i].id());
+                }
+            }
+        });
         return Stream.of(leaders).distinct().toList();
     }
 }

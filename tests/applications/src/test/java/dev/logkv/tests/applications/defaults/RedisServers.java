@@ -60,10 +60,8 @@ final class RedisServers implements AutoCloseable {
                         .limit(3)
                         .toList();
         for (TestNode sentinel : sentinels) {
-            Await.until(
-                    () ->
-                            assertThat(sentinel.run("INFO sentinel"))
-                                    .contains("slaves=2,sentinels=3"));
+            Await.until(() ->
+                    assertThat(sentinel.run("INFO sentinel")).contains("slaves=2,sentinels=3"));
         }
         return new Deployment(Topology.SENTINEL, sentinels, List.of(master), awaitReplicas);
     }
@@ -108,7 +106,8 @@ final class RedisServers implements AutoCloseable {
                 """
                 cluster-enabled yes
                 cluster-ping-interval 100
-                cluster-port\s""";
+                cluster-port\s\
+                """;
         return start(node, SERVER + settings + node.host().raftPort());
     }
 
@@ -133,11 +132,10 @@ final class RedisServers implements AutoCloseable {
 
     private static void awaitReplica(TestNode master, TestNode replica) {
         long written = offset(master);
-        Await.until(
-                () -> {
-                    assertThat(replica.run("INFO replication")).contains("master_link_status:up");
-                    assertThat(offset(replica)).isGreaterThanOrEqualTo(written);
-                });
+        Await.until(() -> {
+            assertThat(replica.run("INFO replication")).contains("master_link_status:up");
+            assertThat(offset(replica)).isGreaterThanOrEqualTo(written);
+        });
     }
 
     private static long offset(TestNode node) {

@@ -68,10 +68,9 @@ final class Failover {
     /** Closes a client's connection while its write is held, and returns whether it succeeds. */
     static boolean resends(TestCluster cluster, Client client) {
         String key = "resent" + TAGS.getFirst();
-        Await.until(
-                () ->
-                        assertThatCode(() -> client.append().accept(key, "connects"))
-                                .doesNotThrowAnyException());
+        Await.until(() ->
+                assertThatCode(() -> client.append().accept(key, "connects"))
+                        .doesNotThrowAnyException());
         try (RespClient leader = cluster.leader(0).connect()) {
             leader.ask("CLIENT", "PAUSE", 60_000, "WRITE");
             var write = CompletableFuture.runAsync(() -> client.append().accept(key, "held"));
@@ -103,11 +102,10 @@ final class Failover {
 
     private void awaitWritesToAllShards() {
         int before = acknowledged.size();
-        Await.until(
-                () ->
-                        assertThat(Math.min(acknowledged.size() - before, successesInARow))
-                                .as("writes of %s, with errors %s", client.name(), errors)
-                                .isGreaterThan(TAGS.size()));
+        Await.until(() ->
+                assertThat(Math.min(acknowledged.size() - before, successesInARow))
+                        .as("writes of %s, with errors %s", client.name(), errors)
+                        .isGreaterThan(TAGS.size()));
     }
 
     private void check(TestCluster cluster) {

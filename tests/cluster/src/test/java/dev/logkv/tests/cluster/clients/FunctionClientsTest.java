@@ -24,11 +24,10 @@ class FunctionClientsTest {
     @Test
     void library_sentToEveryMaster_reachesEveryShardAndSurvivesAFailover() throws Exception {
         cluster.start(3, 4, node -> node.set("scripts", true));
-        Await.until(
-                () -> {
-                    cluster.assertSettled();
-                    assertThat(cluster.leader(0).run("CLUSTER REBALANCE")).isEqualTo("nil");
-                });
+        Await.until(() -> {
+            cluster.assertSettled();
+            assertThat(cluster.leader(0).run("CLUSTER REBALANCE")).isEqualTo("nil");
+        });
         TestNode leader = cluster.leader(0);
         var seed = new HostAndPort(leader.host().address(), leader.host().port());
         List<String> keys = SharedCluster.keys("k");
@@ -60,11 +59,10 @@ class FunctionClientsTest {
         leader.kill();
 
         for (String key : keys) {
-            Await.until(
-                    () ->
-                            assertThat(cluster.runningNodes())
-                                    .map(node -> node.run("FCALL f 1 " + key))
-                                    .contains("second"));
+            Await.until(() ->
+                    assertThat(cluster.runningNodes())
+                            .map(node -> node.run("FCALL f 1 " + key))
+                            .contains("second"));
         }
     }
 }

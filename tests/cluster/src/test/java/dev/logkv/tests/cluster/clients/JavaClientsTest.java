@@ -224,10 +224,9 @@ class JavaClientsTest extends SharedCluster {
 
         for (String scope : List.of(" DB 0", "")) {
             assertThat(follower.run("KV.COMPACT START" + scope)).startsWith(":");
-            Await.until(
-                    () ->
-                            assertThat(follower.run("KV.COMPACT STATUS"))
-                                    .contains("state, done", "stores_done, :" + shards));
+            Await.until(() ->
+                    assertThat(follower.run("KV.COMPACT STATUS"))
+                            .contains("state, done", "stores_done, :" + shards));
         }
 
         Await.until(() -> assertThat(storesWith(follower, secret)).isZero());

@@ -58,11 +58,10 @@ abstract class SharedCluster {
     }
 
     static void rebalance() {
-        Await.until(
-                () -> {
-                    cluster.assertSettled();
-                    assertThat(cluster.leader(0).run("CLUSTER REBALANCE")).isEqualTo("nil");
-                });
+        Await.until(() -> {
+            cluster.assertSettled();
+            assertThat(cluster.leader(0).run("CLUSTER REBALANCE")).isEqualTo("nil");
+        });
     }
 
     @AfterParameterizedClassInvocation
@@ -96,10 +95,8 @@ abstract class SharedCluster {
 
     /** Waits until a client is blocked on any node. */
     static void awaitBlockedClient() {
-        Await.until(
-                () ->
-                        assertThat(cluster.runningNodes())
-                                .anyMatch(
-                                        n -> n.run("INFO clients").contains("blocked_clients:1")));
+        Await.until(() ->
+                assertThat(cluster.runningNodes())
+                        .anyMatch(n -> n.run("INFO clients").contains("blocked_clients:1")));
     }
 }

@@ -95,11 +95,10 @@ final class AddressFaults {
         }
         stage.sandbox().advertise(node, advertised);
         node.launchJoining(stage.pick(members));
-        Await.until(
-                () ->
-                        assertThat(!node.isRunning() || node.log().contains("cannot join yet"))
-                                .as("%s is refused", node)
-                                .isTrue());
+        Await.until(() ->
+                assertThat(!node.isRunning() || node.log().contains("cannot join yet"))
+                        .as("%s is refused", node)
+                        .isTrue());
         for (TestNode member : members) {
             assertThat(member.status().members()).hasSameSizeAs(members);
         }
@@ -111,12 +110,11 @@ final class AddressFaults {
     private static void reinstate(Stage stage, TestNode node) {
         stage.launch(node);
         stage.awaitProgress();
-        Await.until(
-                () -> {
-                    if (node.isRunning()) {
-                        node.call("PING");
-                    }
-                });
+        Await.until(() -> {
+            if (node.isRunning()) {
+                node.call("PING");
+            }
+        });
         MembershipFaults.keepOrRejoin(stage, node);
     }
 

@@ -28,15 +28,14 @@ final class DiskFaults {
         stage.note("free the disk of " + node);
         stage.sandbox().freeDisk(node);
         long freed = stage.workload().now();
-        Await.until(
-                () -> {
-                    if (!node.isRunning()) {
-                        stage.restart(List.of(node));
-                    }
-                    stage.workload().assertProgressSince(freed);
-                    stage.cluster().assertSettled();
-                    node.call("PING");
-                });
+        Await.until(() -> {
+            if (!node.isRunning()) {
+                stage.restart(List.of(node));
+            }
+            stage.workload().assertProgressSince(freed);
+            stage.cluster().assertSettled();
+            node.call("PING");
+        });
     }
 
     static void wipe(Stage stage) {

@@ -26,13 +26,12 @@ final class FollowerCheck {
     /** The followers must become current by themselves, and stay so until the next fault. */
     static void afterFault(Stage stage) {
         Workload workload = stage.workload();
-        workload.quietly(
-                () -> {
-                    workload.awaitFollowers((_, _) -> true);
-                    stage.note("the followers are current");
-                    workload.expectCurrentFollowers();
-                    workload.readOwnWrites(READS);
-                });
+        workload.quietly(() -> {
+            workload.awaitFollowers((_, _) -> true);
+            stage.note("the followers are current");
+            workload.expectCurrentFollowers();
+            workload.readOwnWrites(READS);
+        });
         stage.awaitProgress();
     }
 

@@ -36,14 +36,12 @@ final class HealthCheck {
 
     /** Stops a node as soon as any says healthy, as a rolling restart would. */
     static void afterFault(Stage stage) {
-        Await.until(
-                () -> {
-                    if (!anySaysHealthy(stage)) {
-                        throw new AssertionError(
-                                "not healthy:\n"
-                                        + stage.cluster().runningNodes().getFirst().status());
-                    }
-                });
+        Await.until(() -> {
+            if (!anySaysHealthy(stage)) {
+                throw new AssertionError(
+                        "not healthy:\n" + stage.cluster().runningNodes().getFirst().status());
+            }
+        });
         stage.summary().count("checks after a fault: healthy");
         assertCanStop(stage, stage.pick(stage.cluster().runningNodes()));
     }
@@ -51,13 +49,12 @@ final class HealthCheck {
     /** Waits until every node is ready and says healthy. */
     static void awaitHealthy(Stage stage) {
         for (TestNode node : stage.cluster().nodes()) {
-            Await.until(
-                    () -> {
-                        ClusterStatus status = node.status();
-                        assertThat(status.isHealthy() && status.cluster().flag("ready"))
-                                .as("%s is healthy and ready:\n%s", node, status)
-                                .isTrue();
-                    });
+            Await.until(() -> {
+                ClusterStatus status = node.status();
+                assertThat(status.isHealthy() && status.cluster().flag("ready"))
+                        .as("%s is healthy and ready:\n%s", node, status)
+                        .isTrue();
+            });
         }
     }
 

@@ -60,13 +60,12 @@ final class MembershipFaults {
         TestNode node = stage.replicas(shard).getLast();
         administer(stage, "CLUSTER", "MOVELEADER", shard, node.id());
         interrupt(stage, stage.cluster().runningNodes());
-        Await.until(
-                () -> {
-                    // A long interruption leads to a repair, which may take the replica away.
-                    if (node.status().assigned(shard).contains(node.id())) {
-                        assertThat(stage.cluster().leader(shard)).isSameAs(node);
-                    }
-                });
+        Await.until(() -> {
+            // A long interruption leads to a repair, which may take the replica away.
+            if (node.status().assigned(shard).contains(node.id())) {
+                assertThat(stage.cluster().leader(shard)).isSameAs(node);
+            }
+        });
     }
 
     /** The cancellation comes at any point of the removal, or too late. */
@@ -92,19 +91,16 @@ final class MembershipFaults {
     private static void awaitRepair(Stage stage, TestNode lost) {
         stage.awaitProgress();
         List<TestNode> others = stage.runningExcept(lost);
-        Await.until(
-                () -> {
-                    ClusterStatus status = stage.pick(others).status();
-                    for (int shard = 0; shard < stage.shards(); shard++) {
-                        assertThat(status.assigned(shard))
-                                .as("%s", status)
-                                .hasSize(3)
-                                .doesNotContain(lost.id());
-                        assertThat(status.shards().get(shard).flag("settled"))
-                                .as("%s", status)
-                                .isTrue();
-                    }
-                });
+        Await.until(() -> {
+            ClusterStatus status = stage.pick(others).status();
+            for (int shard = 0; shard < stage.shards(); shard++) {
+                assertThat(status.assigned(shard))
+                        .as("%s", status)
+                        .hasSize(3)
+                        .doesNotContain(lost.id());
+                assertThat(status.shards().get(shard).flag("settled")).as("%s", status).isTrue();
+            }
+        });
         HealthCheck.assertCanStop(stage, stage.pick(others));
     }
 
@@ -176,27 +172,25 @@ final class MembershipFaults {
 
     /** Repeats a command about a node until it is accepted. Returns false if that is no member. */
     private static boolean administerMember(Stage stage, String command, TestNode node) {
-        return Await.value(
-                () -> {
-                    TestNode asked = stage.pick(stage.runningExcept(node));
-                    Reply reply = asked.call("CLUSTER", command, node.id());
-                    stage.note(asked + " answers " + command + " of " + node + ": " + reply);
-                    assertThat(!reply.isError() || !asked.status().memberIds().contains(node.id()))
-                            .as("%s replies %s", asked, reply)
-                            .isTrue();
-                    return !reply.isError();
-                });
+        return Await.value(() -> {
+            TestNode asked = stage.pick(stage.runningExcept(node));
+            Reply reply = asked.call("CLUSTER", command, node.id());
+            stage.note(asked + " answers " + command + " of " + node + ": " + reply);
+            assertThat(!reply.isError() || !asked.status().memberIds().contains(node.id()))
+                    .as("%s replies %s", asked, reply)
+                    .isTrue();
+            return !reply.isError();
+        });
     }
 
     /** Repeats a command until a node accepts it. */
     static Reply administer(Stage stage, Object... command) {
-        return Await.value(
-                () -> {
-                    TestNode node = stage.pick(stage.cluster().runningNodes());
-                    Reply reply = node.call(command);
-                    stage.note(node + " answers " + List.of(command) + ": " + reply);
-                    assertThat(reply.isError()).as("%s replies %s", node, reply).isFalse();
-                    return reply;
-                });
+        return Await.value(() -> {
+            TestNode node = stage.pick(stage.cluster().runningNodes());
+            Reply reply = node.call(command);
+            stage.note(node + " answers " + List.of(command) + ": " + reply);
+            assertThat(reply.isError()).as("%s replies %s", node, reply).isFalse();
+            return reply;
+        });
     }
 }

@@ -71,28 +71,23 @@ final class SplitFaults {
 
     /** Repeats the request as the command line does, and restarts the nodes that were killed. */
     private static void finish(Stage stage) {
-        Await.until(
-                () -> {
-                    List<TestNode> killed =
-                            stage.cluster().nodes().stream()
-                                    .filter(node -> !node.isRunning())
-                                    .toList();
-                    for (TestNode node : killed) {
-                        if (node.awaitExit() != 128 + 9) {
-                            throw new IllegalStateException(node + " has exited by itself");
-                        }
-                        stage.summary().count("kills at a step of a split");
-                    }
-                    if (!killed.isEmpty()) {
-                        stage.restart(killed);
-                    }
-                    stage.cluster().assertSettled();
-                    for (TestNode node : stage.cluster().nodes()) {
-                        assertThat(node.call("CLUSTER", "SPLIT", stage.shards() + 1))
-                                .hasToString("nil");
-                    }
-                    assertThat(stage.cluster().assertSettled().shards())
-                            .hasSize(stage.shards() + 1);
-                });
+        Await.until(() -> {
+            List<TestNode> killed =
+                    stage.cluster().nodes().stream().filter(node -> !node.isRunning()).toList();
+            for (TestNode node : killed) {
+                if (node.awaitExit() != 128 + 9) {
+                    throw new IllegalStateException(node + " has exited by itself");
+                }
+                stage.summary().count("kills at a step of a split");
+            }
+            if (!killed.isEmpty()) {
+                stage.restart(killed);
+            }
+            stage.cluster().assertSettled();
+            for (TestNode node : stage.cluster().nodes()) {
+                assertThat(node.call("CLUSTER", "SPLIT", stage.shards() + 1)).hasToString("nil");
+            }
+            assertThat(stage.cluster().assertSettled().shards()).hasSize(stage.shards() + 1);
+        });
     }
 }

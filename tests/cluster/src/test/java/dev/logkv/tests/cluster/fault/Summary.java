@@ -78,22 +78,20 @@ final class Summary {
         var text =
                 new StringBuilder(
                         "fault             count   ms from healing to writes     longest outage\n");
-        recoveries.forEach(
-                (kind, times) -> {
-                    List<Duration> sorted = times.stream().sorted().toList();
-                    text.append(
-                            String.format(
-                                    Locale.ROOT,
-                                    "%-16s %6d   median %5d, at most %5d   %14d\n",
-                                    kind,
-                                    sorted.size(),
-                                    sorted.get(sorted.size() / 2).toMillis(),
-                                    sorted.getLast().toMillis(),
-                                    outages.get(kind).toMillis()));
-                });
-        outcomes.forEach(
-                (name, count) ->
-                        text.append(String.format(Locale.ROOT, "%,11d %s\n", count, name)));
+        recoveries.forEach((kind, times) -> {
+            List<Duration> sorted = times.stream().sorted().toList();
+            text.append(
+                    String.format(
+                            Locale.ROOT,
+                            "%-16s %6d   median %5d, at most %5d   %14d\n",
+                            kind,
+                            sorted.size(),
+                            sorted.get(sorted.size() / 2).toMillis(),
+                            sorted.getLast().toMillis(),
+                            outages.get(kind).toMillis()));
+        });
+        outcomes.forEach((name, count) ->
+                text.append(String.format(Locale.ROOT, "%,11d %s\n", count, name)));
         long seconds = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds();
         return text + (faults + " faults in " + seconds + " s");
     }

@@ -23,11 +23,10 @@ public final class Await {
 
     /** Repeats assertions until they hold; see {@link #value}. */
     public static void until(Runnable assertions) {
-        value(
-                () -> {
-                    assertions.run();
-                    return true;
-                });
+        value(() -> {
+            assertions.run();
+            return true;
+        });
     }
 
     /**

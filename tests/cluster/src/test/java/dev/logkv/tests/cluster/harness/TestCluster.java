@@ -152,24 +152,23 @@ public final class TestCluster implements AfterEachCallback, AutoCloseable {
 
     /** Waits until a running node says that it leads a shard, in the latest term that any knows. */
     public TestNode leader(int shard) {
-        return Await.value(
-                () -> {
-                    TestNode leader = null;
-                    long latestTerm = -1;
-                    for (TestNode node : runningNodes()) {
-                        ClusterStatus status = node.status();
-                        long term = status.shards().get(shard).number("term");
-                        if (term > latestTerm) {
-                            latestTerm = term;
-                            leader = null;
-                        }
-                        if (term == latestTerm && status.leader(shard).equals(node.id())) {
-                            leader = node;
-                        }
-                    }
-                    assertThat(leader).as("the leader of shard %s", shard).isNotNull();
-                    return leader;
-                });
+        return Await.value(() -> {
+            TestNode leader = null;
+            long latestTerm = -1;
+            for (TestNode node : runningNodes()) {
+                ClusterStatus status = node.status();
+                long term = status.shards().get(shard).number("term");
+                if (term > latestTerm) {
+                    latestTerm = term;
+                    leader = null;
+                }
+                if (term == latestTerm && status.leader(shard).equals(node.id())) {
+                    leader = node;
+                }
+            }
+            assertThat(leader).as("the leader of shard %s", shard).isNotNull();
+            return leader;
+        });
     }
 
     /** Returns the running nodes other than a shard's leader. */
@@ -182,15 +181,12 @@ public final class TestCluster implements AfterEachCallback, AutoCloseable {
     public void split(int shards) {
         for (int count = awaitSettled().shards().size() + 1; count <= shards; count++) {
             int wanted = count;
-            Await.until(
-                    () -> {
-                        assertSettled();
-                        runningNodes()
-                                .forEach(
-                                        node ->
-                                                assertThat(node.run("CLUSTER SPLIT " + wanted))
-                                                        .isEqualTo("nil"));
-                    });
+            Await.until(() -> {
+                assertSettled();
+                runningNodes()
+                        .forEach(node ->
+                                assertThat(node.run("CLUSTER SPLIT " + wanted)).isEqualTo("nil"));
+            });
         }
         awaitSettled();
     }
@@ -199,14 +195,12 @@ public final class TestCluster implements AfterEachCallback, AutoCloseable {
     public void rebalance() {
         for (Reply move = null; move == null || !move.isNil(); ) {
             move =
-                    Await.value(
-                            () -> {
-                                assertSettled();
-                                Reply reply =
-                                        runningNodes().getFirst().call("CLUSTER", "REBALANCE");
-                                assertThat(reply.isError()).as("%s", reply).isFalse();
-                                return reply;
-                            });
+                    Await.value(() -> {
+                        assertSettled();
+                        Reply reply = runningNodes().getFirst().call("CLUSTER", "REBALANCE");
+                        assertThat(reply.isError()).as("%s", reply).isFalse();
+                        return reply;
+                    });
         }
     }
 
@@ -238,12 +232,11 @@ public final class TestCluster implements AfterEachCallback, AutoCloseable {
      */
     public int assertEqualDigests() {
         List<List<String>> digests =
-                Await.value(
-                        () -> {
-                            List<List<String>> all = digests();
-                            assertOnePerShard(all, 1, "index");
-                            return all;
-                        });
+                Await.value(() -> {
+                    List<List<String>> all = digests();
+                    assertOnePerShard(all, 1, "index");
+                    return all;
+                });
         assertOnePerShard(digests, 2, "hash");
         return digests.size();
     }

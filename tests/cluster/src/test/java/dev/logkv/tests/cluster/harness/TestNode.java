@@ -110,19 +110,17 @@ public final class TestNode {
      */
     public TestNode awaitServing() {
         id =
-                Await.value(
-                        () -> {
-                            if (!isRunning()) {
-                                throw new IllegalStateException(
-                                        this + " has exited:\n" + logTail());
-                            }
-                            Reply reply =
-                                    settings.containsKey("raftPort")
-                                            ? call("CLUSTER", "MYID")
-                                            : call("PING");
-                            assertThat(reply.isError()).as("%s replies %s", this, reply).isFalse();
-                            return reply.text();
-                        });
+                Await.value(() -> {
+                    if (!isRunning()) {
+                        throw new IllegalStateException(this + " has exited:\n" + logTail());
+                    }
+                    Reply reply =
+                            settings.containsKey("raftPort")
+                                    ? call("CLUSTER", "MYID")
+                                    : call("PING");
+                    assertThat(reply.isError()).as("%s replies %s", this, reply).isFalse();
+                    return reply.text();
+                });
         return this;
     }
 

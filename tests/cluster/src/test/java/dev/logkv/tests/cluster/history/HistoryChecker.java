@@ -33,16 +33,15 @@ public final class HistoryChecker {
         }
         var violations = new ArrayList<Violation>();
         var lists = new HashMap<String, ListHistory>();
-        byKey.forEach(
-                (key, operations) -> {
-                    operations.sort(Comparator.comparingLong(Operation::startNanos));
-                    if (operations.getFirst().request().action().isOnList()) {
-                        lists.put(key, new ListHistory(operations));
-                        violations.addAll(lists.get(key).violations());
-                    } else if (!ShortHistory.isLinearizable(operations)) {
-                        violations.add(new Violation(Violation.Kind.NOT_LINEARIZABLE, operations));
-                    }
-                });
+        byKey.forEach((key, operations) -> {
+            operations.sort(Comparator.comparingLong(Operation::startNanos));
+            if (operations.getFirst().request().action().isOnList()) {
+                lists.put(key, new ListHistory(operations));
+                violations.addAll(lists.get(key).violations());
+            } else if (!ShortHistory.isLinearizable(operations)) {
+                violations.add(new Violation(Violation.Kind.NOT_LINEARIZABLE, operations));
+            }
+        });
         violations.addAll(partialTransactions(history, lists));
         return violations;
     }

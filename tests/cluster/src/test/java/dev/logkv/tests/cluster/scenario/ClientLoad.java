@@ -79,14 +79,9 @@ final class ClientLoad implements AutoCloseable {
     long finish() {
         isRunning = false;
         threads.forEach(CompletableFuture::join);
-        acknowledged.forEach(
-                (list, values) ->
-                        assertThat(
-                                        new HashSet<>(
-                                                cluster.client()
-                                                        .call("LRANGE", list, 0, -1)
-                                                        .texts()))
-                                .isEqualTo(values));
+        acknowledged.forEach((list, values) ->
+                assertThat(new HashSet<>(cluster.client().call("LRANGE", list, 0, -1).texts()))
+                        .isEqualTo(values));
         acknowledged.keySet().forEach(list -> cluster.client().call("DEL", list));
         return acknowledged.values().stream().mapToLong(Set::size).sum();
     }

@@ -41,10 +41,9 @@ class DocumentsTest {
         founder.set("jsonType", false).restart();
         cluster.awaitSettled();
         cluster.split(2);
-        KEYS.forEach(
-                key ->
-                        assertThat(cluster.client().run("JSON.NUMINCRBY " + key + " [-1] 10"))
-                                .isEqualTo("10"));
+        KEYS.forEach(key ->
+                assertThat(cluster.client().run("JSON.NUMINCRBY " + key + " [-1] 10"))
+                        .isEqualTo("10"));
         assertCounters(10);
         cluster.awaitSettled();
         assertThat(cluster.assertEqualDigests()).isEqualTo(6);
@@ -60,10 +59,8 @@ class DocumentsTest {
         Path placement = restored.directory().resolve("node/placement");
         Await.until(() -> assertThat(placement).content(ISO_8859_1).contains("format\0\0\0\1" + 3));
         for (String key : KEYS) {
-            Await.until(
-                    () ->
-                            assertThat(restored.run("JSON.GET " + key))
-                                    .isEqualTo("[" + ELEMENTS + "10]"));
+            Await.until(() ->
+                    assertThat(restored.run("JSON.GET " + key)).isEqualTo("[" + ELEMENTS + "10]"));
         }
     }
 

@@ -78,10 +78,9 @@ class SlowCopyTest {
                     .forEach(System.out::println);
         }
         // A follower may not have applied the last writes yet.
-        Await.until(
-                () ->
-                        assertThat(cluster.nodes().stream().map(SlowCopyTest::digest).distinct())
-                                .hasSize(1));
+        Await.until(() ->
+                assertThat(cluster.nodes().stream().map(SlowCopyTest::digest).distinct())
+                        .hasSize(1));
     }
 
     /** Checksums and digests of gigabytes need the optimizing compiler. */

@@ -191,13 +191,12 @@ class UpgradeTest {
     }
 
     private void awaitLeadersOfBothReleases() {
-        Await.until(
-                () ->
-                        assertThat(
-                                        IntStream.range(0, shards)
-                                                .mapToObj(cluster::leader)
-                                                .map(Release::isUpgraded))
-                                .contains(true, false));
+        Await.until(() ->
+                assertThat(
+                                IntStream.range(0, shards)
+                                        .mapToObj(cluster::leader)
+                                        .map(Release::isUpgraded))
+                        .contains(true, false));
         awaitService();
     }
 

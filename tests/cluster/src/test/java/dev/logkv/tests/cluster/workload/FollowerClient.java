@@ -58,14 +58,12 @@ final class FollowerClient {
 
     /** See {@link Workload#awaitFollowers}. */
     void awaitFollowers(ShardKeys keys, BiPredicate<TestNode, TestNode> canBeCurrent) {
-        Await.until(
-                () -> {
-                    Replicas replicas = replicas(keys);
-                    for (TestNode follower : replicas.followers()) {
-                        assertServes(
-                                keys, follower, canBeCurrent.test(follower, replicas.leader()));
-                    }
-                });
+        Await.until(() -> {
+            Replicas replicas = replicas(keys);
+            for (TestNode follower : replicas.followers()) {
+                assertServes(keys, follower, canBeCurrent.test(follower, replicas.leader()));
+            }
+        });
     }
 
     private void assertServes(ShardKeys keys, TestNode follower, boolean mustBeCurrent) {

@@ -228,11 +228,9 @@ public final class Workload implements AutoCloseable {
 
     private List<SlotRange> slots() {
         return cluster.runningNodes().getFirst().status().shards().stream()
-                .map(
-                        shard ->
-                                new SlotRange(
-                                        (int) shard.number("first_slot"),
-                                        (int) shard.number("last_slot")))
+                .map(shard ->
+                        new SlotRange(
+                                (int) shard.number("first_slot"), (int) shard.number("last_slot")))
                 .toList();
     }
 
@@ -248,12 +246,11 @@ public final class Workload implements AutoCloseable {
     }
 
     private Reply callUntilAccepted(Object... command) {
-        return Await.value(
-                () -> {
-                    Reply reply = cluster.client().call(command);
-                    assertThat(reply.isError()).as("%s: %s", List.of(command), reply).isFalse();
-                    return reply;
-                });
+        return Await.value(() -> {
+            Reply reply = cluster.client().call(command);
+            assertThat(reply.isError()).as("%s: %s", List.of(command), reply).isFalse();
+            return reply;
+        });
     }
 
     private static Request finalRead(Request request) {

@@ -125,21 +125,19 @@ class LongRetentionTest {
     /** These have no content, and exist only in listings. */
     private static Stream<StoredFile> oldFiles() {
         return IntStream.range(1_000, 1_000 + FILES)
-                .mapToObj(
-                        file ->
-                                new StoredFile(
-                                        RepositoryFiles.logName(file, 1),
-                                        CHUNKS * BYTES,
-                                        0,
-                                        IntStream.range(0, CHUNKS)
-                                                .mapToObj(
-                                                        i ->
-                                                                new Chunk(
-                                                                        i * (long) BYTES,
-                                                                        BYTES,
-                                                                        new UUID(file, i),
-                                                                        0))
-                                                .toList()));
+                .mapToObj(file ->
+                        new StoredFile(
+                                RepositoryFiles.logName(file, 1),
+                                CHUNKS * BYTES,
+                                0,
+                                IntStream.range(0, CHUNKS)
+                                        .mapToObj(i ->
+                                                new Chunk(
+                                                        i * (long) BYTES,
+                                                        BYTES,
+                                                        new UUID(file, i),
+                                                        0))
+                                        .toList()));
     }
 
     private void addOldFiles() throws IOException {
@@ -162,13 +160,9 @@ class LongRetentionTest {
                         listingMayEnd.acquire();
                         var visitor = (ObjLongConsumer<String>) arguments[1];
                         oldFiles()
-                                .forEach(
-                                        file ->
-                                                file.objects()
-                                                        .forEach(
-                                                                name ->
-                                                                        visitor.accept(
-                                                                                name, BYTES)));
+                                .forEach(file ->
+                                        file.objects()
+                                                .forEach(name -> visitor.accept(name, BYTES)));
                     } else if (method.getName().equals("delete")
                             && ((List<?>) arguments[0]).contains(GARBAGE)) {
                         swept.release();

@@ -206,11 +206,10 @@ class BatchReaderTest {
             overwrite(segment, SegmentHeader.BYTES + 30, new byte[] {99});
             try (BatchReader reader = reader(files)) {
                 assertThatExceptionOfType(LogKVException.Corruption.class)
-                        .isThrownBy(
-                                () -> {
-                                    ReadBatch.all(reader);
-                                    ReadBatch.all(reader); // the first read assumes a partial write
-                                })
+                        .isThrownBy(() -> {
+                            ReadBatch.all(reader);
+                            ReadBatch.all(reader); // the first read assumes a partial write
+                        })
                         .matches(e -> e.file().equals(SegmentFiles.name(segment)))
                         .matches(e -> e.offset() == SegmentHeader.BYTES);
             }

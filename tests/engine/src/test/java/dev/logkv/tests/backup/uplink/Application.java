@@ -198,11 +198,10 @@ final class Application implements AutoCloseable {
         byte[] key = ByteBuffer.allocate(Integer.BYTES).putInt(random.nextInt(1 << 14)).array();
         byte[] value = new byte[bytes];
         random.nextBytes(value);
-        db().write(
-                        batch -> {
-                            batch.put(key, value);
-                            batch.put(STATE, nextId());
-                        });
+        db().write(batch -> {
+            batch.put(key, value);
+            batch.put(STATE, nextId());
+        });
         db().sync();
         store.scheduler().runUntilIdle();
         add(states.size(), bytes);
@@ -217,15 +216,14 @@ final class Application implements AutoCloseable {
 
     /** Loads this many bytes in bulk. */
     void load(long bytes) {
-        db().load(
-                        load -> {
-                            load.put(STATE, nextId());
-                            for (int i = 0; i < bytes / 500; i++) {
-                                byte[] value = new byte[500];
-                                random.nextBytes(value);
-                                load.put(ByteBuffer.allocate(Long.BYTES).putLong(i).array(), value);
-                            }
-                        });
+        db().load(load -> {
+            load.put(STATE, nextId());
+            for (int i = 0; i < bytes / 500; i++) {
+                byte[] value = new byte[500];
+                random.nextBytes(value);
+                load.put(ByteBuffer.allocate(Long.BYTES).putLong(i).array(), value);
+            }
+        });
         add(states.size(), bytes);
     }
 

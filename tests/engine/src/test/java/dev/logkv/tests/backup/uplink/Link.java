@@ -46,11 +46,8 @@ final class Link {
                     if (!method.getName().equals("location")) {
                         send(
                                 Arrays.stream(arguments)
-                                        .mapToLong(
-                                                each ->
-                                                        each instanceof byte[] body
-                                                                ? body.length
-                                                                : 0)
+                                        .mapToLong(each ->
+                                                each instanceof byte[] body ? body.length : 0)
                                         .sum());
                     }
                     return Interception.call(storage, method, arguments);

@@ -57,16 +57,15 @@ final class Lockstep implements Scheduler {
         Thread.ofPlatform()
                 .name(name)
                 .daemon()
-                .start(
-                        () -> {
-                            actor.turn.acquireUninterruptibly();
-                            try {
-                                action.run();
-                            } finally {
-                                actors.remove(actor);
-                                passOn();
-                            }
-                        });
+                .start(() -> {
+                    actor.turn.acquireUninterruptibly();
+                    try {
+                        action.run();
+                    } finally {
+                        actors.remove(actor);
+                        passOn();
+                    }
+                });
         return millis -> waitFor(() -> !actors.contains(actor), millis);
     }
 

@@ -298,11 +298,10 @@ class UplinkSimulationTest {
             int id = app.restore(new RestorePoint.AtTime(millis), RestorePoint.ANY_LINE);
             assertThat(app.states)
                     .as("the states at %,d ms ago", app.clock.millis() - millis)
-                    .anyMatch(
-                            state ->
-                                    state.id == id
-                                            && state.fromMillis <= millis
-                                            && millis < state.untilMillis);
+                    .anyMatch(state ->
+                            state.id == id
+                                    && state.fromMillis <= millis
+                                    && millis < state.untilMillis);
         }
 
         /** Each run stops at once, so that it has only the ten seconds of its close. */
