@@ -57,42 +57,40 @@
         <!-- The URL of the source repository. Only -Ppublish requires it. -->
         <logkv.url/>
 
-        <!-- The oldest Java that a module runs on. The libraries and their tests lower it to 21. It is not
-             javac's release, which would refuse java.lang.foreign there; Java21Test checks the linkage instead. -->
+        <!-- The suite wine lowers it, for want of a JDK 25 for Windows. -->
         <logkv.java>25</logkv.java>
-        <maven.compiler.source>${logkv.java}</maven.compiler.source>
-        <maven.compiler.target>${logkv.java}</maven.compiler.target>
+        <maven.compiler.release>${logkv.java}</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <!-- Fixes the timestamps inside the jars, so that equal sources give equal bytes. -->
-        <project.build.outputTimestamp>2027-01-06T00:00:00Z</project.build.outputTimestamp>
+        <project.build.outputTimestamp>2027-01-08T00:00:00Z</project.build.outputTimestamp>
 
         <!-- Each module's build directory. ./dev, ./logkv and -Plint use others. -->
         <logkv.output>target</logkv.output>
 
         <jspecify.version>1.0.1</jspecify.version>
         <picocli.version>4.7.7</picocli.version>
-        <jline.version>4.6.0</jline.version>
-        <fastcsv.version>4.4.0</fastcsv.version>
+        <jline.version>4.7.1</jline.version>
+        <fastcsv.version>4.4.1</fastcsv.version>
         <commons-io.version>2.22.0</commons-io.version>
-        <jackson.version>3.3.0</jackson.version>
-        <hash4j.version>0.31.0</hash4j.version>
-        <lucene.version>10.6.0</lucene.version>
+        <jackson.version>3.3.1</jackson.version>
+        <hash4j.version>0.32.0</hash4j.version>
+        <lucene.version>10.6.1</lucene.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <jmh.version>1.37</jmh.version>
-        <lz4.version>1.14.1</lz4.version>
+        <lz4.version>1.17.1</lz4.version>
         <!-- Later versions can call another library's Zstandard functions. See NativeLibrary in the module zstd. -->
         <zstd.version>1.5.7-17</zstd.version>
         <!-- Keep distribution/src/copyright in sync. -->
-        <aws.version>2.59.7</aws.version>
+        <aws.version>2.61.10</aws.version>
         <tink.version>1.24.0</tink.version>
         <jedis.version>8.0.2</jedis.version>
         <lettuce.version>7.9.0.RELEASE</lettuce.version>
-        <netty.version>4.2.21.Final</netty.version>
+        <netty.version>4.2.22.Final</netty.version>
         <lua.version>1.0.0</lua.version>
-        <ratis.version>3.3.0</ratis.version>
+        <ratis.version>3.3.1</ratis.version>
         <!-- The version that Ratis uses. -->
-        <slf4j.version>2.0.18</slf4j.version>
-        <micrometer.version>1.18.0</micrometer.version>
+        <slf4j.version>2.0.20</slf4j.version>
+        <micrometer.version>1.18.1</micrometer.version>
         <!-- The version that micrometer-registry-prometheus uses. -->
         <prometheus.version>1.10.0</prometheus.version>
         <junit.version>6.1.3</junit.version>
@@ -101,9 +99,9 @@
         <jazzer.version>0.30.0</jazzer.version>
         <assertj.version>3.27.7</assertj.version>
         <guava.version>33.8.0-jre</guava.version>
-        <errorprone.version>2.45.0</errorprone.version>
+        <errorprone.version>2.54.0</errorprone.version>
         <nullaway.version>0.14.4</nullaway.version>
-        <google-java-format.version>1.36.1</google-java-format.version>
+        <google-java-format.version>2.0.0</google-java-format.version>
 
         <!-- Every default Error Prone check fails the build, except:
              StringSplitter, which suggests a library that LogKV does not use;
@@ -394,7 +392,7 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-enforcer-plugin</artifactId>
-                <version>3.7.0</version>
+                <version>3.8.0</version>
                 <executions>
                     <execution>
                         <id>require-jdk</id>
@@ -408,6 +406,10 @@
                                     <version>[25,)</version>
                                     <message>Maven must run on JDK 25 or newer: use ./mvnw, which finds one, or set JAVA_HOME.</message>
                                 </requireJavaVersion>
+                                <requireMavenVersion>
+                                    <version>[3.10,)</version>
+                                    <message>The build needs Maven 3.10 or newer: use ./mvnw, which downloads it.</message>
+                                </requireMavenVersion>
                                 <!-- A mistyped profile would otherwise skip its tests, and pass. -->
                                 <requireProfileIdsExist/>
                             </rules>
@@ -419,7 +421,7 @@
             <plugin>
                 <groupId>com.diffplug.spotless</groupId>
                 <artifactId>spotless-maven-plugin</artifactId>
-                <version>3.11.0</version>
+                <version>3.12.0</version>
                 <configuration>
                     <java>
                         <includes>
@@ -439,10 +441,6 @@
                 <version>3.16.0</version>
                 <configuration>
                     <proc>none</proc>
-                    <compilerArgs>
-                        <!-- It warns about a source level without a release. -->
-                        <arg>-Xlint:-options</arg>
-                    </compilerArgs>
                 </configuration>
                 <executions>
                     <execution>
@@ -465,7 +463,7 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-source-plugin</artifactId>
-                <version>3.4.0</version>
+                <version>3.5.0</version>
                 <configuration>
                     <skipSource>${maven.deploy.skip}</skipSource>
                     <archive>
@@ -508,7 +506,7 @@
             <plugin>
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>flatten-maven-plugin</artifactId>
-                <version>1.9.0</version>
+                <version>1.10.2</version>
                 <configuration>
                     <flattenMode>ossrh</flattenMode>
                     <pomElements>
@@ -532,7 +530,7 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
-                <version>3.6.1</version>
+                <version>3.7.0</version>
                 <configuration>
                     <useModulePath>false</useModulePath>
                     <reuseForks>true</reuseForks>
@@ -610,9 +608,9 @@
                             <showWarnings>true</showWarnings>
                             <compilerArgs>
                                 <!-- The exports lint is off: it warns about JSpecify annotations in the public API,
-                                     but users can load the classes without them. So is try, because Java 21 needs a name for
-                                     every resource. -->
-                                <arg>-Xlint:all,-exports,-try,-options</arg>
+                                     but users can load the classes without them. So is try, because many resources
+                                     are only held. -->
+                                <arg>-Xlint:all,-exports,-try</arg>
                                 <arg>-Werror</arg>
                                 <arg>-XDcompilePolicy=simple</arg>
                                 <arg>--should-stop=ifError=FLOW</arg>
@@ -726,19 +724,6 @@
                 <test.quick>false</test.quick>
                 <test.timed>false</test.timed>
                 <omitted.groups>no-such-tag</omitted.groups>
-            </properties>
-        </profile>
-
-        <!-- Runs the tests on the JDK 21 of ./dev install. Only the libraries' modules can. -->
-        <profile>
-            <id>java-21</id>
-            <properties>
-                <test.quick>false</test.quick>
-                <test.timed>false</test.timed>
-                <omitted.groups>long &amp; !jvm</omitted.groups>
-                <locales.only/>
-                <locales.skip>true</locales.skip>
-                <jvm>${env.TEST_TOOLS}/java-21/lib/jvm/bin/java</jvm>
             </properties>
         </profile>
 

@@ -1,13 +1,12 @@
 #!/usr/bin/env bash
 # Tests LogKV as a dependency of external programs: on the class path, on the module path, nested in a
-# Spring Boot jar, in a jlink image, in the README's example, from Kotlin, with Gradle, and on JDK 21. It installs the
+# Spring Boot jar, in a jlink image, in the README's example, from Kotlin, and with Gradle. It installs the
 # last commit from a clone, which is deleted before those programs are built.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 JAVA_HOME=$(sh "$root/launcher/find-jdk25.sh")
 export JAVA_HOME
 . "$root/.ci/tools.sh"
-jdk21=$tools/java-21/lib/jvm
 work=$(mktemp -d "${TMPDIR:-/tmp}/logkv-library.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 
@@ -76,8 +75,7 @@ readme() {
 mkdir "$work/readme"
 cd "$work/readme"
 readme java >Hello.java
-expect "program of the README, on JDK 21" 36 \
-    "$jdk21/bin/java" -cp "$repository/dev/logkv/logkv/$version/logkv-$version.jar" Hello.java
+expect "program of the README" 36 "$java" -cp "$repository/dev/logkv/logkv/$version/logkv-$version.jar" Hello.java
 readme xml | grep -qF "<version>$version</version>" || {
     echo "the version in README.md differs from the one in pom.xml: $version" >&2
     exit 1
@@ -96,20 +94,11 @@ cd "$work/consumer-gradle"
 gradle --quiet --no-daemon --gradle-user-home "$work/gradle" -Dmaven.repo.local="$repository" -PlogkvVersion="$version" installDist >"$work/log"
 expect "Gradle" "open, null" build/install/consumer-gradle/bin/consumer-gradle
 
-cp -R "$root/.ci/consumer-21" "$work/consumer-21"
-cd "$work/consumer-21"
-# The usual JDK downloads the dependencies, because conda's does not use the system's certificate authorities.
-maven --show-version -Dlogkv.version="$version" package
-rm -r target
-# The wrapper would choose JDK 25, so its Maven is run directly.
-mvn=$(sed -n 's/^Maven home: //p' "$work/log")/bin/mvn JAVA_HOME=$jdk21 maven --offline --show-version -Dlogkv.version="$version" package
-expect "a build with JDK 21" "Java version: 21" grep -o '^Java version: [0-9]*' "$work/log"
+cp -R "$root/.ci/consumer-shop" "$work/consumer-shop"
+cd "$work/consumer-shop"
+maven -Dlogkv.version="$version" package
 rm target/lib/rocksdbjni-*.jar # so that only LogKV can hold the state of Kafka Streams
 shop=("$native=ALL-UNNAMED" -cp "target/consumer.jar:target/lib/*" example.Shop "$work/shop")
-expect "a project on JDK 21" "Java 21: 2500 by index, 2500 by Kafka Streams, old price" "$jdk21/bin/java" "${shop[@]}"
-feature=$("$java" --version | sed -n '1s/^[^ ]* \([0-9]*\).*/\1/p')
-expect "its store on a later JDK" "Java $feature: 5000 by index, 5000 by Kafka Streams, old price" "$java" "${shop[@]}"
-expect "its store on JDK 21 again" "Java 21: 7500 by index, 7500 by Kafka Streams, old price" "$jdk21/bin/java" "${shop[@]}"
-expect "the JDK's members that the jars use exist in 21" "checked 7 jars" "$java" -cp "target/lib/*" \
-    "$root/tests/testkit/src/shared/java/dev/logkv/build/Java21Linkage.java" "$jdk21" target/lib/logkv-*.jar
+expect "a project with every library" "2500 by index, 2500 by Kafka Streams, old price" "$java" "${shop[@]}"
+expect "its second run" "5000 by index, 5000 by Kafka Streams, old price" "$java" "${shop[@]}"
 echo "$passed passed, 0 failed"

@@ -46,7 +46,7 @@ application 4.0.0 '' || fail "Spring Boot 4 fails"
 echo "passed: Spring Boot 4, with the oldest libraries that it has"
 
 # As in the manual, the application itself does not use LogKV, and only its tests have the server.
-sed -i 's|>4.0.0</version>|>4.2.0</version>|; s|logkv-cluster</artifactId>|logkv-server</artifactId><scope>test</scope>|' pom.xml
+sed -i 's|>4.0.0</version>|>4.2.1</version>|; s|logkv-cluster</artifactId>|logkv-server</artifactId><scope>test</scope>|' pom.xml
 echo 'package example; @org.springframework.boot.autoconfigure.SpringBootApplication class Application {}' \
     >src/main/java/example/Application.java
 rm -r target

@@ -29,6 +29,7 @@ updates:
       - /tests/applications/src/test/resources/bullmq
       - /tests/applications/src/test/resources/node-redis
       - /tests/applications/src/test/resources/rate-limiter-flexible
+      - /tests/applications/src/test/resources/search
     schedule:
       interval: monthly
     groups:

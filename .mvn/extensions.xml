@@ -5,6 +5,6 @@
     <extension>
         <groupId>io.takari.maven</groupId>
         <artifactId>takari-smart-builder</artifactId>
-        <version>1.1.1</version>
+        <version>1.2.0</version>
     </extension>
 </extensions>

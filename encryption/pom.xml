@@ -14,10 +14,6 @@
     <name>LogKV encryption</name>
     <description>Encrypts the backups of LogKV, with Tink.</description>
 
-    <properties>
-        <logkv.java>21</logkv.java>
-    </properties>
-
     <!-- No module descriptor: Tink's jar is not a module. -->
     <dependencies>
         <dependency>

@@ -15,7 +15,6 @@
     <description>The storage engine. It has no runtime dependencies other than the JDK.</description>
 
     <properties>
-        <logkv.java>21</logkv.java>
         <locales.skip>false</locales.skip>
         <!-- Every other module waits for this one. -->
         <forkCount>2</forkCount>

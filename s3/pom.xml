@@ -14,10 +14,6 @@
     <name>LogKV S3</name>
     <description>Stores the backups of LogKV in Amazon S3 or a compatible object store.</description>
 
-    <properties>
-        <logkv.java>21</logkv.java>
-    </properties>
-
     <!-- No module descriptor: the jars of the AWS SDK are not modules. -->
     <dependencies>
         <dependency>

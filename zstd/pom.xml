@@ -15,7 +15,6 @@
     <description>Zstandard compression with dictionaries for LogKV's table blocks.</description>
 
     <properties>
-        <logkv.java>21</logkv.java>
         <test.jvm.args>--enable-native-access=ALL-UNNAMED</test.jvm.args>
     </properties>
 
@@ -32,7 +31,7 @@
         <dependency>
             <groupId>org.jetbrains</groupId>
             <artifactId>annotations</artifactId>
-            <version>23.0.0</version>
+            <version>26.1.0</version>
             <scope>provided</scope>
         </dependency>
         <dependency>

@@ -8,8 +8,8 @@
     <version>1</version>
 
     <properties>
-        <kotlin.version>2.4.21</kotlin.version>
-        <kotlin.compiler.jvmTarget>21</kotlin.compiler.jvmTarget>
+        <kotlin.version>2.5.0</kotlin.version>
+        <kotlin.compiler.jvmTarget>25</kotlin.compiler.jvmTarget>
         <!-- A daemon would outlive the suite. -->
         <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
         <mdep.outputFile>target/class-path</mdep.outputFile>

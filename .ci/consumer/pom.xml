@@ -71,7 +71,7 @@
             <plugin>
                 <groupId>org.springframework.boot</groupId>
                 <artifactId>spring-boot-maven-plugin</artifactId>
-                <version>4.2.0</version>
+                <version>4.2.1</version>
                 <executions>
                     <execution>
                         <goals>

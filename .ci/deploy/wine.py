@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs the engine's tests on the JDK 21 for Windows, and the command on the JDK 24, both under Wine."""
+"""Runs the engine's tests and the command under Wine, on the JDK 24, which is conda-forge's newest for Windows."""
 import os
 import pty
 import re
@@ -9,7 +9,7 @@ from pathlib import Path
 
 from suite import CHECKOUT, attempt, expect, log, main, run, start, wait_for
 
-TESTS = "target/wine-21"
+TESTS = "target/wine-tests"
 COMMAND = "target/wine-24"
 MODULES = "engine zstd s3 encryption integrations/micrometer server cluster lua cli".split()
 DRIVE = Path("prefix/drive_c")
@@ -24,15 +24,15 @@ def prepare() -> None:
     tools = Path(os.environ["TEST_TOOLS"])
     assert (tools / "wine/installed").exists(), "Wine is missing; ./dev install installs it"
     Path("tools").symlink_to(tools)
-    print("building the tests, and the command for Java 24")
+    print("building the tests and the command for Java 24")
     copy_tests()
     copy_command()
 
 
 def copy_tests() -> None:
-    run("./mvnw", "-B", "-q", f"-Dlogkv.output={TESTS}", "-Dtest=None", "-Dsurefire.failIfNoSpecifiedTests=false",
-        f"-Dmdep.outputFile={TESTS}/class-path", "-pl", "tests/engine", "-am", "package", "dependency:build-classpath",
-        cwd=CHECKOUT)
+    run("./mvnw", "-B", "-q", f"-Dlogkv.output={TESTS}", "-Dlogkv.java=24", "-Dtest=None",
+        "-Dsurefire.failIfNoSpecifiedTests=false", f"-Dmdep.outputFile={TESTS}/class-path", "-pl", "tests/engine", "-am",
+        "package", "dependency:build-classpath", cwd=CHECKOUT)
     (DRIVE / "tests/lib").mkdir(parents=True)
     for jar in (CHECKOUT / "tests/engine" / TESTS / "class-path").read_text().split(":"):
         if jar.endswith(".jar"):
@@ -64,9 +64,7 @@ def wine(*command: str, directory: str = "", term: str = "") -> list[str]:
     tools = Path("tools").resolve()
     Path("tmp").mkdir(exist_ok=True)
     mounts = ["--bind", str(tools / "wine"), "/", "--dev", "/dev", "--proc", "/proc", "--bind", "tmp", "/tmp",
-              "--bind", "prefix", "/mnt"]
-    for version in 21, 24:
-        mounts += ["--ro-bind", f"{tools}/windows-{version}/Library/lib/jvm", f"/mnt/drive_c/jdk-{version}"]
+              "--bind", "prefix", "/mnt", "--ro-bind", f"{tools}/windows-24/Library/lib/jvm", "/mnt/drive_c/jdk-24"]
     return ["bwrap", *mounts, "--chdir", f"/mnt/drive_c/{directory}", "/usr/bin/env", "PATH=/usr/bin", "HOME=/tmp",
             "WINEPREFIX=/mnt", "WINEDEBUG=-all", "WINEDLLOVERRIDES=mscoree,mshtml=", r"JAVA_HOME=C:\jdk-24",
             "JAVA_TOOL_OPTIONS=-XX:-PrintWarnings",  # warnings about calls that Wine lacks would go to standard output
@@ -80,7 +78,7 @@ def logkv(*arguments: str, term: str = "") -> list[str]:
 def start_tests(name: str, selection: str, omitted_tag: str = "", seconds: int = 0) -> subprocess.Popen[bytes]:
     (DRIVE / f"{name}.args").write_text(f'{RUNNER} "{selection}" {omitted_tag}')
     process: subprocess.Popen[bytes] = start(name, *wine(
-        "wine", r"C:\jdk-21\bin\java.exe", "-ea", "-Xmx1g", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
+        "wine", r"C:\jdk-24\bin\java.exe", "-ea", "-Xmx1g", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
         "--enable-native-access=ALL-UNNAMED", r"-Dlogkv.root=C:\source", "-Dlogkv.test.quick=true",
         f"-Dlogkv.seconds={seconds}", "-cp", r"C:\tests\classes;C:\tests\lib\*", rf"@C:\{name}.args",
         directory="source/tests/engine"))
@@ -103,7 +101,7 @@ def wine_starts() -> None:
     Path("prefix/dosdevices/z:").unlink()  # through it, the engine would find Linux's /proc
 
 
-def engine_tests_pass_on_jdk_21() -> None:
+def engine_tests_pass() -> None:
     lines = [line for line in EXCLUSIONS.read_text().splitlines() if line and not line.startswith("#")]
     assert all(line.partition(": ")[2] for line in lines), f"a line of {EXCLUSIONS} gives no reason"
     included = "".join(f"(?!{line.partition(': ')[0]}$)" for line in lines)
@@ -175,5 +173,5 @@ def server_keeps_writes_through_a_kill() -> None:
 
 if __name__ == "__main__":
     main(prepare, wine_starts, demo_loses_no_write, import_backup_and_restore_keep_the_text, console_shows_the_text,
-         redirected_help_has_no_colors, server_keeps_writes_through_a_kill, engine_tests_pass_on_jdk_21,
+         redirected_help_has_no_colors, server_keeps_writes_through_a_kill, engine_tests_pass,
          writer_survives_kills_readers_and_a_scanner)

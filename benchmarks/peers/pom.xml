@@ -23,17 +23,17 @@
         <dependency>
             <groupId>org.rocksdb</groupId>
             <artifactId>rocksdbjni</artifactId>
-            <version>11.8.1</version>
+            <version>11.14.0</version>
         </dependency>
         <dependency>
             <groupId>org.lmdbjava</groupId>
             <artifactId>lmdbjava</artifactId>
-            <version>0.9.3</version>
+            <version>0.10.0</version>
         </dependency>
         <dependency>
             <groupId>com.h2database</groupId>
             <artifactId>h2-mvstore</artifactId>
-            <version>2.5.252</version>
+            <version>2.6.260</version>
         </dependency>
         <dependency>
             <groupId>org.mapdb</groupId>
@@ -88,12 +88,12 @@
         <dependency>
             <groupId>org.jetbrains.kotlin</groupId>
             <artifactId>kotlin-stdlib</artifactId>
-            <version>2.4.21</version>
+            <version>2.5.0</version>
         </dependency>
         <dependency>
             <groupId>net.openhft</groupId>
             <artifactId>chronicle-map</artifactId>
-            <version>2026.1</version>
+            <version>2026.3</version>
         </dependency>
         <dependency>
             <groupId>org.iq80.leveldb</groupId>
@@ -104,7 +104,7 @@
         <dependency>
             <groupId>org.xerial</groupId>
             <artifactId>sqlite-jdbc</artifactId>
-            <version>3.54.1.0</version>
+            <version>3.55.0.0</version>
             <scope>runtime</scope>
         </dependency>
     </dependencies>

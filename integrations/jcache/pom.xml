@@ -16,7 +16,6 @@
     <description>A JCache (JSR 107) provider with persistent caches, backed by LogKV.</description>
 
     <properties>
-        <logkv.java>21</logkv.java>
         <jcache.version>1.1.1</jcache.version>
         <junit4.version>4.13.2</junit4.version>
         <hamcrest1.version>1.3</hamcrest1.version>
@@ -118,9 +117,9 @@
         <profile>
             <id>hosts</id>
             <properties>
-                <spring-boot.version>4.2.0</spring-boot.version>
-                <hibernate.version>7.4.17.Final</hibernate.version>
-                <h2.version>2.5.252</h2.version>
+                <spring-boot.version>4.2.1</spring-boot.version>
+                <hibernate.version>7.4.18.Final</hibernate.version>
+                <h2.version>2.6.260</h2.version>
             </properties>
             <dependencies>
                 <dependency>

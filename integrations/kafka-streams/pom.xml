@@ -16,9 +16,8 @@
     <description>Kafka Streams state stores backed by LogKV.</description>
 
     <properties>
-        <logkv.java>21</logkv.java>
         <kafka.version>4.4.0</kafka.version>
-        <mockito.version>5.24.0</mockito.version>
+        <mockito.version>5.25.0</mockito.version>
         <log4j.version>2.26.1</log4j.version>
         <jackson2.version>2.21.7</jackson2.version>
         <hamcrest.version>3.0</hamcrest.version>

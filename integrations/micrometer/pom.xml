@@ -15,10 +15,6 @@
     <name>LogKV for Micrometer</name>
     <description>Publishes the metrics of a LogKV store to Micrometer.</description>
 
-    <properties>
-        <logkv.java>21</logkv.java>
-    </properties>
-
     <dependencies>
         <dependency>
             <groupId>dev.logkv</groupId>

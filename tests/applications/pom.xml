@@ -21,9 +21,9 @@
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
-        <redisson.version>4.8.0</redisson.version>
+        <redisson.version>4.9.0</redisson.version>
         <spring-session.version>4.2.0</spring-session.version>
-        <spring.version>7.1.0</spring.version>
+        <spring.version>7.1.1</spring.version>
         <langchain4j.version>1.13.0-beta23</langchain4j.version>
         <!-- The Jedis that this LangChain4j declares. It calls constructors that Jedis 8 lacks. -->
         <langchain4j.jedis.version>7.2.1</langchain4j.jedis.version>

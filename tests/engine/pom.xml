@@ -16,7 +16,6 @@
     <description>The tests of the engine that need the test kit, by subject.</description>
 
     <properties>
-        <logkv.java>21</logkv.java>
         <!-- Only tests: there is nothing to publish. -->
         <maven.install.skip>true</maven.install.skip>
         <maven.deploy.skip>true</maven.deploy.skip>

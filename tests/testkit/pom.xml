@@ -16,7 +16,6 @@
     <description>Simulated file systems, a model store and generators, for the tests of every module.</description>
 
     <properties>
-        <logkv.java>21</logkv.java>
         <!-- Only LogKV's own tests use it. -->
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.source.skip>true</maven.source.skip>

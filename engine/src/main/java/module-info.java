@@ -49,7 +49,6 @@ module dev.logkv {
     exports dev.logkv.engine.table to
             dev.logkv.testkit;
     exports dev.logkv.engine.task to
-            dev.logkv.jcache,
             dev.logkv.testkit;
     exports dev.logkv.engine.tool to
             dev.logkv.cli,

@@ -88,8 +88,7 @@ public interface BucketReader {
      * Returns copies of the entries of a range as a stream. Its terminal operation opens a cursor,
      * reads the entries one by one, and closes the cursor, so the stream needs no closing. Its
      * {@code iterator()} and {@code spliterator()}, and so {@link Stream#concat}, read all entries
-     * into memory first; to pull a long result, use {@link #scan}. On Java 21, another stream's
-     * {@code flatMap} can do so too; bound the range with {@link Range#limit} there.
+     * into memory first; to pull a long result, use {@link #scan}.
      */
     default Stream<Entry> stream(Range range) {
         Objects.requireNonNull(range, "range");

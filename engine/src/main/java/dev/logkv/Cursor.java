@@ -29,9 +29,6 @@ import org.jspecify.annotations.Nullable;
  * close it. Once a move has overlapped with a call on another thread, the cursor throws {@link
  * IllegalStateException}.
  *
- * <p>On Java 21, only callers of the methods that return a {@link MemorySegment} need {@code
- * --enable-preview}.
- *
  * <p>{@link #key} and {@link #value} return copies, which can be used without restriction. {@link
  * #keySegment} and {@link #valueSegment} may return slices of a memory-mapped file, which a disk
  * failure can make unreadable at any time:

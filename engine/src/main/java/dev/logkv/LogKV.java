@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A writer may block on disk I/O while all other writers wait for it, and a virtual thread that
  * has blocked can resume only on a free carrier thread. CPU-bound virtual threads that occupy all
- * carriers can therefore delay every writer and {@link #close}. On Java 21 such a writer keeps its
- * carrier instead.
+ * carriers can therefore delay every writer and {@link #close}.
  *
  * <p>Every method except {@link #close} throws {@link IllegalStateException} once the store is
  * closed. I/O errors and corruption are reported as {@link LogKVException}s. An invalid argument

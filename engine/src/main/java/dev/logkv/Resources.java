@@ -19,7 +19,7 @@ public interface Resources {
     /**
      * Returns the JVM-wide threads that stores use by default. There is no shared memory budget:
      * each store has its own {@link Options.Builder#memoryBudget}, and the largest of them sizes
-     * the block cache. On Java 21, their memtables also share half of the JVM's direct memory.
+     * the block cache.
      */
     static Resources shared() {
         return StoreResources.SHARED;
@@ -40,9 +40,6 @@ public interface Resources {
         return StoreResources.own(memoryBudget);
     }
 
-    /**
-     * Returns the shared memory budget in bytes, or {@link Long#MAX_VALUE} for {@link #shared}. On
-     * Java 21 it is at most half of {@code -XX:MaxDirectMemorySize}.
-     */
+    /** Returns the shared memory budget in bytes, or {@link Long#MAX_VALUE} for {@link #shared}. */
     long memoryBudget();
 }

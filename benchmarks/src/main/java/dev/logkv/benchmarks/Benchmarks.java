@@ -42,7 +42,6 @@ public final class Benchmarks {
         root.addSubcommand(new SpeedCommand());
         root.addSubcommand(new IndexesCommand());
         root.addSubcommand(new ApplicationCommand());
-        root.addSubcommand(new JdksCommand());
         root.addSubcommand(new RecordCommand(Benchmarks.class));
         root.addSubcommand(ServerCommand.commandLine());
         root.addSubcommand(ClusterCommand.commandLine());
@@ -98,7 +97,8 @@ public final class Benchmarks {
                 Zipf constant of 0.99: A has 50 %% updates, B 5 %% and C none; D inserts and reads the latest keys,
                 E inserts and scans up to 100 entries, and F reads, modifies and writes. LogKV reclaims an empty
                 log only after a minute, so pass --rest 65 for its settled space. With eight threads, MVStore can
-                fail the check of the transactions' counters.""");
+                fail the check of the transactions' counters.\
+                """);
         lines.add(
                 "\nMemory-limited workloads run under benchmarks/limited.sh, and slow-device under benchmarks/slow-device.sh. Relative paths are resolved against the repository root.");
         lines.add(

@@ -155,7 +155,6 @@ class BenchmarksTest {
         "cluster start --attempts 0, 2, --attempts is 0",
         "quiet --only none, 2, unknown table none",
         "application --stores none, 2, unknown store none",
-        "jdks --rounds 0, 2, --rounds is 0",
         "server large --keys 0, 2, --keys is 0"
     })
     void arguments_thatRunNothing_giveAMessageAndAnExitCode(String line, int exit, String message) {

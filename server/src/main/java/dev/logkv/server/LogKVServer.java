@@ -425,7 +425,7 @@ public final class LogKVServer implements AutoCloseable {
         } catch (ClassNotFoundException e) {
             throw new IllegalStateException(
                     "the server needs Netty 4.2, but the application has an older one or none. With Spring Boot's parent POM, add"
-                            + " <netty.version>4.2.21.Final</netty.version> to <properties>; otherwise import that version of io.netty:netty-bom",
+                            + " <netty.version>4.2.22.Final</netty.version> to <properties>; otherwise import that version of io.netty:netty-bom",
                     e);
         }
         SharedThreads.start(() ->

@@ -2,7 +2,6 @@ package dev.logkv.benchmarks.record;
 
 import static dev.logkv.benchmarks.record.Requirement.DEBIAN_INDEXES;
 import static dev.logkv.benchmarks.record.Requirement.ETCD;
-import static dev.logkv.benchmarks.record.Requirement.JAVA_21;
 import static dev.logkv.benchmarks.record.Requirement.KVROCKS;
 import static dev.logkv.benchmarks.record.Requirement.LAUNCHER;
 import static dev.logkv.benchmarks.record.Requirement.MEMORY_LIMIT;
@@ -49,7 +48,8 @@ final class Parts {
                             `fill` runs in a new JVM, and `fill-again` repeats it with a new store.
                             The stores are compacted before the reads and before their size is
                             measured, except for LMDB, which has no compaction. Put rates exclude that
-                            time, which `compact: seconds` shows. There are three rounds."""),
+                            time, which `compact: seconds` shows. There are three rounds.\
+                            """),
                     new Part(
                             "classic",
                             "Classic workloads",
@@ -65,7 +65,8 @@ final class Parts {
                             The workloads of db_bench on a million entries, and YCSB with two
                             threads and Zipf-distributed keys. `scan-deleted` is the first scan
                             after 99.9% of the keys were deleted. Opening includes the first get, in
-                            a new JVM. Resident memory excludes the page cache."""),
+                            a new JVM. Resident memory excludes the page cache.\
+                            """),
                     new Part(
                             "java",
                             "Stores written in Java",
@@ -77,7 +78,8 @@ final class Parts {
                             """
                             These stores fill slowly, so all have fewer entries here. Xodus is
                             left out, because its fill would take too long. Chronicle Map is a
-                            hash table without order."""),
+                            hash table without order.\
+                            """),
                     new Part(
                             "compressible",
                             "Compressible data",
@@ -94,7 +96,8 @@ final class Parts {
                             `scan`, RocksDB's block cache and LogKV's whole memory budget are
                             256 MiB, more than any of the data sets. RocksDB has its default 4 KiB
                             blocks, and the 16 KiB that its wiki suggests. `fill` runs in a new
-                            JVM, and `fill-again` repeats it in that JVM with a new store."""),
+                            JVM, and `fill-again` repeats it in that JVM with a new store.\
+                            """),
                     new Part(
                             "values",
                             "Large values",
@@ -108,7 +111,8 @@ final class Parts {
                             500,000 values of 1 KiB, 150,000 of 4 KiB and 10,000 of 64 KiB: a
                             fill, random gets, and up to ten overwrites per value within 6
                             seconds. RocksDB uses BlobDB, as its documentation advises for
-                            large values. LMDB updates in place and never syncs."""),
+                            large values. LMDB updates in place and never syncs.\
+                            """),
                     new Part(
                             "larger",
                             "Larger than memory",
@@ -120,7 +124,8 @@ final class Parts {
                             """
                             2 GiB of entries in a process that has 1 GiB of memory, page cache
                             included. The heap and RocksDB's block cache have a quarter of
-                            that each."""),
+                            that each.\
+                            """),
                     new Part(
                             "sustained",
                             "Sustained overwrites",
@@ -131,7 +136,8 @@ final class Parts {
                             """
                             Random overwrites of 4 million entries, as fast as each store
                             accepts them and for the same time. "put / live" is how often the
-                            data was overwritten, and "settled" is after an idle minute."""),
+                            data was overwritten, and "settled" is after an idle minute.\
+                            """),
                     new Part(
                             "transactions",
                             "Transactions",
@@ -143,7 +149,8 @@ final class Parts {
                             """
                             Each transaction increments a counter, and retries until it
                             commits: on one thread with random keys, and on 2 and 8 threads
-                            with 100 hot keys. `get+put` is the same without a transaction."""),
+                            with 100 hot keys. `get+put` is the same without a transaction.\
+                            """),
                     new Part(
                             "threads",
                             "One and two threads",
@@ -159,7 +166,8 @@ final class Parts {
                             for one get; in LMDB, every get does that. `query` finds one record by
                             an index, and `write-tx` gets and puts one key. Writers share the
                             cores with flushes and compactions. The warm-up is repeated until the JIT
-                            compiler is nearly idle."""),
+                            compiler is nearly idle.\
+                            """),
                     new Part(
                             "indexes",
                             "Typed buckets with indexes",
@@ -172,7 +180,8 @@ final class Parts {
                             on the price, which ten trades share. `typed` is a typed bucket,
                             `manual` keeps the same indexes by hand, and `sqlite` is SQLite
                             through JDBC. None of them fsyncs a commit. The writes of the
-                            first workload include JIT compilation."""),
+                            first workload include JIT compilation.\
+                            """),
                     new Part(
                             "shapes",
                             "Application shapes",
@@ -184,7 +193,8 @@ final class Parts {
                             """
                             A shape is an application's access pattern, written as one
                             repeated step. Its cost should not grow with the number of steps.
-                            RocksDB has its options for tombstones."""),
+                            RocksDB has its options for tombstones.\
+                            """),
                     new Part(
                             "application",
                             "A whole application",
@@ -197,19 +207,8 @@ final class Parts {
                             store, in a new JVM. A block reads 200 accounts, commits 400 small
                             values and one of 60 KB, and queries the oldest of 512 open snapshots.
                             The time runs from open to close. `rocksdb` is tuned, without compression,
-                            and `rocksdb-besu` has the settings of the Ethereum client Besu."""),
-                    new Part(
-                            "java-21",
-                            "Java 21",
-                            85,
-                            List.of(JAVA_21),
-                            "jdks --rounds 3",
-                            "--entries 20000 --rounds 1",
-                            """
-                            The same jar on both JDKs, in alternating JVMs with the serial
-                            collector. Each puts a million entries and compacts them, gets
-                            random keys, and scans 50 entries at a time. The cold figure is its
-                            first pass, and the warm one the least of three more."""),
+                            and `rocksdb-besu` has the settings of the Ethereum client Besu.\
+                            """),
                     new Part(
                             "quiet",
                             "Quiet stores",
@@ -220,7 +219,8 @@ final class Parts {
                             """
                             What a small store costs when it is idle or rarely written: a minute
                             after 30 seconds of warm-up. The stores of one table run at the same
-                            time. LogKV's servers have a heap of 256 MiB."""),
+                            time. LogKV's servers have a heap of 256 MiB.\
+                            """),
                     new Part(
                             "server-rates",
                             "Server: rates",
@@ -236,7 +236,8 @@ final class Parts {
                             too long. LogKV and Valkey fsync once a second, and Kvrocks does
                             not sync its log. The servers take turns while the others are
                             suspended. Background work counts for the test during which it
-                            runs, so the means say more than a single row."""),
+                            runs, so the means say more than a single row.\
+                            """),
                     new Part(
                             "server-commands",
                             "Server: all commands",
@@ -247,7 +248,8 @@ final class Parts {
                             """
                             The steps run in a fixed order on the same collections, so later ones
                             meet the dead entries of earlier ones. Background work counts for the
-                            step during which it runs. A single row can vary threefold."""),
+                            step during which it runs. A single row can vary threefold.\
+                            """),
                     new Part(
                             "server-json",
                             "Server: JSON",
@@ -258,7 +260,8 @@ final class Parts {
                             """
                             One connection works on 10,000 documents of 1 KB, or four of 1 MB,
                             and checks every reply. The CPU time includes the background work
-                            after each run. Neither server syncs before a reply."""),
+                            after each run. Neither server syncs before a reply.\
+                            """),
                     new Part(
                             "server-search",
                             "Server: search",
@@ -269,7 +272,8 @@ final class Parts {
                             """
                             A conversation has 50 messages of 1 KB, with three tags and a number.
                             The vectors are random, which does not matter to an exact search.
-                            The CPU time includes the background work after each run."""),
+                            The CPU time includes the background work after each run.\
+                            """),
                     new Part(
                             "server-latency",
                             "Server: latency",
@@ -282,7 +286,8 @@ final class Parts {
                             moment that a new, empty server answers. A latency counts from the
                             time at which the request was due, so a pause is charged to every
                             request that it delays. Both servers fsync once a second. The
-                            first period is cold, and the later ones are warm."""),
+                            first period is cold, and the later ones are warm.\
+                            """),
                     new Part(
                             "server-synced",
                             "Server: synced writes",
@@ -301,7 +306,8 @@ final class Parts {
                             """
                             One Node.js process adds and runs jobs with priorities, delays and
                             retries, and then checks every job. Each round has a new server, so
-                            its first tenths are only partly warm."""),
+                            its first tenths are only partly warm.\
+                            """),
                     new Part(
                             "server-cold",
                             "Server: beside Kvrocks, beyond memory",
@@ -312,7 +318,8 @@ final class Parts {
                             """
                             The values take three times each server's 512 MiB of memory, page
                             cache included. The servers take turns, and another client reads
-                            a hot key meanwhile."""),
+                            a hot key meanwhile.\
+                            """),
                     new Part(
                             "server-large",
                             "Server: more data than memory",
@@ -325,7 +332,8 @@ final class Parts {
                             A large store: 15 GB, in the memory that the manual recommends for
                             it. One pipelined connection loads the keys in scattered order,
                             and clients without pipelining then use random ones. The key count
-                            and a sample are verified after the load and after each restart."""),
+                            and a sample are verified after the load and after each restart.\
+                            """),
                     new Part(
                             "cluster-start",
                             "Cluster: cold start and handovers, beside etcd",
@@ -338,7 +346,8 @@ final class Parts {
                             new members of etcd. Each system runs alone. The leadership then
                             goes round the nodes twice, as in a planned restart, while the
                             client repeats a refused write after 5 ms. During these handovers,
-                            etcd is reached through its JSON gateway."""),
+                            etcd is reached through its JSON gateway.\
+                            """),
                     new Part(
                             "cluster-rates",
                             "Cluster: beside etcd",
@@ -350,7 +359,8 @@ final class Parts {
                             Three nodes with one shard and three members of etcd take turns,
                             on loopback and one disk. Both fsync on a majority before they
                             acknowledge a write, and reads are linearizable. These figures are
-                            warm, and the part before has the cold ones."""),
+                            warm, and the part before has the cold ones.\
+                            """),
                     new Part(
                             "cluster-latency",
                             "Cluster: latency",
@@ -362,7 +372,8 @@ final class Parts {
                             The client of the server's latency, on three new nodes with one
                             shard. After the run, the leader is told to hand over to a node
                             that has only followed. That period begins with the first request
-                            that is redirected, and so includes the handover's pause."""),
+                            that is redirected, and so includes the handover's pause.\
+                            """),
                     new Part(
                             "cluster-failover",
                             "Cluster: failover",
@@ -372,7 +383,8 @@ final class Parts {
                             "--rounds 1 --seconds 0.2",
                             """
                             The longest wait of a writing client after a signal to the leader
-                            of three nodes. Every acknowledged write is read back."""));
+                            of three nodes. Every acknowledged write is read back.\
+                            """));
 
     private Parts() {}
 
@@ -380,12 +392,9 @@ final class Parts {
         return ALL.stream()
                 .filter(part -> part.name().equals(name))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new IllegalArgumentException(
-                                        "unknown part %s; must be one of %s"
-                                                .formatted(
-                                                        name,
-                                                        ALL.stream().map(Part::name).toList())));
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "unknown part %s; must be one of %s"
+                                        .formatted(name, ALL.stream().map(Part::name).toList())));
     }
 }

@@ -16,7 +16,6 @@ enum Requirement {
     VALKEY("valkey-server"),
     KVROCKS("kvrocks"),
     ETCD("etcd"),
-    JAVA_21("java-21"),
     NODE("node"),
     NPM("npm");
 

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compiles the Java samples of the README and the manual for Java 21. {@link TutorialsTest}
- * compiles those of the tutorials.
+ * Compiles the Java samples of the README and the manual. {@link TutorialsTest} compiles those of
+ * the tutorials.
  */
 @Tag("slow")
 class JavaSamplesTest {
@@ -141,7 +141,7 @@ class JavaSamplesTest {
                                 out,
                                 out,
                                 "--release",
-                                "21",
+                                "25",
                                 "-proc:none",
                                 "-cp",
                                 CLASS_PATH,

@@ -17,11 +17,8 @@ public final class Segments {
 
     /** Returns a copy of an array in native memory, aligned for a long. */
     public static MemorySegment copyOf(byte[] bytes, Arena arena) {
-        // On Java 21, the allocation may sleep. The monitor keeps a virtual thread on its carrier
-        // meanwhile; see Scheduler.pinHolders.
-        synchronized (bytes) {
-            return arena.allocate(bytes.length, Long.BYTES).copyFrom(MemorySegment.ofArray(bytes));
-        }
+
+        return arena.allocate(bytes.length, Long.BYTES).copyFrom(MemorySegment.ofArray(bytes));
     }
 
     public static byte u8(MemorySegment bytes, long offset) {

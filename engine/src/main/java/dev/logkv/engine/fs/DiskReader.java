@@ -55,14 +55,6 @@ final class DiskReader implements PositionalReader {
 
     /** Makes one read call. Returns the number of bytes, or -1 at the end of the file. */
     int read(long offset, ByteBuffer target) throws IOException {
-        // The monitor pins a virtual thread to its carrier during the wait, because the thread may
-        // hold the store's write lock; see Scheduler.pinHolders.
-        synchronized (target) {
-            return readAndWait(offset, target);
-        }
-    }
-
-    private int readAndWait(long offset, ByteBuffer target) throws IOException {
         Future<Integer> read = channel.read(target, offset);
         boolean isInterrupted = false;
         try {

@@ -8,7 +8,6 @@ import dev.logkv.BucketReader;
 import dev.logkv.Durability;
 import dev.logkv.Snapshot;
 import dev.logkv.Transaction;
-import dev.logkv.engine.task.SpareCarriers;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -203,8 +202,7 @@ final class BucketAccess<K, V> {
                 bucket.enlist(transaction);
                 isEnlisted = true;
             }
-            IndexedWriter writer = writer(transaction);
-            return SpareCarriers.callPinned(() -> operation.apply(writer));
+            return operation.apply(writer(transaction));
         }
     }
 

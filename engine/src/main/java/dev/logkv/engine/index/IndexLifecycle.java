@@ -3,7 +3,6 @@ package dev.logkv.engine.index;
 import dev.logkv.Index;
 import dev.logkv.Load;
 import dev.logkv.ProgressListener;
-import dev.logkv.engine.task.SpareCarriers;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -38,17 +37,15 @@ final class IndexLifecycle {
         if (host.isForReading()) {
             declared.forEach(
                     index -> index.atOpen(bucket.row(index.declared.name(), types -> types)));
-        } else if (!declared.isEmpty()
-                && !SpareCarriers.callPinned(() -> indexes.tryTakeOver(declared))) {
-            changeLock.run(
-                    () -> {
-                        if (!codecs.isTrial()) {
-                            // Check again: a migration may have run while this thread waited for
-                            // the lock.
-                            codecs.check(bucket.history());
-                        }
-                        activateAndBuild(declared);
-                    });
+        } else if (!declared.isEmpty() && !indexes.tryTakeOver(declared)) {
+            changeLock.run(() -> {
+                if (!codecs.isTrial()) {
+                    // Check again: a migration may have run while this thread waited for
+                    // the lock.
+                    codecs.check(bucket.history());
+                }
+                activateAndBuild(declared);
+            });
         }
         return declared;
     }

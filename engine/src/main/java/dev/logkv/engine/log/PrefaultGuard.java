@@ -47,7 +47,9 @@ final class PrefaultGuard {
         long next = pageFrom(end + STEP_BYTES);
         taken = next;
         while (touched < next) {
-            pause(); // Waiting costs nothing: faulting these pages in here would take just as long.
+            LockSupport.parkNanos(
+                    WAIT_NANOS); // Waiting costs nothing: faulting these pages in here would take
+            // just as long.
         }
         return next;
     }
@@ -96,16 +98,8 @@ final class PrefaultGuard {
     void end() {
         taken = Long.MAX_VALUE;
         while (touched != NOWHERE) {
-            pause();
+            LockSupport.parkNanos(WAIT_NANOS);
         }
-    }
-
-    /**
-     * Sleeps briefly. The method is synchronized so that a virtual thread that holds the write lock
-     * stays on its carrier thread; see {@code Scheduler.pinHolders}.
-     */
-    private synchronized void pause() {
-        LockSupport.parkNanos(WAIT_NANOS);
     }
 
     /** Rounds an offset up to a page boundary. */

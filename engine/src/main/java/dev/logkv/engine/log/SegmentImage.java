@@ -180,8 +180,7 @@ public record SegmentImage(
 
     /** Zeros the file from an offset to its end, and fsyncs it. */
     public void zeroFrom(long offset) throws IOException {
-        // Copy zeros instead of calling MemorySegment.fill, which crashes Java 21 if a page cannot
-        // be written.
+        // A copy reports a page that cannot be written; see MappedReads.
         MemorySegment zeros = MemorySegment.ofArray(new byte[PIECE_BYTES]);
         try {
             for (long at = offset; at < bytes.byteSize(); at = pieceEnd(at)) {

@@ -34,11 +34,7 @@ final class StageBuffers {
             }
         }
         try {
-            // On Java 21 the allocation may sleep. The monitor keeps a virtual thread that holds
-            // the write lock on its carrier meanwhile; see Scheduler.pinHolders.
-            synchronized (Thread.currentThread()) {
-                return Arena.ofAuto().allocate(BYTES + RecordFormat.HEADER_BYTES);
-            }
+            return Arena.ofAuto().allocate(BYTES + RecordFormat.HEADER_BYTES);
         } catch (OutOfMemoryError e) {
             return null;
         }

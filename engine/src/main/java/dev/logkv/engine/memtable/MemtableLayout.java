@@ -84,10 +84,7 @@ final class MemtableLayout {
         words.set(WORD, index << 3, word);
     }
 
-    /**
-     * Reads a word with acquire semantics. It uses a fence instead of a layout's VarHandle, whose
-     * parameters differ between Java 21 and later versions.
-     */
+    /** Reads a word with acquire semantics. */
     static long getAcquire(MemorySegment words, long index) {
         long word = get(words, index);
         VarHandle.acquireFence();

@@ -102,12 +102,8 @@ public final class MemtableMemory implements AutoCloseable {
         return entries;
     }
 
-    /**
-     * Allocates zeroed memory, which {@link #close} frees. On Java 21 the allocation sleeps if
-     * direct memory is short. The method is synchronized so that a virtual thread that holds the
-     * write lock stays on its carrier thread meanwhile.
-     */
-    synchronized MemorySegment allocate(long size) {
+    /** Allocates zeroed memory, which {@link #close} frees. */
+    MemorySegment allocate(long size) {
         MemorySegment segment = allocator.allocate(arena, size, CACHE_LINE_BYTES);
         bytes.addAndGet(size);
         return segment;

@@ -6,7 +6,6 @@ import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.compaction.TreeTools;
 import dev.logkv.engine.compaction.ValueSettings;
 import dev.logkv.engine.copy.Checkpointer;
-import dev.logkv.engine.fs.DirectMemory;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.load.Loads;
 import dev.logkv.engine.log.Log;
@@ -204,8 +203,6 @@ final class StoreAssembly {
                         toRebuild);
         StarvationGuard starvationGuard = new StarvationGuard(scheduler, measures, health);
         WriteLock writeLock = new WriteLock();
-        scheduler.pinHolders(
-                () -> writeLock.isHeldByCurrentThread() || starvationGuard.own() != null);
         InstantSource logClock = environment.logClock(options, log);
         Appender appender = new Appender(log, directory, health, scheduler, measures);
         ActiveMemtable memtable =
@@ -284,13 +281,12 @@ final class StoreAssembly {
                 new FlushTask(context, writePath, active, finished, toFlush, toCompaction);
         CompactionTask compaction =
                 new CompactionTask(context, toCompaction, events, writePath::appendedBytes, active);
-        health.onReadOnly(
-                reason -> {
-                    throttle.end(reason);
-                    spaceWait.end();
-                    flush.abandon(reason);
-                    compaction.abandon(reason);
-                });
+        health.onReadOnly(reason -> {
+            throttle.end(reason);
+            spaceWait.end();
+            flush.abandon(reason);
+            compaction.abandon(reason);
+        });
         state.readers().onRelease(compaction::wakeIfIdle);
         StoreParts parts =
                 new StoreParts(
@@ -365,7 +361,7 @@ final class StoreAssembly {
                 health,
                 new LoadInstaller(context, flush, active, finished, loaded),
                 measures,
-                Math.min(options.memoryBudget(), DirectMemory.budgetMax()));
+                options.memoryBudget());
     }
 
     private TableSettings settings() {

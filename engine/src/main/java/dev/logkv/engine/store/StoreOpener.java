@@ -11,7 +11,6 @@ import dev.logkv.engine.compaction.TreeShape;
 import dev.logkv.engine.compaction.ValueSettings;
 import dev.logkv.engine.entry.SegmentId;
 import dev.logkv.engine.fs.Cleanup;
-import dev.logkv.engine.fs.DirectMemory;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.fs.FileFailure;
@@ -132,10 +131,7 @@ public final class StoreOpener {
 
     /** Opens the store in a directory of any file system. */
     public static LogKV open(Environment environment, Path directory, Options options) {
-        // Cap the table size, because writing a table of tiny entries needs almost as much native
-        // memory as the table's size.
-        long tableBytes = Math.min(options.tableBytes(), DirectMemory.budgetMax() / 4);
-        return open(environment, directory, options, TreeShape.of(tableBytes));
+        return open(environment, directory, options, TreeShape.of(options.tableBytes()));
     }
 
     /** Opens a store with a custom LSM tree shape. */
@@ -150,7 +146,6 @@ public final class StoreOpener {
     }
 
     private LogKV open(Path directory) {
-        DirectMemory.checkForWriting();
         FailedOpen undo = new FailedOpen(environment.scheduler());
         try {
             Store store =

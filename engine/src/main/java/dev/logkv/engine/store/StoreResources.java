@@ -2,7 +2,6 @@ package dev.logkv.engine.store;
 
 import dev.logkv.Resources;
 import dev.logkv.engine.cache.ReadResources;
-import dev.logkv.engine.fs.DirectMemory;
 import dev.logkv.engine.memtable.MemoryAllocator;
 import dev.logkv.engine.memtable.SharedMemory;
 import dev.logkv.engine.task.EngineThreads;
@@ -34,7 +33,7 @@ public final class StoreResources implements Resources {
     private StoreResources(EngineThreads threads, long memoryBudget) {
         this.threads = threads;
         this.reads = new ReadResources(memoryBudget, READ_THREADS_MAX);
-        this.memoryBudget = Math.min(memoryBudget, DirectMemory.budgetMax());
+        this.memoryBudget = memoryBudget;
         this.memory =
                 this.memoryBudget == Long.MAX_VALUE
                         ? Arena::allocate

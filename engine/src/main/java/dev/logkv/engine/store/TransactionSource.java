@@ -5,7 +5,6 @@ import dev.logkv.BucketReader;
 import dev.logkv.Entry;
 import dev.logkv.Expiry;
 import dev.logkv.Range;
-import dev.logkv.engine.task.SpareCarriers;
 import dev.logkv.engine.typed.MapSource;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -60,8 +59,7 @@ record TransactionSource(
     @Override
     public byte @Nullable [] compute(byte[] key, UnaryOperator<byte @Nullable []> function) {
         synchronized (transaction.lock) {
-            return SpareCarriers.<byte @Nullable []>callPinned(
-                    () -> computeUnshared(key, function));
+            return computeUnshared(key, function);
         }
     }
 

@@ -2,7 +2,6 @@ package dev.logkv.engine.task;
 
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -177,15 +176,6 @@ public interface Scheduler {
      * @param nanos the duration in nanoseconds
      */
     void pause(long nanos);
-
-    /**
-     * Makes a virtual thread keep its carrier in {@link #await} and {@link #call} while it holds a
-     * lock. On Java 21, threads that wait for that lock inside a monitor can occupy all carriers,
-     * so that its holder would never run again.
-     *
-     * @param isHeld returns whether the current thread holds the lock, or has priority for it
-     */
-    default void pinHolders(BooleanSupplier isHeld) {}
 
     /** Throws {@link OutOfMemoryError} if the heap is too full to begin background work. */
     default void checkMemory() {}

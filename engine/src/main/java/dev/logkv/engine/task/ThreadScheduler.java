@@ -8,7 +8,6 @@ import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +27,6 @@ public final class ThreadScheduler implements Scheduler {
     private final EngineThreads threads;
     private final long patienceMillis;
     private final SystemLog log = new SystemLog(this);
-    private volatile BooleanSupplier isLockHeld = () -> false;
 
     /**
      * Creates a scheduler on the default shared pool.
@@ -150,24 +148,10 @@ public final class ThreadScheduler implements Scheduler {
     }
 
     @Override
-    public void pinHolders(BooleanSupplier isHeld) {
-        isLockHeld = isHeld;
-    }
-
-    @Override
     public boolean await(CompletableFuture<?> future, long millis) {
         if (future.isDone()) {
             return true;
         }
-        if (Thread.currentThread().isVirtual() && isLockHeld.getAsBoolean()) {
-            synchronized (Thread.currentThread()) {
-                return awaitUndone(future, millis);
-            }
-        }
-        return awaitUndone(future, millis);
-    }
-
-    private static boolean awaitUndone(CompletableFuture<?> future, long millis) {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         EngineThreads shared = beginWait();
         boolean interrupted = false;

@@ -7,7 +7,6 @@ import dev.logkv.engine.measure.Stall;
 import dev.logkv.engine.read.Health;
 import dev.logkv.engine.read.ReadSet;
 import dev.logkv.engine.task.Scheduler;
-import dev.logkv.engine.task.SpareCarriers;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -185,16 +184,12 @@ public final class StarvationGuard {
             return writes.mayChange(other.reads) || other.writes.mayChange(reads);
         }
 
-        /**
-         * Waits until this grant ends or times out. The owner may be a virtual thread, so {@link
-         * SpareCarriers} ensures that it gets a carrier thread meanwhile.
-         */
+        /** Waits until this grant ends or times out. */
         private void await() {
             if (isOver()) {
                 return;
             }
-            try (Stall ignored = measures.stall(Cause.PRECEDENCE);
-                    var unused = SpareCarriers.watch()) {
+            try (Stall ignored = measures.stall(Cause.PRECEDENCE)) {
                 // Block until the grant begins, so that the waiters of a long queue do not all
                 // poll.
                 scheduler.await(served);

@@ -8,7 +8,6 @@ import java.lang.classfile.ClassFile;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.attribute.CodeAttribute;
 import java.util.Objects;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,7 +19,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * take seconds to compile, and run several times slower meanwhile. Likewise, every method between a
  * put and the log would be compiled with a copy of the write path.
  */
-@EnabledForJreRange(minVersion = 25, disabledReason = "it needs the class-file API")
 class CompiledAloneTest {
 
     /** HotSpot's FreqInlineSize: the maximum bytecode length of a hot method that is inlined. */

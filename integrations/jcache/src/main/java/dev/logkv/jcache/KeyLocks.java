@@ -1,6 +1,5 @@
 package dev.logkv.jcache;
 
-import dev.logkv.engine.task.SpareCarriers;
 import java.nio.ByteBuffer;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -24,13 +23,7 @@ final class KeyLocks {
                             used.users++;
                             return used;
                         });
-        if (!lock.tryLock()) {
-            // Allow spare carrier threads during the wait. The lock holder may be a virtual thread
-            // that has unmounted in application code, and needs a free carrier to resume.
-            try (var ignored = SpareCarriers.watch()) {
-                lock.lock();
-            }
-        }
+        lock.lock();
         return new Held(name, lock);
     }
 

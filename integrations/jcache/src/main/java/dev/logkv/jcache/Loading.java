@@ -1,6 +1,5 @@
 package dev.logkv.jcache;
 
-import dev.logkv.engine.task.SpareCarriers;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -110,22 +109,7 @@ final class Loading<K, V> {
         Runnable task =
                 Background.guarded(
                         load, failure -> report(failure, isLoaded.get() ? null : listener));
-        // Allow spare carrier threads until the load ends. The caller may wait for the listener
-        // inside a monitor, and so pin the carrier that the loading thread needs.
-        SpareCarriers.Watch watch = SpareCarriers.watch();
-        try {
-            Thread.ofVirtual()
-                    .name("logkv-cache-loader")
-                    .start(
-                            () -> {
-                                try (watch) {
-                                    task.run();
-                                }
-                            });
-        } catch (OutOfMemoryError e) {
-            watch.close();
-            throw e;
-        }
+        Thread.ofVirtual().name("logkv-cache-loader").start(task);
     }
 
     /**

@@ -3,7 +3,6 @@ package dev.logkv.jcache;
 import static java.util.Objects.requireNonNull;
 
 import dev.logkv.LogKV;
-import dev.logkv.engine.task.SpareCarriers;
 import java.net.URI;
 import java.time.InstantSource;
 import java.util.List;
@@ -78,17 +77,8 @@ final class LogKVCacheManager implements CacheManager {
     }
 
     @Override
-    public <K, V, C extends Configuration<K, V>> Cache<K, V> createCache(
+    public synchronized <K, V, C extends Configuration<K, V>> Cache<K, V> createCache(
             String cacheName, C configuration) {
-        // Allow spare carrier threads: the application's factories run inside this manager's
-        // monitor, which may pin the carrier, and they may wait for another virtual thread.
-        try (var ignored = SpareCarriers.watch()) {
-            return create(cacheName, configuration);
-        }
-    }
-
-    private synchronized <K, V> Cache<K, V> create(
-            String cacheName, Configuration<K, V> configuration) {
         checkOpen();
         requireNonNull(cacheName, "cacheName");
         requireNonNull(configuration, "configuration");

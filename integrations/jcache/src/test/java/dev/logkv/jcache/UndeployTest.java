@@ -34,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A container loads an application with its own copy of LogKV, uses it, and discards it. */
 @Tag("long")
-@Tag("jvm")
 final class UndeployTest {
 
     @Test

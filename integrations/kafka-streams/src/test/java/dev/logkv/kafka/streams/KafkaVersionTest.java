@@ -8,10 +8,8 @@ import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
 
 /** Tests that every public method rejects an unsupported version of Kafka Streams. */
-@EnabledForJreRange(minVersion = 25, disabledReason = "it needs the class-file API")
 class KafkaVersionTest {
 
     @Test

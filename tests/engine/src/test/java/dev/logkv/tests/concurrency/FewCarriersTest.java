@@ -39,12 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Runs 10,000 virtual threads on a fixed number of carriers. On Java 21 a thread keeps its carrier
- * inside a monitor, so the program hangs if such a thread waits for one that has no carrier.
- */
+/** Runs 10,000 virtual threads on a fixed number of carriers, also inside monitors. */
 @Tag("long")
-@Tag("jvm")
 final class FewCarriersTest {
 
     private static final int THREADS = 10_000;
@@ -124,10 +120,9 @@ final class FewCarriersTest {
             typed.put(2L, 2L);
             db.update(tx -> typed.in(tx).delete(2L));
             db.update(tx -> typed.in(tx).compute(1L, waiting));
-            db.update(
-                    tx ->
-                            tx.asMap(db.bucket("map"), longs, longs)
-                                    .compute(1L, (key, old) -> waiting.apply(old)));
+            db.update(tx ->
+                    tx.asMap(db.bucket("map"), longs, longs)
+                            .compute(1L, (key, old) -> waiting.apply(old)));
             db.bucket("map").compute(longs.encode(1L), old -> longs.encode(waiting.apply(0L)));
             db.bucket("waiting", longs, longs, List.of(), Migration.step(1, longs, longs, waiting));
         }

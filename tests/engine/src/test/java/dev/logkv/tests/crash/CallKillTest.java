@@ -41,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 @Tag("portable")
-@Tag("jvm")
 @Needs(PROC)
 class CallKillTest {
 

@@ -30,7 +30,6 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,7 +43,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 @Tag("portable")
 @Needs(PROC)
-@EnabledForJreRange(minVersion = 22, disabledReason = "jfuse needs Java 22")
 class PowerLossTest {
 
     private static final long SEED = 1;

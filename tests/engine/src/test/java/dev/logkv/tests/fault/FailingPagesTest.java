@@ -24,7 +24,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * and C2.
  */
 @Tag("slow")
-@Tag("jvm")
 @Needs(PROC)
 class FailingPagesTest {
 

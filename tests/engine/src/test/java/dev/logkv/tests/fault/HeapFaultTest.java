@@ -5,12 +5,10 @@ import dev.logkv.tests.seeded.PatchedEngine;
 import dev.logkv.tests.support.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
 
 /** Runs {@link ShortageRun} on an engine whose allocations and thread starts can fail. */
 @Tag("slow")
 @Tag("portable")
-@EnabledForJreRange(minVersion = 25, disabledReason = "it needs the class-file API")
 class HeapFaultTest {
 
     @Test

@@ -14,7 +14,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fills the heap of a real JVM again and again, under {@link ShortHeapProgram}'s stores. */
 @Tag("long")
-@Tag("jvm")
 class HeapShortageTest {
 
     @TempDir private Path temp;

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
  * large initializer left to run. A store survives the loss of {@code FlightEvents}, and the other
  * listed classes serve only typed buckets.
  */
-@Tag("jvm")
 @Tag("slow")
 @Tag("portable")
 class StaticInitializersTest {

@@ -22,7 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * cause. The store must release its lock, stay writable and keep all acknowledged writes.
  */
 @Tag("slow")
-@Tag("jvm")
 class StoreStackTest {
 
     private static final int THREADS = 20;

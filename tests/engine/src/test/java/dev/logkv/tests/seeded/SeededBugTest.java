@@ -16,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
 
 /**
  * Mutation tests: compiles the engine with one seeded bug at a time, and finds a case of a {@link
@@ -69,7 +68,6 @@ class SeededBugTest {
 
     /** Compiles one bug of every file at a time, because each run of the compiler is slow. */
     @Test
-    @EnabledForJreRange(minVersion = 22, disabledReason = "javac 21 refuses the memory API")
     void bugs_all_fitTheirSourcesAndCompile() throws IOException {
         List<SeededBug> left = new ArrayList<>(SeededBugs.all());
         while (!left.isEmpty()) {

@@ -118,13 +118,12 @@ final class SlowTransactionTest {
 
     @Test
     void transact_readsAnotherContendedKeyInEachAttempt_commits() {
-        db.update(
-                transaction -> {
-                    byte[] key = bytes("key " + runs);
-                    transaction.get(key);
-                    contend(() -> db.put(key, key), 150);
-                    transaction.put(RESULT, KEY);
-                });
+        db.update(transaction -> {
+            byte[] key = bytes("key " + runs);
+            transaction.get(key);
+            contend(() -> db.put(key, key), 150);
+            transaction.put(RESULT, KEY);
+        });
 
         assertThat(db.get(RESULT)).isEqualTo(KEY);
     }
@@ -147,17 +146,15 @@ final class SlowTransactionTest {
 
     @Test
     void transact_waitsForAConflictingWriter_failsAfterThreeGrants() {
-        assertThatThrownBy(
-                        () ->
-                                db.update(
-                                        transaction -> {
-                                            transaction.get(KEY);
-                                            Writer writer = contend(() -> db.put(KEY, KEY), 0);
-                                            while (writer.isHeldBack()) {
-                                                now.addAndGet(100);
-                                            }
-                                            transaction.put(RESULT, KEY);
-                                        }))
+        assertThatThrownBy(() ->
+                        db.update(transaction -> {
+                            transaction.get(KEY);
+                            Writer writer = contend(() -> db.put(KEY, KEY), 0);
+                            while (writer.isHeldBack()) {
+                                now.addAndGet(100);
+                            }
+                            transaction.put(RESULT, KEY);
+                        }))
                 .isInstanceOf(LogKVException.Conflict.class);
 
         assertThat(runs).hasValue(8 + 3);
@@ -255,7 +252,6 @@ final class SlowTransactionTest {
                 transaction -> assertThat(contend(open, 0).result).isCompleted());
     }
 
-    /** On Java 21 the writers occupy all carriers, and the clock never ends the grant. */
     @Test
     void transact_writersWaitInsideAMonitor_ownerStillRuns() {
         int count = Runtime.getRuntime().availableProcessors() + 1;
@@ -291,18 +287,17 @@ final class SlowTransactionTest {
     /** Starves a transaction on a key, runs an action in its grant, and rolls it back. */
     private void withPriority(
             byte[] key, long millis, Consumer<Transaction> always, Consumer<Transaction> inGrant) {
-        db.update(
-                transaction -> {
-                    transaction.get(key);
-                    transaction.put(key, key);
-                    always.accept(transaction);
-                    if (StoreAccess.hasPriority(db)) {
-                        inGrant.accept(transaction);
-                        transaction.close();
-                    } else {
-                        contend(() -> db.put(key, key), millis);
-                    }
-                });
+        db.update(transaction -> {
+            transaction.get(key);
+            transaction.put(key, key);
+            always.accept(transaction);
+            if (StoreAccess.hasPriority(db)) {
+                inGrant.accept(transaction);
+                transaction.close();
+            } else {
+                contend(() -> db.put(key, key), millis);
+            }
+        });
     }
 
     /** Starts a write, advances the clock, and returns when the write is done or held back. */

@@ -59,8 +59,7 @@ public final class Shop {
             TypedBucket<Long, Order> orders = orders(db);
             System.out.printf(
                     Locale.ROOT,
-                    "Java %s: %s by index, %s by Kafka Streams, %s price\n",
-                    Runtime.version().feature(),
+                    "%s by index, %s by Kafka Streams, %s price\n",
                     orders.query(BY_CITY).equalTo("Oslo").count(),
                     streamedCount(orders, "Oslo", directory),
                     priceOn(db, "2027-03-15"));

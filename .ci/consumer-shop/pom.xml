@@ -1,16 +1,16 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A standalone project that is built with JDK 21, without preview features. -->
+<!-- A standalone project that uses every library. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
     <modelVersion>4.0.0</modelVersion>
 
     <groupId>example</groupId>
-    <artifactId>consumer-21</artifactId>
+    <artifactId>consumer-shop</artifactId>
     <version>1</version>
 
     <properties>
-        <maven.compiler.release>21</maven.compiler.release>
+        <maven.compiler.release>25</maven.compiler.release>
         <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
         <kafka.version>4.4.0</kafka.version>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -70,7 +70,7 @@
         <dependency>
             <groupId>io.micrometer</groupId>
             <artifactId>micrometer-core</artifactId>
-            <version>1.18.0</version>
+            <version>1.18.1</version>
         </dependency>
         <dependency>
             <groupId>org.slf4j</groupId>
