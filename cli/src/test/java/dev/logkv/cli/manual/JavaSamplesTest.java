@@ -86,7 +86,7 @@ class JavaSamplesTest {
     void readmeTypedSample_insideThatProgram_printsWhatItsCommentShows() throws Exception {
         String start = readme().getFirst().split("(?<=\\)\\)\\) \\{)", 2)[0];
 
-        checkOutput(IMPORTS + start + readme().get(1) + "}}}");
+        checkOutput(start + readme().get(1) + "}}");
     }
 
     @Test
