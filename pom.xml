@@ -104,9 +104,10 @@
         <google-java-format.version>2.0.0</google-java-format.version>
 
         <!-- Every default Error Prone check fails the build, except:
+             MixedMutabilityReturnType, which reports every early return of an empty list;
              StringSplitter, which suggests a library that LogKV does not use;
              UnnecessaryParentheses, because they clarify bit arithmetic. -->
-        <errorprone.off>-Xep:StringSplitter:OFF -Xep:UnnecessaryParentheses:OFF</errorprone.off>
+        <errorprone.off>-Xep:MixedMutabilityReturnType:OFF -Xep:StringSplitter:OFF -Xep:UnnecessaryParentheses:OFF</errorprone.off>
         <!-- An option of Error Prone, with which ./dev check limits it to the changed sources. -->
         <lint.scope/>
         <!-- ExcludedFieldAnnotations: fields that a framework injects. -->

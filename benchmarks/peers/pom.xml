@@ -93,7 +93,7 @@
         <dependency>
             <groupId>net.openhft</groupId>
             <artifactId>chronicle-map</artifactId>
-            <version>2026.3</version>
+            <version>2026.1</version>
         </dependency>
         <dependency>
             <groupId>org.iq80.leveldb</groupId>

@@ -96,6 +96,7 @@ final class Frames {
     }
 
     /** See {@link dev.logkv.BlockCompressor#compress}. */
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     int compress(
             byte[] source, int sourceBytes, byte[] target, @Nullable ZstdDictCompress dictionary) {
         // The library throws an exception if the output may not fit.

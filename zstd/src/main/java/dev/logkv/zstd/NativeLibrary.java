@@ -58,6 +58,7 @@ final class NativeLibrary {
      * all libraries of the class loader, in an order that varies between starts. They do so at the
      * first call, so a library that is loaded after the {@link SelfTest} does no harm.
      */
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     private static void refuseForeignSymbols() {
         boolean usesJni =
                 Arrays.stream(ZstdCompressCtx.class.getDeclaredMethods())

@@ -104,6 +104,7 @@ final class CsvRecordWriter implements Closeable {
      * that an import would take for null, for an absent component or for protected text is marked
      * as text.
      */
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     void write(List<@Nullable Object> cells) {
         for (Object cell : cells) {
             if (cell == null || cell == TypedColumns.ABSENT) {

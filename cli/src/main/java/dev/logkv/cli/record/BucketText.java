@@ -247,6 +247,7 @@ public final class BucketText {
     }
 
     /** Returns whether the last value omitted components. Its key is recognized by identity. */
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     public boolean wasPartial(byte[] key) {
         return key == lastCompleted;
     }

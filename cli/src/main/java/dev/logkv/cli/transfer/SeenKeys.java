@@ -106,6 +106,7 @@ final class SeenKeys implements AutoCloseable {
         return Match.NEW;
     }
 
+    @SuppressWarnings("MustBeClosedChecker") // its owner closes the arena
     private void resize(long capacity) {
         MemorySegment old = slots;
         try (Arena _ = arena) {

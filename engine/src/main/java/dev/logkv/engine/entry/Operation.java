@@ -100,6 +100,7 @@ public final class Operation {
      * Sets {@link #bytes} only if it differs. A cursor's memory rarely changes, and storing a
      * reference costs a GC write barrier.
      */
+    @SuppressWarnings({"MemorySegmentReferenceEquality", "ReferenceEquality"}) // identity is meant
     private void setBytes(MemorySegment memory) {
         if (bytes != memory) {
             bytes = memory;

@@ -34,7 +34,7 @@ final class BusyFiles {
 
     /** Deletes a file, and waits for any program whose handle forbids that. */
     static void delete(Path file) throws IOException {
-        boolean unused =
+        boolean _ =
                 SharingViolations.change(
                         file,
                         () -> {

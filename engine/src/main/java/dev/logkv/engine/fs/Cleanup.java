@@ -18,6 +18,7 @@ public final class Cleanup {
     private @Nullable Throwable failure;
 
     /** Runs a step while handling a failure, and adds any new exception to it as suppressed. */
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     public static void after(Throwable failure, Step step) {
         try {
             step.run();

@@ -26,6 +26,7 @@ public interface Directory extends AutoCloseable {
      * Returns a new arena for mappings, which any thread may use and close. Closing a shared arena
      * briefly stops every JVM thread, which a single-threaded simulation avoids by overriding this.
      */
+    @SuppressWarnings("MustBeClosedChecker") // its owner closes the arena
     default Arena newArena() {
         return Arena.ofShared();
     }

@@ -97,7 +97,7 @@ final class DiskDirectory implements Directory {
         this.path = path;
         this.options = options;
         // Trigger any automount before reading the inode, because mounting replaces the inode.
-        boolean unused = Files.exists(path.resolve("."));
+        boolean _ = Files.exists(path.resolve("."));
         this.inode = Inode.of(path);
     }
 
@@ -453,7 +453,7 @@ final class DiskDirectory implements Directory {
         deferred.clear();
         BusyFiles.sweep();
         try (NamedLock ignored = readers;
-                NamedLock unused = writer) {
+                NamedLock _ = writer) {
             readers = null;
             writer = null;
         } finally {

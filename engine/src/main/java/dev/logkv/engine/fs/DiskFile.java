@@ -33,7 +33,7 @@ final class DiskFile implements StoreFile {
     /**
      * Whether this is Linux, where an fsync writes all dirty pages of a file, including those
      * written through mappings. Other systems do not guarantee that, and neither does {@link
-     * FileChannel#fsync}, which uses F_FULLFSYNC on macOS and FlushFileBuffers on Windows.
+     * FileChannel#force}, which uses F_FULLFSYNC on macOS and FlushFileBuffers on Windows.
      */
     static final boolean IS_LINUX = System.getProperty("os.name").equals("Linux");
 

@@ -115,7 +115,7 @@ public final class DiskFileSystem implements FileSystem {
             }
             BusyFiles.moveToParent(path);
             try {
-                boolean unused = SharingViolations.change(path, () -> Files.deleteIfExists(path));
+                boolean _ = SharingViolations.change(path, () -> Files.deleteIfExists(path));
             } catch (DirectoryNotEmptyException e) {
                 if (!new DiskDirectory(path, mounts).isEmpty()) {
                     throw e;

@@ -85,7 +85,7 @@ record FileIdentity(Path path, @Nullable Object key) {
         synchronized (RangeLocks.JVM_MONITOR) {
             try (FileChannel named = FileChannel.open(path, StandardOpenOption.READ);
                     FileLock ignored = channel.tryLock(PROBED_BYTE, 1, true);
-                    FileLock unused = named.tryLock(PROBED_BYTE, 1, true)) {
+                    FileLock _ = named.tryLock(PROBED_BYTE, 1, true)) {
                 return false;
             } catch (OverlappingFileLockException e) {
                 return true;

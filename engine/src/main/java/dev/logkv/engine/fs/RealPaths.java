@@ -24,7 +24,7 @@ final class RealPaths {
                 throw e;
             }
             // Throws if the file itself is missing or inaccessible.
-            BasicFileAttributes unused = Files.readAttributes(path, BasicFileAttributes.class);
+            BasicFileAttributes _ = Files.readAttributes(path, BasicFileAttributes.class);
             return path.toAbsolutePath().normalize();
         }
     }

@@ -411,7 +411,7 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
             case Change.Delete delete -> new TypedChange.Delete<>(keys.decode(delete.key()));
             case Change.DeleteRange deletion ->
                     new TypedChange.DeleteRange<>(key -> deletion.range().contains(encode(key)));
-            case Change.DropBucket ignored -> new TypedChange.DeleteRange<>(unused -> true);
+            case Change.DropBucket ignored -> new TypedChange.DeleteRange<>(_ -> true);
         };
     }
 

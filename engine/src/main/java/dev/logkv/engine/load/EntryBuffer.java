@@ -58,6 +58,7 @@ final class EntryBuffer implements AutoCloseable {
     }
 
     /** Grows the buffer to at least the given capacity. */
+    @SuppressWarnings("MustBeClosedChecker") // its owner closes the arena
     void ensure(long capacity) {
         if (bytes.byteSize() >= capacity) {
             return;

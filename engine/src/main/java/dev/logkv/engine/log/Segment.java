@@ -245,6 +245,7 @@ public final class Segment {
      * @throws InternalError if a page of the mapping cannot be written; the segment is unchanged
      * @throws IOException if a write call fails; the segment is unchanged
      */
+    @SuppressWarnings({"MemorySegmentReferenceEquality", "ReferenceEquality"}) // identity is meant
     long append(
             RecordEncoder record,
             @Nullable MemorySegment target,
@@ -555,7 +556,7 @@ public final class Segment {
     private void closeFiles() throws IOException {
         prefaultGuard.end();
         try (UninterruptibleOutput ignored = synced;
-                UninterruptibleOutput unused = unsynced) {
+                UninterruptibleOutput _ = unsynced) {
             synced = null;
             unsynced = null;
             file.close();

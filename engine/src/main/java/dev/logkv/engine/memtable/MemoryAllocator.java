@@ -26,6 +26,7 @@ public interface MemoryAllocator {
     }
 
     /** Returns a new arena that any thread may use and close. */
+    @SuppressWarnings("MustBeClosedChecker") // its owner closes the arena
     default Arena newArena() {
         return Arena.ofShared();
     }

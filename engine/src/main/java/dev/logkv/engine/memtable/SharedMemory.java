@@ -34,6 +34,7 @@ public final class SharedMemory implements MemoryAllocator {
         return arena.allocate(bytes, alignment);
     }
 
+    @SuppressWarnings("MustBeClosedChecker") // its owner closes the arena
     @Override
     public Arena newArena() {
         return new Counted(Arena.ofShared());

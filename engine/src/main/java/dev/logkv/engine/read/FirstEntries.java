@@ -98,6 +98,7 @@ final class FirstEntries {
      * {@code limit} are live at {@code timeMillis}. Returns null if the writes include a range
      * deletion in the bucket, or if the clock has gone back.
      */
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     @Nullable FirstEntries advancedTo(View view, long visible, long timeMillis, int limit) {
         if (timeMillis < nowMillis) {
             return null;

@@ -91,6 +91,7 @@ final class ScanCache {
         return applies ? entriesOf(reader, range, (int) limit, mayEvict) : null;
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     private @Nullable FirstEntries entriesOf(
             LiveEntries.Reader reader, KeyRange range, int limit, boolean mayEvict) {
         int index = (range.hashCode() * 0x9E3779B9) >>> (Integer.SIZE - SLOT_BITS);

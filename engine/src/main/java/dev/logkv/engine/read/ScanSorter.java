@@ -115,7 +115,7 @@ public final class ScanSorter implements Task {
             }
         } catch (LogKVException.Corruption | IndexOutOfBoundsException | InternalError ignored) {
             // Discard the failure. A scan or the flush will read the same data, and report it.
-            var unused = MappedReads.takeFault();
+            var _ = MappedReads.takeFault();
         }
         return Scheduler.UNTIL_WOKEN;
     }

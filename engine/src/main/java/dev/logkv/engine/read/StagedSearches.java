@@ -166,7 +166,7 @@ final class StagedSearches {
             MappedReads.settle();
             return true;
         } catch (InternalError | LogKVException.Corruption ignored) {
-            var unused = MappedReads.takeFault();
+            var _ = MappedReads.takeFault();
             return false;
         }
     }

@@ -73,6 +73,7 @@ final class Catalog {
      * @throws LogKVException.Corruption if the catalog is malformed although its checksums are
      *     valid
      */
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     synchronized void load() {
         Map<String, Slot> stored = new ConcurrentHashMap<>();
         Set<Integer> ids = new HashSet<>();

@@ -226,6 +226,7 @@ final class StoreCloser {
      * Runs a step, and records any failure so that the later steps still run. Only a memory
      * shortage is rethrown.
      */
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     private void run(Cleanup.Step step) {
         try {
             step.run();

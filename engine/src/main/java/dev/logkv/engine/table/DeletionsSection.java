@@ -25,7 +25,7 @@ final class DeletionsSection {
     static final Comparator<RangeDeletion> ORDER =
             Comparator.comparing(RangeDeletion::from)
                     .thenComparing(RangeDeletion::to)
-                    .thenComparing(RangeDeletion::sequence);
+                    .thenComparingLong(RangeDeletion::sequence);
 
     private DeletionsSection() {}
 

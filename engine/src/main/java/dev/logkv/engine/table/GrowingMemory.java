@@ -39,6 +39,7 @@ final class GrowingMemory implements AutoCloseable {
         return bytes;
     }
 
+    @SuppressWarnings("MustBeClosedChecker") // its owner closes the arena
     private void grow(int count) {
         int needed = Math.addExact(bytes.position(), count);
         Arena larger = Arena.ofConfined();

@@ -65,6 +65,7 @@ final class Pieces {
      * Searches the piece at an offset for a key. Returns as {@link BlockLookup#findFrom} does, or
      * {@link #BY_BLOCK}.
      */
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     long search(long offset, int bucket, byte[] key, long sequenceMax, Operation view) {
         byte[] scratch = ScratchArrays.take();
         try {
@@ -131,6 +132,7 @@ final class Pieces {
     }
 
     /** Completes the copy of a piece, in the scratch array if it fits, and verifies it. */
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     private byte[] verified(Piece piece, long offset, byte[] scratch, int copied) {
         byte[] stored = piece.end() <= STORED_BYTES_MAX ? scratch : new byte[piece.end()];
         if (stored != scratch) {

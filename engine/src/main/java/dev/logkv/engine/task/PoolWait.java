@@ -24,8 +24,7 @@ final class PoolWait implements ForkJoinPool.ManagedBlocker {
     /** Waits up to a timeout for a future. Waits through interrupts, and preserves them. */
     static void await(CompletableFuture<?> future, long nanos) {
         PoolWait wait = new PoolWait(nanos);
-        CompletableFuture<?> unused =
-                future.whenComplete((result, failure) -> wait.done.countDown());
+        CompletableFuture<?> _ = future.whenComplete((result, failure) -> wait.done.countDown());
         try {
             ForkJoinPool.managedBlock(wait);
         } catch (InterruptedException | RejectedExecutionException | OutOfMemoryError e) {
@@ -43,7 +42,7 @@ final class PoolWait implements ForkJoinPool.ManagedBlocker {
         boolean interrupted = false;
         while (true) {
             try {
-                boolean unused =
+                boolean _ =
                         done.await(nanos - (System.nanoTime() - beganNanos), TimeUnit.NANOSECONDS);
                 break;
             } catch (InterruptedException e) {

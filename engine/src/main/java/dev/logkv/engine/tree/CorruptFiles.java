@@ -97,7 +97,7 @@ public final class CorruptFiles {
                 Table table = open.apply(meta.number());
                 if (suspects.remove(table.name()) != null
                         || (isIsolated && !examined.contains(meta.number()))) {
-                    tables.compute(meta.number(), (ignored, unused) -> CorruptTable.examine(table));
+                    tables.compute(meta.number(), (_, _) -> CorruptTable.examine(table));
                     examined.add(meta.number());
                 }
                 known.tables().computeIfAbsent(meta.number(), tables::get);

@@ -133,6 +133,7 @@ public final class Schemas {
         return text;
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     private Schema describe(Codec<?> codec) {
         mayConvert |=
                 codec == Scalars.DECIMAL_KEY
@@ -206,6 +207,7 @@ public final class Schemas {
         return codecs.stream().map(codec -> Frame.of(codec, false)).toList();
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     private static Schema leaf(Codec<?> codec) {
         for (Scalar scalar : SCALARS) {
             if (scalar.codec == codec) {

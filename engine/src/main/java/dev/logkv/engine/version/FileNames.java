@@ -83,7 +83,7 @@ public final class FileNames {
         files.sort(
                 Comparator.comparing((NumberedFile file) -> file.store() == null)
                         .thenComparing(NumberedFile::isForeign)
-                        .thenComparing(NumberedFile::number)
+                        .thenComparingLong(NumberedFile::number)
                         .thenComparing(NumberedFile::name));
         files.replaceAll(file -> file.store() == null ? withLikelyStore(file, files) : file);
         new FileNames(directory, files).settle();
@@ -220,7 +220,7 @@ public final class FileNames {
     private @Nullable NumberedFile newestManifest(@Nullable UUID store) {
         return files.stream()
                 .filter(file -> file.isManifest() && Objects.equals(file.store(), store))
-                .max(Comparator.comparing(NumberedFile::number))
+                .max(Comparator.comparingLong(NumberedFile::number))
                 .orElse(null);
     }
 

@@ -273,7 +273,7 @@ public final class Throttle {
             withheld = wait;
             withheldMillis = scheduler.millis();
             Stall stall = measures.stall(cause());
-            var unused = wait.whenComplete((result, failure) -> stall.close());
+            var _ = wait.whenComplete((result, failure) -> stall.close());
         }
         return Math.max(0, stallTimeout.toMillis() - (scheduler.millis() - withheldMillis));
     }

@@ -107,6 +107,7 @@ public final class Update implements Mutation {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     @Override
     public int operations() {
         return next == present ? 0 : 1;

@@ -88,6 +88,7 @@ record Waits(Workspace work) {
     }
 
     /** Makes a client wait for a change of its keys. */
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     void block(Client client, Run request, Wait wait) {
         work.blocked().block(client, request.with(wait.request()).withoutRetry(), wait);
         if (wait.request() != request.arguments()) {

@@ -163,6 +163,7 @@ final class Content {
             return bytes;
         }
 
+        @SuppressWarnings("ReferenceEquality") // identity is meant
         private void own() {
             if (pages == base.pages) {
                 pages = pages.clone();

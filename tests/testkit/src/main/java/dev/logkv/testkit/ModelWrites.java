@@ -69,9 +69,7 @@ final class ModelWrites {
     }
 
     private static boolean isLimited(Change change) {
-        return change
-                        instanceof
-                        StoreOperation.DeleteRange(var ignored, RangeShape range, var unused)
+        return change instanceof StoreOperation.DeleteRange(_, RangeShape range, _)
                 && range.limit() != Long.MAX_VALUE;
     }
 

@@ -142,6 +142,7 @@ public final class SimulatedFileSystem implements FileSystem, AutoCloseable {
         oneThread = true;
     }
 
+    @SuppressWarnings("MustBeClosedChecker") // its owner closes the arena
     synchronized Arena newArena() {
         return oneThread ? Arena.ofConfined() : Arena.ofShared();
     }

@@ -108,6 +108,7 @@ public record SimulatedStore(LogKV db, SimulatedScheduler scheduler, VirtualCloc
             return allocator.allocate(arena, bytes, alignment);
         }
 
+        @SuppressWarnings("MustBeClosedChecker") // its owner closes the arena
         @Override
         public Arena newArena() {
             return Arena.ofConfined();

@@ -59,7 +59,7 @@ final class LogIntake {
         // The header of an empty segment may not be in its file yet.
         ByteSource source =
                 part.usedBytes() == SegmentHeader.BYTES
-                        ? (ignored, unused) -> part.header().toBytes()
+                        ? (_, _) -> part.header().toBytes()
                         : ByteSource.of(part.file());
         return chunks.take(
                 transfers,

@@ -45,12 +45,12 @@ final class KeptLoads {
 
     /** Cancels the grace period, because the segment is kept after all. */
     void keep(long segment) {
-        dueMillis.computeIfPresent(segment, (ignored, unused) -> NEVER);
+        dueMillis.computeIfPresent(segment, (_, _) -> NEVER);
     }
 
     /** Starts the grace period, because the segment was released. */
     void segmentGone(long segment, long nowMillis) {
-        dueMillis.computeIfPresent(segment, (ignored, unused) -> nowMillis + LONGER_MILLIS);
+        dueMillis.computeIfPresent(segment, (_, _) -> nowMillis + LONGER_MILLIS);
     }
 
     /** Deletes the load that followed a segment, without a grace period. */

@@ -34,6 +34,7 @@ final class Scan implements AutoCloseable {
         stagedEntry = staged.hasNext() ? staged.next() : null;
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     boolean next() {
         if (isAtStored) {
             storedKey = stored.next();

@@ -140,7 +140,7 @@ final class SharedStore {
         SharedStore shared =
                 new SharedStore(instance, LogKV.open(instance.resolve(DIRECTORY), options));
         shared.clean();
-        var unused =
+        var _ =
                 shared.cleaner.scheduleWithFixedDelay(
                         shared::clean, CLEANING_SECONDS, CLEANING_SECONDS, TimeUnit.SECONDS);
         var ignored =
@@ -183,7 +183,7 @@ final class SharedStore {
             return false;
         }
         int departure = ++departures;
-        var unused = cleaner.schedule(() -> closeUnused(departure), OPEN_SECONDS, TimeUnit.SECONDS);
+        var _ = cleaner.schedule(() -> closeUnused(departure), OPEN_SECONDS, TimeUnit.SECONDS);
         return true;
     }
 

@@ -66,6 +66,7 @@ final class StagedWrites {
                 .iterator();
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     void addTo(Rows rows) {
         writes.forEach((key, value) -> rows.put(key, value == REMOVED ? null : value));
     }

@@ -131,6 +131,7 @@ final class TaskBucket {
         return new TaskBucket(store, context, shared, bucket, shared.committed(bucket, layout));
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     byte @Nullable [] get(byte[] key, IsolationLevel level) {
         byte[] value = level == IsolationLevel.READ_COMMITTED ? null : staged.get(key);
         if (value != null) {

@@ -116,6 +116,7 @@ final class RowSorter {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     private static long heapBytes(Row row) {
         byte[] text = row.text();
         return (long) OVERHEAD_BYTES

@@ -200,6 +200,7 @@ final class StreamReads {
      * replaced by the stream's current last id. A {@code +} stays, so it selects the entry that is
      * last when the wait ends.
      */
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     private void await(List<byte[]> names, List<StreamId> positions) {
         byte[][] resolved = call.request();
         for (int i = 0; i < names.size(); i++) {

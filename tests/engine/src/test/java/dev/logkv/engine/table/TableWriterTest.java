@@ -217,6 +217,7 @@ class TableWriterTest {
         }
     }
 
+    @SuppressWarnings("MustBeClosedChecker") // its owner closes the arena
     @Test
     void use_afterTheArenaWasClosed_isIllegalState() throws IOException {
         tables.write(1, SETTINGS, SmallTable.entries(), List.of());

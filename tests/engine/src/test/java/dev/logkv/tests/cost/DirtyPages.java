@@ -40,6 +40,7 @@ final class DirtyPages {
     }
 
     /** Starts to look for writes through a mapping of the file's first bytes. */
+    @SuppressWarnings("MustBeClosedChecker") // its owner closes the arena
     void watch(StoreFile file, long bytes) throws IOException {
         unwatch();
         Arena arena = Arena.ofConfined();

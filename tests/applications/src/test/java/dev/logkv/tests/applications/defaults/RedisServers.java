@@ -106,9 +106,9 @@ final class RedisServers implements AutoCloseable {
                 """
                 cluster-enabled yes
                 cluster-ping-interval 100
-                cluster-port\s\
+                cluster-port\
                 """;
-        return start(node, SERVER + settings + node.host().raftPort());
+        return start(node, SERVER + settings + " " + node.host().raftPort());
     }
 
     private TestNode start(TestNode node, String settings, String... options) {
