@@ -20,6 +20,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
@@ -197,15 +198,18 @@ class S3NetworkTest {
                         Files.writeString(directory.resolve("token"), "token").toString());
         properties.forEach(System::setProperty);
         try {
-            S3Storage storage =
-                    storage(
-                            endpoint,
-                            Map.of(),
-                            new AwsSettings(Map.of(), Map.of()).credentials(http(Map.of())));
+            Supplier<S3Storage> storages =
+                    () ->
+                            storage(
+                                    endpoint,
+                                    Map.of(),
+                                    new AwsSettings(Map.of(), Map.of())
+                                            .credentials(http(Map.of())));
 
-            assertThatThrownBy(() -> storage.get("a", 0, 999))
+            assertThatThrownBy(() -> storages.get().get("a", 0, 999))
                     .hasMessageContainingAll("AWS credentials", "not this role")
                     .isNotInstanceOf(BackupStorage.Unavailable.class);
+            S3Storage storage = storages.get(); // the SDK remembers a refusal for a few seconds
             status.set(503);
             assertThatThrownBy(() -> storage.get("a", 0, 999))
                     .hasMessageContainingAll("AWS credentials", "503")

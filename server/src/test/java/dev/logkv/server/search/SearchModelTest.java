@@ -17,11 +17,13 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compares random writes and queries with a model that tests every document. */
+@Tag("slow")
 class SearchModelTest {
     private static final List<String> TAGS = List.of("red", "Rose", "blue", "a b", "x\1y");
     private static final List<String> WORDS = List.of("cat", "car", "dog", "sun", "sea", "elk");
