@@ -57,9 +57,7 @@
         <!-- The URL of the source repository. Only -Ppublish requires it. -->
         <logkv.url/>
 
-        <!-- The suite wine lowers it, for want of a JDK 25 for Windows. -->
-        <logkv.java>25</logkv.java>
-        <maven.compiler.release>${logkv.java}</maven.compiler.release>
+        <maven.compiler.release>25</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <!-- Fixes the timestamps inside the jars, so that equal sources give equal bytes. -->
         <project.build.outputTimestamp>2027-01-08T00:00:00Z</project.build.outputTimestamp>
@@ -88,7 +86,6 @@
         <netty.version>4.2.22.Final</netty.version>
         <lua.version>1.0.0</lua.version>
         <ratis.version>3.3.1</ratis.version>
-        <!-- The version that Ratis uses. -->
         <slf4j.version>2.0.20</slf4j.version>
         <micrometer.version>1.18.1</micrometer.version>
         <!-- The version that micrometer-registry-prometheus uses. -->

@@ -13,7 +13,7 @@ trap 'rm -rf "$work"' EXIT
 # Install into a temporary repository. Libraries in the local repository are not downloaded again.
 repository=$work/repository
 maven() {
-    "${mvn:-$root/mvnw}" -B -Dmaven.repo.local="$repository" \
+    "$root/mvnw" -B -Dmaven.repo.local="$repository" \
         -Dmaven.repo.local.tail="${LOGKV_REPOSITORY:-$HOME/.m2/repository}" "$@" >"$work/log" 2>&1 || {
         grep '^\[ERROR\]' "$work/log" >&2
         return 1

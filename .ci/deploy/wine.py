@@ -11,6 +11,8 @@ from suite import CHECKOUT, attempt, expect, log, main, run, start, wait_for
 
 TESTS = "target/wine-tests"
 COMMAND = "target/wine-24"
+# Not a release, which would refuse ScopedValue as a preview API.
+JAVA_24 = ("-Dmaven.compiler.release=", "-Dmaven.compiler.source=24", "-Dmaven.compiler.target=24")
 MODULES = "engine zstd s3 encryption integrations/micrometer server cluster lua cli".split()
 DRIVE = Path("prefix/drive_c")
 EXCLUSIONS = CHECKOUT / ".ci/wine-exclusions.txt"
@@ -30,7 +32,7 @@ def prepare() -> None:
 
 
 def copy_tests() -> None:
-    run("./mvnw", "-B", "-q", f"-Dlogkv.output={TESTS}", "-Dlogkv.java=24", "-Dtest=None",
+    run("./mvnw", "-B", "-q", f"-Dlogkv.output={TESTS}", *JAVA_24, "-Dtest=None",
         "-Dsurefire.failIfNoSpecifiedTests=false", f"-Dmdep.outputFile={TESTS}/class-path", "-pl", "tests/engine", "-am",
         "package", "dependency:build-classpath", cwd=CHECKOUT)
     (DRIVE / "tests/lib").mkdir(parents=True)
@@ -46,7 +48,7 @@ def copy_tests() -> None:
 
 def copy_command() -> None:
     """Lays out the portable archive, with a launcher that accepts Java 24."""
-    run("./mvnw", "-B", "-q", f"-Dlogkv.output={COMMAND}", "-Dlogkv.java=24", "-DskipTests", "-pl", "cli", "-am",
+    run("./mvnw", "-B", "-q", f"-Dlogkv.output={COMMAND}", *JAVA_24, "-DskipTests", "-pl", "cli", "-am",
         "package", cwd=CHECKOUT)
     shutil.copytree(CHECKOUT / "cli" / COMMAND / "lib", DRIVE / "logkv/lib")
     for module in MODULES:

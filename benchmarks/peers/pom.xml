@@ -93,6 +93,7 @@
         <dependency>
             <groupId>net.openhft</groupId>
             <artifactId>chronicle-map</artifactId>
+            <!-- The dependencies of 2026.3 do not resolve. -->
             <version>2026.1</version>
         </dependency>
         <dependency>

@@ -1,7 +1,6 @@
 /**
  * The LogKV store. Programs use only the package {@code dev.logkv}. The other packages are for the
- * test kit, the server, the command line and the JCache provider of the same release, and change
- * without notice.
+ * test kit, the server and the command line of the same release, and change without notice.
  */
 @SuppressWarnings("module") // the modules to which packages are exported are built later
 module dev.logkv {

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 /**
  * Restricts access to memory-mapped files to single loads, stores and copies. If the disk cannot
  * read a page, the JVM turns the signal into an error in those operations. In others it may crash:
- * {@code mismatch}, {@code fill}, checksums and compressors over a buffer, and some searches for
- * the end of a string.
+ * {@code mismatch}, checksums and compressors over a buffer, and some searches for the end of a
+ * string. {@code fill} is reported as a precaution.
  *
  * <p>The source does not show which segments are mapped, so these calls are reported everywhere
  * except in files known to use them on unmapped memory.

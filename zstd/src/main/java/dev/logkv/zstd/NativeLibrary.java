@@ -53,10 +53,10 @@ final class NativeLibrary {
     }
 
     /**
-     * Refuses a version that would mix the functions of two libraries, which crashes the JVM. On
-     * Java 22 and later, the versions from 1.5.7-20 on use no JNI, but look their functions up in
-     * all libraries of the class loader, in an order that varies between starts. They do so at the
-     * first call, so a library that is loaded after the {@link SelfTest} does no harm.
+     * Refuses a version that would mix the functions of two libraries, which crashes the JVM. The
+     * versions from 1.5.7-20 on use no JNI, but look their functions up in all libraries of the
+     * class loader, in an order that varies between starts. They do so at the first call, so a
+     * library that is loaded after the {@link SelfTest} does no harm.
      */
     @SuppressWarnings("ReferenceEquality") // identity is meant
     private static void refuseForeignSymbols() {

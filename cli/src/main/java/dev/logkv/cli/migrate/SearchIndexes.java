@@ -142,7 +142,11 @@ final class SearchIndexes {
     }
 
     private void create(int database, String name) {
-        List<String> words = definition(call(source, "FT.INFO", name, List.of()));
+        Reply info = call(source, "FT.INFO", name, List.of());
+        if (info.refusal() != null && !sourceNames().contains(name)) {
+            return; // it was dropped since it was listed
+        }
+        List<String> words = definition(info);
         Reply existing = call(target.deployment, "FT.INFO", name, List.of());
         if (existing.refusal() != null || !definition(existing).equals(words)) {
             if (existing.refusal() == null

@@ -48,7 +48,7 @@ final class Terminal implements AutoCloseable {
         install(
                 "javac",
                 quoted(jdk + "/javac")
-                        + " -J-XX:TieredStopAtLevel=1 --release 21 -Xlint:all,-path,-classfile -Werror");
+                        + " -J-XX:TieredStopAtLevel=1 -Xlint:all,-path,-classfile -Werror");
         install("redis-cli", "env PATH=" + quoted(System.getenv("PATH")) + " redis-cli --no-raw");
         var builder = new ProcessBuilder("sh").directory(directory.toFile());
         Map<String, String> environment = builder.environment();

@@ -42,6 +42,22 @@ class SearchMigrateTest {
     }
 
     @Test
+    void copy_ofAnIndexThatIsDroppedMeanwhile_omitsIt() throws Exception {
+        Server source = servers.logkv();
+        Server target = servers.logkv();
+        MockMaster master = servers.keep(new MockMaster(source));
+        master.write("FT.CREATE old SCHEMA t TAG", "HSET k n 1");
+        Runnable drop = () -> master.write("FT.DROPINDEX old");
+        Proxy proxy = servers.keep(new Proxy(master.address().port, "FT.INFO", drop, false));
+        var run = new FollowRun(temp, new Server(proxy.port()), target);
+        run.await(() -> target.text("EXISTS k").equals("1"));
+
+        run.assertCutsOver();
+
+        assertThat(target.text("FT._LIST")).isEqualTo("[]");
+    }
+
+    @Test
     void follow_whileIndexesChange_endsWithThoseOfTheSource() throws Exception {
         Server source = servers.logkv();
         Server target = servers.logkv();
@@ -52,7 +68,7 @@ class SearchMigrateTest {
 
         master.write("FT.DROPINDEX old", "FT.ALTER kept SCHEMA ADD n NUMERIC");
 
-        assertThat(run.cutOver().exitCode()).isZero();
+        run.assertCutsOver();
         assertThat(target.text("FT._LIST")).isEqualTo(source.text("FT._LIST"));
         assertThat(target.text("FT.SEARCH kept @n:[1,1]"))
                 .isEqualTo(source.text("FT.SEARCH kept *"));

@@ -17,7 +17,6 @@ public final class Segments {
 
     /** Returns a copy of an array in native memory, aligned for a long. */
     public static MemorySegment copyOf(byte[] bytes, Arena arena) {
-
         return arena.allocate(bytes.length, Long.BYTES).copyFrom(MemorySegment.ofArray(bytes));
     }
 

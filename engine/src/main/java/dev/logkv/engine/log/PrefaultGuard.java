@@ -47,9 +47,8 @@ final class PrefaultGuard {
         long next = pageFrom(end + STEP_BYTES);
         taken = next;
         while (touched < next) {
-            LockSupport.parkNanos(
-                    WAIT_NANOS); // Waiting costs nothing: faulting these pages in here would take
-            // just as long.
+            // Waiting costs nothing: faulting these pages in here would take just as long.
+            LockSupport.parkNanos(WAIT_NANOS);
         }
         return next;
     }

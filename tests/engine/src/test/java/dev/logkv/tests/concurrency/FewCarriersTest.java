@@ -175,7 +175,7 @@ final class FewCarriersTest {
         private void index(int number) {
             int turn = number / KINDS;
             TypedBucket<Long, String> typed = typed(turn, List.of(BY_VALUE));
-            // Outside the application's monitor, a callback may lose its carrier.
+            // A callback may lose its carrier.
             ProgressListener yielding = (done, total) -> Thread.yield();
             switch (turn % 100 < 10 ? turn / 100 % 4 : -1) {
                 case 0 ->

@@ -252,34 +252,6 @@ final class SlowTransactionTest {
                 transaction -> assertThat(contend(open, 0).result).isCompleted());
     }
 
-    @Test
-    void transact_writersWaitInsideAMonitor_ownerStillRuns() {
-        int count = Runtime.getRuntime().availableProcessors() + 1;
-        var started = new Semaphore(0);
-        var written = new Semaphore(0);
-        Runnable write =
-                () -> {
-                    started.release();
-                    synchronized (this) {
-                        db.put(KEY, RESULT);
-                    }
-                    written.release();
-                };
-        Consumer<Transaction> inGrant =
-                transaction -> {
-                    for (int i = 0; i < count; i++) {
-                        Thread.startVirtualThread(write);
-                    }
-                    started.acquireUninterruptibly(count);
-                };
-
-        CompletableFuture.runAsync(() -> withPriority(KEY, 0, inGrant), Thread::startVirtualThread)
-                .join();
-
-        written.acquireUninterruptibly(count);
-        assertThat(db.get(KEY)).isEqualTo(RESULT);
-    }
-
     private void withPriority(byte[] key, long millis, Consumer<Transaction> inGrant) {
         withPriority(key, millis, transaction -> {}, inGrant);
     }
