@@ -153,7 +153,7 @@ final class MockMaster implements AutoCloseable {
                             + list.size()
                             + "\r\n"
                             + list.stream().map(MockMaster::encode).collect(Collectors.joining());
-            case String error when error.matches("-[A-Z].*") -> error + "\r\n";
+            case String error when error.matches("-[A-Za-z].*") -> error + "\r\n";
             case String text -> "$" + text.length() + "\r\n" + text + "\r\n";
             default -> ":" + reply + "\r\n";
         };
