@@ -187,13 +187,18 @@ class DevScriptTest {
 
         create("server/src/test/java/a/NewTest.java", "");
         assertThat(dev("check").output)
-                .contains("-pl server spotless:apply", "-pl server -am", "(server/src/test)")
+                .contains("-pl server spotless:apply", "-pl server -am")
+                .contains("-XepExcludedPaths:.*/(engine/src/main|engine/src/test|server/src/main|")
+                .doesNotContain("|server/src/test")
                 .contains("-Domitted.groups=slow,long", "-Dtest=style/**/*Test");
 
         create("engine/src/main/java/Main.java", "changed");
         assertThat(shell("git checkout -b topic && " + commit).status).isZero();
         assertThat(dev("check").output)
-                .contains("-pl engine,server,tests/engine -am", "(engine/src/main|server/src/test)")
+                .contains(
+                        "-pl engine,server,tests/engine -am",
+                        ".*/(engine/src/test|server/src/main|")
+                .doesNotContain("|server/src/test")
                 .contains("-Plint");
     }
 
