@@ -172,11 +172,9 @@ final class BlockIndex {
     }
 
     /**
-     * Loads a block's descriptor if memory is scarce. Verifies it and the fence, unless this index
-     * is unchecked.
+     * Loads a block's descriptor if memory is scarce. Verifies it, unless this index is unchecked.
      */
     void verifyEntry(int block) {
-        verifyFence(block);
         verifyBytes(descriptor(block), layout.descriptorBytes());
     }
 
@@ -192,9 +190,34 @@ final class BlockIndex {
         }
     }
 
-    private void verifyFence(int block) {
-        if (sums != null && block >= 0 && block < blocks) {
-            verifyBytes((long) block * IndexLayout.FENCE_BYTES, IndexLayout.FENCE_BYTES);
+    /** Verifies the fences of some adjacent blocks. Both bounds are inclusive. */
+    private void verifyFences(int first, int last) {
+        verifyBytes(
+                (long) first * IndexLayout.FENCE_BYTES,
+                (last - first + 1) * IndexLayout.FENCE_BYTES);
+    }
+
+    /** Verifies the descriptors and suffixes of some adjacent blocks, whose fences are verified. */
+    private void verifySuffixes(int first, int last) {
+        verifyBytes(descriptor(first), (last - first + 1) * layout.descriptorBytes());
+        long from = separators + layout.separator(bytes, descriptor(first));
+        int length = separatorBytes(last);
+        long to = separatorStart(last, length) + length;
+        if (from < to) {
+            verifyBytes(from, (int) (to - from));
+        }
+    }
+
+    /**
+     * Verifies the bytes that decide how a key compares with the separators of one block or of two
+     * adjacent ones. Those mostly share their checksummed pieces.
+     */
+    private void verifyComparisons(int first, int last, int bucket, long prefix) {
+        verifyFences(first, last);
+        int firstTie = compareFence(first, bucket, prefix) == 0 ? first : first + 1;
+        int lastTie = compareFence(last, bucket, prefix) == 0 ? last : last - 1;
+        if (firstTie <= lastTie) {
+            verifySuffixes(firstTie, lastTie);
         }
     }
 
@@ -207,16 +230,12 @@ final class BlockIndex {
 
     /**
      * Returns the offset at which a block's separator would start if it were stored whole, after
-     * verifying its suffix and the block's entry. Only the suffix may be read there.
+     * verifying its fence and its suffix. Only the suffix may be read there.
      */
     private long separatorAt(int block) {
-        verifyEntry(block);
-        int length = separatorBytes(block);
-        long at = separatorStart(block, length);
-        if (length > PREFIX_BYTES) {
-            verifyBytes(at + PREFIX_BYTES, length - PREFIX_BYTES);
-        }
-        return at;
+        verifyFences(block, block);
+        verifySuffixes(block, block);
+        return separatorStart(block, separatorBytes(block));
     }
 
     /** Like {@link #separatorAt}, but verifies only if the suffix is outside the index. */
@@ -302,18 +321,17 @@ final class BlockIndex {
         int high = blocks;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (isBefore(middle, place, prefix, false)) {
+            if (isBeforeUnverified(middle, place, prefix)) {
                 low = middle + 1;
             } else {
                 high = middle;
             }
         }
-        // The search did not verify checksums. Repeat the two comparisons next to the result with
-        // verification: if they are right, so is the result.
-        for (int block = Math.max(low - 1, 0);
-                sums != null && block <= low && block < blocks;
-                block++) {
-            var ignored = isBefore(block, place);
+        // The search did not verify checksums. If the two comparisons next to the result were
+        // right, so is the result.
+        if (blocks > 0) {
+            verifyComparisons(
+                    Math.max(low - 1, 0), Math.min(low, blocks - 1), place.bucket(), prefix);
         }
         return low;
     }
@@ -340,16 +358,17 @@ final class BlockIndex {
 
     /** Returns whether the separator of a block is before a key. */
     boolean isBefore(int block, BucketKey place) {
-        verifyFence(block);
-        return isBefore(block, place, Keys.prefix(place.key()), true);
+        long prefix = Keys.prefix(place.key());
+        verifyComparisons(block, block, place.bucket(), prefix);
+        return isBeforeUnverified(block, place, prefix);
     }
 
-    private boolean isBefore(int block, BucketKey place, long prefix, boolean verifies) {
+    private boolean isBeforeUnverified(int block, BucketKey place, long prefix) {
         int order = compareFence(block, place.bucket(), prefix);
         if (order != 0) {
             return order < 0;
         }
-        long separator = verifies ? separatorAt(block) : unverifiedSeparatorAt(block);
+        long separator = unverifiedSeparatorAt(block);
         return Keys.compare(bytes, separator, separatorBytes(block), place.key(), PREFIX_BYTES) < 0;
     }
 
