@@ -72,9 +72,9 @@ public record Stats(
         Cache cache) {
 
     /**
-     * The metrics of the block cache, which has decompressed blocks, and blocks and values of
-     * stores that exceed memory. All stores with the same {@link Resources} share it and report the
-     * same figures, so do not add them up. The counters start at zero when the resources are
+     * The metrics of the block cache, which has hot and decompressed blocks, and blocks and values
+     * of stores that exceed memory. All stores with the same {@link Resources} share it and report
+     * the same figures, so do not add them up. The counters start at zero when the resources are
      * created.
      *
      * @param hits the reads of a block or value that the cache has served

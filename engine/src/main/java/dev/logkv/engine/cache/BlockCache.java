@@ -1,5 +1,6 @@
 package dev.logkv.engine.cache;
 
+import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * A hash table maps a key to its entry's <i>position</i> in the ring. A reader copies the entry,
  * and then checks that the ring has not wrapped over that position. A large entry is a chain of
  * pieces in several chunks.
+ *
+ * <p>A <i>shared</i> entry is read in place. Its chunk is therefore never reused, but left to the
+ * garbage collector after its eviction.
  *
  * <p>Each writer appends to the chunk of its {@link Lane}, and takes the cache's monitor only to
  * get the next chunk.
@@ -78,6 +82,9 @@ final class BlockCache {
         /** The position of the next piece. */
         long position;
 
+        /** Whether the chunk has a shared entry. */
+        boolean isShared;
+
         @SuppressWarnings("UnusedVariable") // padding, so that two lanes share no cache line
         long p0, p1, p2, p3, p4, p5, p6, p7, p8, p9, p10, p11, p12, p13, p14, p15;
     }
@@ -86,10 +93,10 @@ final class BlockCache {
     private final byte[] @Nullable [] chunks;
 
     /**
-     * The chunks to which a lane may still append, by index. An eviction must not reuse their
-     * arrays. Guarded by this.
+     * The chunks whose arrays an eviction must not reuse, by index: those to which a lane may still
+     * append, and those with a shared entry. Guarded by this.
      */
-    private final BitSet inLane = new BitSet();
+    private final BitSet inUse = new BitSet();
 
     private final AtomicReferenceArray<@Nullable Lane> lanes =
             new AtomicReferenceArray<>(LANES_MAX);
@@ -189,13 +196,11 @@ final class BlockCache {
         byte[] copy = null;
         long position = first;
         for (int done = 0; ; ) {
-            byte[] chunk = position < tail ? null : chunks[chunkOf(position)];
-            int at = offsetOf(position);
-            if (chunk == null
-                    || (long) I64.get(chunk, at) != file
-                    || (long) I64.get(chunk, at + OFFSET_AT) != offset) {
+            byte[] chunk = chunkWith(position, file, offset);
+            if (chunk == null) {
                 return null;
             }
+            int at = offsetOf(position);
             long next = (long) I64.get(chunk, at + NEXT_AT);
             int rest = (int) I32.get(chunk, at + REST_AT);
             int length = (int) I32.get(chunk, at + LENGTH_AT);
@@ -216,6 +221,40 @@ final class BlockCache {
         }
     }
 
+    /** Returns an entry that {@link #share} has stored, in place, or null. It stays readable. */
+    @Nullable MemorySegment shared(long file, long offset) {
+        AtomicLongArray table = slots;
+        if (table == null) {
+            return null;
+        }
+        long hash = hash(file, offset);
+        int first = firstWay(table, hash);
+        for (int i = first; i < first + WAYS; i++) {
+            long slot = table.getAcquire(i);
+            long position = positionOf(slot);
+            byte[] chunk =
+                    ((slot ^ hash) & TAG_MASK) == 0 ? chunkWith(position, file, offset) : null;
+            if (chunk != null && !isOverwritten(position)) {
+                hits.increment();
+                int at = offsetOf(position);
+                return MemorySegment.ofArray(chunk)
+                        .asSlice(at + HEADER_BYTES, (int) I32.get(chunk, at + LENGTH_AT));
+            }
+        }
+        return null;
+    }
+
+    /** Returns the chunk of a position if the piece there seems to have a key, or null. */
+    private byte @Nullable [] chunkWith(long position, long file, long offset) {
+        byte[] chunk = position < tail ? null : chunks[chunkOf(position)];
+        int at = offsetOf(position);
+        return chunk != null
+                        && (long) I64.get(chunk, at) == file
+                        && (long) I64.get(chunk, at + OFFSET_AT) == offset
+                ? chunk
+                : null;
+    }
+
     /** Returns whether the earlier reads at a position may have seen the bytes of a later entry. */
     private boolean isOverwritten(long position) {
         VarHandle.acquireFence();
@@ -229,7 +268,21 @@ final class BlockCache {
      *     The entry's first use then does not count as a hit
      */
     void put(long file, long offset, byte[] bytes, boolean isPrefetched) {
-        long position = bytes.length > entryBytesMax() ? 0 : append(file, offset, bytes);
+        if (bytes.length <= entryBytesMax()) {
+            publish(file, offset, append(file, offset, bytes, false), isPrefetched);
+        }
+    }
+
+    /**
+     * Stores a copy of a small entry for {@link #shared}. Its key must never be used for {@link
+     * #put}.
+     */
+    void share(long file, long offset, byte[] bytes) {
+        assert bytes.length <= SMALL_ENTRY_BYTES_MAX; // otherwise it may have several pieces
+        publish(file, offset, append(file, offset, bytes, true), false);
+    }
+
+    private void publish(long file, long offset, long position, boolean isPrefetched) {
         AtomicLongArray table = slots;
         if (position == 0 || table == null) {
             return;
@@ -252,7 +305,7 @@ final class BlockCache {
      * Writes an entry's pieces, the last one first. Returns the position of the first piece, or 0
      * if the cache has lost its capacity.
      */
-    private long append(long file, long offset, byte[] bytes) {
+    private long append(long file, long offset, byte[] bytes, boolean isShared) {
         Lane lane = ownLane();
         synchronized (lane) {
             long next = 0;
@@ -278,6 +331,7 @@ final class BlockCache {
                 I32.set(chunk, at + REST_AT, bytes.length - end);
                 I32.set(chunk, at + LENGTH_AT, length);
                 System.arraycopy(bytes, end, chunk, at + HEADER_BYTES, length);
+                lane.isShared |= isShared;
                 next = lane.position;
                 lane.position += (HEADER_BYTES + length + ALIGNMENT - 1) & -ALIGNMENT;
             } while (end > 0);
@@ -298,10 +352,11 @@ final class BlockCache {
 
     /** Gives a lane a new chunk, or none if the cache has no capacity. */
     private synchronized void nextChunk(Lane lane) {
-        if (lane.chunk != null && lane.position >= tail) {
-            inLane.clear(chunkOf(lane.position));
+        if (lane.chunk != null && lane.position >= tail && !lane.isShared) {
+            inUse.clear(chunkOf(lane.position));
         }
         lane.chunk = null;
+        lane.isShared = false;
         if (chunksMax == 0) {
             return;
         }
@@ -313,14 +368,14 @@ final class BlockCache {
         byte[] free = isFull() ? evictChunk() : null;
         byte[] chunk = free != null ? free : new byte[CHUNK_BYTES];
         long position = head;
-        inLane.set(chunkOf(position));
+        inUse.set(chunkOf(position));
         chunks[chunkOf(position)] = chunk;
         head = position + (1L << CHUNK_BITS);
         lane.chunk = chunk;
         lane.position = position;
     }
 
-    /** Evicts the oldest chunk, and returns its array unless a lane may still write to it. */
+    /** Evicts the oldest chunk, and returns its array unless that is {@link #inUse}. */
     private byte @Nullable [] evictChunk() {
         long evicted = tail;
         tail = evicted + (1L << CHUNK_BITS);
@@ -328,7 +383,7 @@ final class BlockCache {
         int index = chunkOf(evicted);
         byte[] chunk = chunks[index];
         chunks[index] = null;
-        return inLane.get(index) ? null : chunk;
+        return inUse.get(index) ? null : chunk;
     }
 
     private long chunkCount() {

@@ -176,16 +176,36 @@ public final class CachedFile {
         BlockCache cache = residency.shared().blocks();
         return (bytes <= cache.entryBytesMax()
                         && cache.bytes() + bytes <= cache.capacityBytes() / 2)
-                || admitsHot(offset, bytes);
+                || isHot(cache, offset, bytes);
     }
 
-    /** Counts a miss, and returns whether the block at an offset keeps being read. */
-    public boolean admitsHot(long offset, int bytes) {
-        if (residency == null) {
-            return false;
+    private boolean isHot(BlockCache cache, long key, int bytes) {
+        return bytes <= cache.entryBytesMax() && cache.isHot(id, key, bytes);
+    }
+
+    /** Returns the cached image of a block, in place, or null. Counts only a hit. */
+    public @Nullable MemorySegment image(int block) {
+        return residency == null ? null : residency.shared().blocks().shared(id, imageKey(block));
+    }
+
+    /**
+     * Counts a miss of a block's {@link #image}, and caches one if the block keeps being read.
+     *
+     * @param bytes about the size of the image, which must be at most {@link #READ_BYTES_MAX}
+     */
+    public void missImage(int block, int bytes, Supplier<byte[]> image) {
+        if (residency != null) {
+            residency.shared().countMiss();
+            BlockCache cache = residency.shared().blocks();
+            if (isHot(cache, imageKey(block), bytes)) {
+                cache.share(id, imageKey(block), image.get());
+            }
         }
-        BlockCache cache = residency.shared().blocks();
-        return bytes <= cache.entryBytesMax() && cache.isHot(id, offset, bytes);
+    }
+
+    /** Returns a key that is neither an offset nor its complement, which other entries use. */
+    private static long imageKey(int block) {
+        return Long.MIN_VALUE + block;
     }
 
     private static boolean isOneIn(int count) {

@@ -180,7 +180,7 @@ public record SegmentImage(
 
     /** Zeros the file from an offset to its end, and fsyncs it. */
     public void zeroFrom(long offset) throws IOException {
-        // A copy reports a page that cannot be written; see MappedReads.
+        // A mapping may only be accessed by copies, so not by MemorySegment.fill; see MappedReads.
         MemorySegment zeros = MemorySegment.ofArray(new byte[PIECE_BYTES]);
         try {
             for (long at = offset; at < bytes.byteSize(); at = pieceEnd(at)) {

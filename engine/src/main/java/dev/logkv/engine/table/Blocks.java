@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * The data blocks of an open table, of any version. Each read copies a block and verifies the copy,
  * which stays readable as long as a reader refers to it. Thread-safe.
  *
- * <p>Only {@link #search} and {@link #readCached} use the block cache. All other methods read the
- * file, as verification and the inputs of a compaction must.
+ * <p>Only {@link #search}, {@link #hot} and {@link #readCached} use the block cache. All other
+ * methods read the file, as verification and the inputs of a compaction must.
  */
 final class Blocks {
 
@@ -69,7 +69,17 @@ final class Blocks {
 
     /** Like {@link #read}, through the block cache. Reads nothing else of the file. */
     EntryBlock readCached(int block) {
-        return read(block, true);
+        EntryBlock hot = hot(block);
+        return hot != null ? hot : read(block, true);
+    }
+
+    /**
+     * Returns a block that is {@linkplain #isCachedIfHot cached because it is hot}, or null. Reads
+     * nothing of the file, not even the index.
+     */
+    @Nullable EntryBlock hot(int block) {
+        MemorySegment image = pieces == null ? null : cache.image(block);
+        return image == null ? null : EntryBlock.ofImage(image);
     }
 
     /** Returns whether {@link #readCached} may find a block in the block cache. */
@@ -80,9 +90,16 @@ final class Blocks {
                 || (cache.isScarce() && index.storedBytes(block) <= CachedFile.READ_BYTES_MAX);
     }
 
-    /** Returns whether a block enters the cache only after repeated reads, so not by one scan. */
+    /**
+     * Returns whether a block enters the cache only after repeated reads, so not by one scan. It is
+     * cached verified and decompressed, and read there in place.
+     */
     boolean isCachedIfHot(int block) {
-        return pieces != null && isCompressed(block) && !isLargePiece(block) && !cache.isScarce();
+        return pieces != null
+                && !isLargePiece(block)
+                && !LargeEntries.isLarge(index, block)
+                && index.dataBytes(block) <= CachedFile.READ_BYTES_MAX / 2
+                && !cache.isScarce();
     }
 
     private EntryBlock read(int block, boolean usesCache) {
@@ -96,10 +113,14 @@ final class Blocks {
         if (usesCache && isLargePiece(block)) {
             return largePiece(block);
         }
+        EntryBlock read = entriesOf(block, usesCache ? fetch(block) : stored(block));
         if (usesCache && isCachedIfHot(block)) {
-            return smallPieces(block);
+            cache.missImage(block, index.dataBytes(block), read::image);
         }
-        byte[] stored = usesCache ? fetch(block) : stored(block);
+        return read;
+    }
+
+    private EntryBlock entriesOf(int block, byte[] stored) {
         if (!isCompressed(block)) {
             return uncompressed(block, MemorySegment.ofArray(stored), stored);
         }
@@ -163,23 +184,6 @@ final class Blocks {
         PieceBlock read = inPieces(block, fetch(block));
         if (cache.admitsLarge(offset, index.dataBytes(block))) {
             cache.keep(offset, read.plain());
-        }
-        return read;
-    }
-
-    /**
-     * Reads a compressed block for a cursor. A block that cursors keep returning to is cached with
-     * all its pieces decompressed. Other blocks would only cost the time for that.
-     */
-    private EntryBlock smallPieces(int block) {
-        long key = index.offset(block) + 1; // the offset itself is the key of the first piece
-        byte[] cached = cache.decompressed(key, new byte[0]);
-        if (cached != null) {
-            return PieceBlock.ofImage(cached, index.entries(block));
-        }
-        PieceBlock read = inPieces(block, stored(block));
-        if (cache.admitsHot(key, index.dataBytes(block))) {
-            cache.keep(key, read.image());
         }
         return read;
     }

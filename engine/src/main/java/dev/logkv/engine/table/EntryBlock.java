@@ -1,5 +1,7 @@
 package dev.logkv.engine.table;
 
+import dev.logkv.engine.codec.Bytes;
+import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
@@ -29,6 +31,29 @@ sealed class EntryBlock permits PieceBlock {
     /** Returns the block of one entry, which the caller has checked. */
     static EntryBlock ofOne(MemorySegment bytes, int start) {
         return new EntryBlock(bytes, new int[] {start});
+    }
+
+    /** Opens an {@link #image}, whose entries were checked when it was made. */
+    static EntryBlock ofImage(MemorySegment image) {
+        int[] starts = new int[image.get(Layouts.U32, 0)];
+        MemorySegment.copy(image, Layouts.U32, Integer.BYTES, starts, 0, starts.length);
+        return new EntryBlock(image, starts);
+    }
+
+    /**
+     * Returns the block as the block cache keeps it: the number of entries, their offsets in the
+     * image, and the entries.
+     */
+    final byte[] image() {
+        complete();
+        int head = (1 + starts.length) * Integer.BYTES;
+        byte[] image = new byte[head + (int) bytes.byteSize()];
+        Layouts.U32_IN_ARRAY.set(image, 0, starts.length);
+        for (int entry = 0; entry < starts.length; entry++) {
+            Layouts.U32_IN_ARRAY.set(image, (1 + entry) * Integer.BYTES, head + starts[entry]);
+        }
+        Bytes.copy(bytes, 0, image, head, image.length - head);
+        return image;
     }
 
     /** Returns the offset of an entry in {@link #bytes}, where it is then complete. */

@@ -1,7 +1,6 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.table.lz4.Lz4;
@@ -132,25 +131,6 @@ final class PieceBlock extends EntryBlock {
     byte[] plain() {
         complete();
         return plain;
-    }
-
-    /** Returns all entries, followed by their offsets, as the block cache keeps them. */
-    byte[] image() {
-        byte[] image = Arrays.copyOf(plain(), plain.length + starts.length * Integer.BYTES);
-        for (int entry = 0; entry < starts.length; entry++) {
-            Layouts.U32_IN_ARRAY.set(image, plain.length + entry * Integer.BYTES, starts[entry]);
-        }
-        return image;
-    }
-
-    /** Opens an {@link #image}, whose entries were checked when it was made. */
-    static EntryBlock ofImage(byte[] image, int entries) {
-        int[] starts = new int[entries];
-        int first = image.length - entries * Integer.BYTES;
-        for (int entry = 0; entry < entries; entry++) {
-            starts[entry] = (int) Layouts.U32_IN_ARRAY.get(image, first + entry * Integer.BYTES);
-        }
-        return new EntryBlock(MemorySegment.ofArray(image), starts);
     }
 
     @Override

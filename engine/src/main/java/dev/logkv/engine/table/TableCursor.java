@@ -158,6 +158,21 @@ public final class TableCursor implements EntryCursor, Stretch {
 
     private void enter() {
         int block = block();
+        EntryBlock hot = defersValues && cold == null ? contents.blocks().hot(block) : null;
+        entries.enter(hot != null ? hot : read(block));
+        if (reversed && to != null) {
+            entries.endAt(to);
+        }
+        if (from != null && block == firstBlock) {
+            entries.startAt(from);
+        }
+        if (!reversed && to != null && block == lastBlock) {
+            entries.endAt(to);
+        }
+        entered = true;
+    }
+
+    private EntryBlock read(int block) {
         index.verifyEntry(block);
         boolean isLarge = defersValues && contents.largeEntries().contains(block);
         // If the stub costs the value's decompression, use that value, or it may be paid for twice.
@@ -182,17 +197,7 @@ public final class TableCursor implements EntryCursor, Stretch {
         if (makesStub) {
             contents.largeEntries().remember(block, LargeEntries.Entry.firstOf(read));
         }
-        entries.enter(read);
-        if (reversed && to != null) {
-            entries.endAt(to);
-        }
-        if (from != null && block == firstBlock) {
-            entries.startAt(from);
-        }
-        if (!reversed && to != null && block == lastBlock) {
-            entries.endAt(to);
-        }
-        entered = true;
+        return read;
     }
 
     /**

@@ -2,8 +2,12 @@ package dev.logkv.engine.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
@@ -98,6 +102,26 @@ class BlockCacheTest {
         assertThat(hits.sum()).isOne();
     }
 
+    @Test
+    void shared_afterItsEviction_staysReadable() {
+        cache.limit(CAPACITY);
+        var held = new ArrayList<MemorySegment>();
+        for (int n = 0; n < 2_000; n++) {
+            if (n % 100 == 0) {
+                cache.share(2, n, block(n));
+                held.add(Objects.requireNonNull(cache.shared(2, n)));
+            }
+            cache.put(1, n, block(n), false);
+        }
+
+        assertThat(cache.shared(2, 0)).isNull();
+        assertThat(cache.shared(3, 1_900)).isNull();
+        assertThat(hits.sum()).isEqualTo(held.size());
+        for (int i = 0; i < held.size(); i++) {
+            assertThat(held.get(i).toArray(ValueLayout.JAVA_BYTE)).isEqualTo(block(100 * i));
+        }
+    }
+
     /** The smallest ring has one lane, and the other has two, with entries in several pieces. */
     @ParameterizedTest
     @CsvSource({"131072, 8000, 100000", "4194304, 300000, 3000"})
@@ -130,6 +154,14 @@ class BlockCacheTest {
                 cache.put(1, n, blocks.get(n), false);
             } else if (!Arrays.equals(found, blocks.get(n))) {
                 wrong++;
+            }
+            if (i % 8 == 0 && blocks.get(n).length <= BlockCache.SMALL_ENTRY_BYTES_MAX) {
+                MemorySegment shared = cache.shared(2, n);
+                if (shared == null) {
+                    cache.share(2, n, blocks.get(n));
+                } else if (!Arrays.equals(shared.toArray(ValueLayout.JAVA_BYTE), blocks.get(n))) {
+                    wrong++;
+                }
             }
         }
         return wrong;

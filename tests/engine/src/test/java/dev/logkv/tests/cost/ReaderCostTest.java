@@ -78,10 +78,11 @@ class ReaderCostTest {
         }
     }
 
-    @Test
-    void blocks_enterTheCache_onlyIfScansKeepReadingThem() {
+    @ParameterizedTest
+    @CsvSource({"LZ4", "NONE"})
+    void blocks_enterTheCache_onlyIfScansKeepReadingThem(Compression compression) {
         int count = 2_000;
-        try (LogKV db = openWithSmallCache(Compression.LZ4)) {
+        try (LogKV db = openWithSmallCache(compression)) {
             db.load(load ->
                     IntStream.range(0, count).forEach(i -> load.put(key(i), value(i, 200))));
             scanSmall(db, count);
