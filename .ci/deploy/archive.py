@@ -56,6 +56,17 @@ def service_manager_is_told_once_the_port_answers():
     assert not re.search("restricted|service manager", log("notify")), log("notify")
 
 
+def scripts_json_and_search_without_a_flag():
+    server = serve("defaults", *logkv("serve defaults"))
+    assert redis("ft.create", "notes", "on", "json", "schema", "$.text", "as", "text", "text") == "OK"
+    assert redis("json.set", "tea", "$", '{"text": "Buy two teas"}') == "OK"
+    assert redis("eval", "return redis.call('json.set', KEYS[1], '$', ARGV[1])", 1, "oat", '{"text": "Oats"}') == "OK"
+    for word in ("tea", "oat"):
+        assert redis("ft.search", "notes", word, "nocontent").split() == ["1", word]
+    assert stop(server) == 0
+    assert not re.search("Exception|Error|^WARNING", log("defaults"), re.M), log("defaults")
+
+
 def manual_and_licences():
     for name in ["README.md", "docs/start/installing.md", "LICENSE", "runtime/release",
                  "runtime/legal/java.base/LICENSE", "runtime/legal/java.xml/ASSEMBLY_EXCEPTION"]:
@@ -144,7 +155,8 @@ def no_command_was_left_out():
     assert listed == commands_run, listed ^ commands_run
 
 
-main(prepare, unpack_serve_and_set, service_manager_is_told_once_the_port_answers, manual_and_licences,
+main(prepare, unpack_serve_and_set, service_manager_is_told_once_the_port_answers,
+     scripts_json_and_search_without_a_flag, manual_and_licences,
      commands_on_a_store, shell_with_and_without_a_terminal,
      imports_in_other_charsets, node_with_scripts_and_migrate_over_tls, encrypted_backups_in_s3, flight_recorder,
      demos, no_command_was_left_out)
