@@ -128,16 +128,22 @@ final class BlockBuilder implements AutoCloseable {
      */
     void start(long separator, long entryBytes, Operation first) throws IOException {
         this.separator = separator;
-        bytesLimit =
+        int limit =
                 queue != null && queue.isInStreak()
                         ? Math.min(blockBytes, TableSettings.UNCOMPRESSED_BLOCK_BYTES)
                         : blockBytes;
+        if (limit < bytesLimit) {
+            bytes = new byte[0]; // otherwise the end of each block would copy it
+        }
+        bytesLimit = limit;
         if (queue != null
                 && entryBytes + EntryLayout.OFFSET_BYTES <= IndexLayout.COMPRESSED_BYTES_MAX) {
-            if (bytes.length < Math.max(bytesLimit, entryBytes)) {
-                bytes = new byte[Math.max(bytesLimit, (int) entryBytes)];
+            plain = queue.takeBlock();
+            int room = Math.max(bytesLimit, (int) entryBytes);
+            if (bytes.length < room) {
+                bytes = plain.bytes.length == room ? plain.bytes : new byte[room];
             }
-            plain = new PlainBlock(bytes, separator, first.bucket());
+            plain.start(bytes, separator, first.bucket());
             return;
         }
         int needed =

@@ -140,6 +140,6 @@ final class BlockPacker implements CompressionQueue.Packer {
     }
 
     static void publish(PlainBlock block, byte[] stored) {
-        block.setStored(stored, stored.length < block.dataBytes());
+        block.setStored(stored, stored.length, stored.length < block.dataBytes());
     }
 }

@@ -8,6 +8,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compresses the blocks of a table and writes them in order. Confined to the table's writer.
@@ -25,7 +26,11 @@ final class CompressionQueue implements BlockSink {
 
     /** Computes the bytes that the file gets for a block. Each thread has its own. */
     interface Packer {
-        /** Calls {@link PlainBlock#setStored}, unless the writer is past the block. */
+        /**
+         * Calls {@link PlainBlock#setStored}, unless the writer is past the block.
+         *
+         * @param compresses if not, the stored bytes are valid only until the next call
+         */
         void pack(PlainBlock block, boolean compresses);
     }
 
@@ -87,6 +92,9 @@ final class CompressionQueue implements BlockSink {
     /** The number of blocks that will be stored without an attempt to compress them. */
     private int untriedBlocks;
 
+    /** A written block that no helper thread has seen, and that can therefore be used again. */
+    private @Nullable PlainBlock spare;
+
     CompressionQueue(
             FileOutput output,
             IndexBuilder index,
@@ -103,18 +111,24 @@ final class CompressionQueue implements BlockSink {
         this.packer = packers.get();
     }
 
+    /** Returns an unused block, which may bring an array for its entries. */
+    PlainBlock takeBlock() {
+        PlainBlock block = spare != null ? spare : new PlainBlock();
+        spare = null;
+        return block;
+    }
+
     @Override
     public void add(PlainBlock block) throws IOException {
         if (block.stored == null
                 && (compression == 0
                         || (untriedBlocks > 0 && block.entriesBytes() <= blockBytes))) {
             block.isUntried = true;
-            packer.pack(block, false);
             untriedBlocks--;
         }
         waiting.add(block);
         waitingBytes += block.dataBytes();
-        if (block.stored == null) {
+        if (block.stored == null && !block.isUntried) {
             unclaimed.add(block);
             batchBytes += block.dataBytes();
         }
@@ -168,6 +182,10 @@ final class CompressionQueue implements BlockSink {
     }
 
     private void write(PlainBlock block) throws IOException {
+        if (block.isUntried) {
+            packer.pack(block, false);
+            spare = block;
+        }
         byte[] stored;
         while ((stored = block.stored) == null) {
             packer.pack(Objects.requireNonNullElse(unclaimed.poll(), block), true);
@@ -175,11 +193,11 @@ final class CompressionQueue implements BlockSink {
         int dataBytes = block.dataBytes();
         beforeWrite.place(block, stored, output.position());
         output.startSection();
-        output.append(stored, 0, stored.length);
+        output.append(stored, 0, block.storedBytes);
         index.endBlock(
                 output,
                 block.separator,
-                block.isCompressed ? dataBytes : stored.length,
+                block.isCompressed ? dataBytes : block.storedBytes,
                 block.entries,
                 block.isCompressed ? compression : 0);
         streakBlocks = block.isCompressed ? 0 : streakBlocks + 1;
@@ -188,6 +206,6 @@ final class CompressionQueue implements BlockSink {
         }
         waitingBytes -= dataBytes;
         writtenBytes += dataBytes;
-        storedBytes += stored.length;
+        storedBytes += block.storedBytes;
     }
 }

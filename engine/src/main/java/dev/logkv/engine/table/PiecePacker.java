@@ -39,7 +39,7 @@ final class PiecePacker implements CompressionQueue.Packer {
     @Override
     public void pack(PlainBlock block, boolean compresses) {
         fill(block, compresses && !block.isNegligible() ? block.pieceDictionary : null);
-        block.setStored(Arrays.copyOf(stored, filled), isCompressed);
+        block.setStored(compresses ? Arrays.copyOf(stored, filled) : stored, filled, isCompressed);
     }
 
     /** Returns the size that a block would have with a dictionary. */
@@ -140,7 +140,7 @@ final class PiecePacker implements CompressionQueue.Packer {
     static CompressionQueue.Placement placement(long table, LocatorBuilder locator) {
         return (block, stored, offset) -> {
             int entry = 0;
-            for (int at = 0; at < stored.length; ) {
+            for (int at = 0; at < block.storedBytes; ) {
                 Piece piece = new Piece(stored, at);
                 Layouts.U32_IN_ARRAY.set(
                         stored,

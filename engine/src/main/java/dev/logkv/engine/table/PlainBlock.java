@@ -17,7 +17,7 @@ final class PlainBlock {
     private static final int POINTERS_PART = 32;
 
     /** The entries, without the array of their offsets. */
-    byte[] bytes;
+    byte[] bytes = {};
 
     // For each entry: its sequence number, and the offsets of its header, key, value and end.
     final long[] sequences = new long[ENTRIES_MAX];
@@ -35,13 +35,16 @@ final class PlainBlock {
     long located;
 
     /** The bucket of the first entry. */
-    final int bucket;
+    int bucket;
 
-    /** The dictionary of a block of version 4. */
-    PieceDictionary pieceDictionary = PieceDictionary.none();
+    /** The dictionary of a block of version 4, or null if it has none. */
+    @Nullable PieceDictionary pieceDictionary;
 
     /** Whether {@link #stored} is compressed. It is set first. */
     boolean isCompressed;
+
+    /** The length of {@link #stored}, whose array may be longer. It is set first. */
+    int storedBytes;
 
     /** Whether the block is stored without an attempt to compress it. */
     boolean isUntried;
@@ -50,7 +53,7 @@ final class PlainBlock {
     long separatedBytes;
 
     /** The offset of the block's separator in the index. */
-    final long separator;
+    long separator;
 
     /**
      * The bytes to write to the file, or null until compression has run. They are compressed if
@@ -61,10 +64,18 @@ final class PlainBlock {
     /** The dictionary to compress with, or null. Set before the block is queued. */
     @Nullable BlockDictionary dictionary;
 
-    PlainBlock(byte[] bytes, long separator, int bucket) {
+    /** Begins a block in an array. No other thread may have seen this object. */
+    void start(byte[] bytes, long separator, int bucket) {
         this.bucket = bucket;
         this.bytes = bytes;
         this.separator = separator;
+        entries = 0;
+        located = 0;
+        separatedBytes = 0;
+        isUntried = false;
+        stored = null;
+        dictionary = null;
+        pieceDictionary = null;
     }
 
     /** Records where the parts of the next entry are, so that the block need not be decoded. */
@@ -107,8 +118,9 @@ final class PlainBlock {
         return dataBytes() < separatedBytes / POINTERS_PART;
     }
 
-    /** Publishes the bytes that the file gets. */
-    void setStored(byte[] result, boolean compressed) {
+    /** Publishes the bytes that the file gets, which are the first of an array. */
+    void setStored(byte[] result, int length, boolean compressed) {
+        storedBytes = length;
         isCompressed = compressed;
         stored = result;
     }
