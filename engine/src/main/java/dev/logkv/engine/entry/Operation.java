@@ -2,9 +2,11 @@ package dev.logkv.engine.entry;
 
 import dev.logkv.LogKV;
 import dev.logkv.engine.codec.Bytes;
+import dev.logkv.engine.codec.ScratchArrays;
 import dev.logkv.engine.codec.Segments;
 import dev.logkv.engine.codec.Varint;
 import java.lang.foreign.MemorySegment;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A flyweight over one encoded operation (put, delete or range deletion) in a log segment or table.
@@ -40,6 +42,40 @@ public final class Operation {
     private int valueBytes;
     private long expiryMillis;
     private long keyOffset;
+
+    /** Whether a lookup may leave its result in a scratch array, until {@link #release}. */
+    private boolean borrows;
+
+    private byte @Nullable [] borrowed;
+
+    /**
+     * Returns an instance for a caller that copies what it needs of a lookup's result, and then
+     * calls {@link #release}. The lookup need not make a copy of its own.
+     */
+    public static Operation borrowing() {
+        var operation = new Operation();
+        operation.borrows = true;
+        return operation;
+    }
+
+    /**
+     * Takes over one of the {@link ScratchArrays} if this instance is {@linkplain #borrowing
+     * borrowing}, and returns whether it has.
+     */
+    public boolean borrow(byte[] scratch) {
+        if (borrows) {
+            borrowed = scratch;
+        }
+        return borrows;
+    }
+
+    /** Gives back a borrowed array. The operation must not be read afterwards. */
+    public void release() {
+        if (borrowed != null) {
+            ScratchArrays.give(borrowed);
+            borrowed = null;
+        }
+    }
 
     /** Decodes the operation at an offset. The bytes must have been validated. */
     public Operation at(MemorySegment bytes, long offset) {

@@ -39,7 +39,18 @@ final class KeySearch {
      */
     static @Nullable Operation find(
             View view, long hash, int bucket, byte[] key, long sequence, boolean verifies) {
-        var operation = new Operation();
+        return find(view, hash, bucket, key, sequence, verifies, new Operation());
+    }
+
+    /** Like the other {@code find}, but positions and returns a given operation. */
+    static @Nullable Operation find(
+            View view,
+            long hash,
+            int bucket,
+            byte[] key,
+            long sequence,
+            boolean verifies,
+            Operation operation) {
         int result = OPEN;
         for (int i = 0; i < view.memtables.length && result == OPEN; i++) {
             result = inMemtable(view, i, hash, bucket, key, sequence, verifies, operation);

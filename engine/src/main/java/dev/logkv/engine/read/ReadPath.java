@@ -190,14 +190,16 @@ public final class ReadPath {
         health.checkReadable();
         int read = reads.begin();
         View view = view();
+        Operation operation = Operation.borrowing();
         try {
-            Operation found = find(view, bucket, key, sequence);
+            Operation found = find(view, bucket, key, sequence, operation);
             byte[] value = found != null && isLive(found) ? copyOfValue(found, view) : null;
             settle(view);
             return value;
         } catch (RuntimeException | Error e) {
             throw health.explain(view.values.causeOf(e));
         } finally {
+            operation.release();
             reads.end(read);
         }
     }
@@ -207,8 +209,9 @@ public final class ReadPath {
         health.checkReadable();
         int read = reads.begin();
         View view = view();
+        Operation operation = Operation.borrowing();
         try {
-            Operation found = find(view, bucket, key, sequence);
+            Operation found = find(view, bucket, key, sequence, operation);
             Entry entry = null;
             if (found != null && isLive(found)) {
                 entry =
@@ -222,6 +225,7 @@ public final class ReadPath {
         } catch (RuntimeException | Error e) {
             throw health.explain(view.values.causeOf(e));
         } finally {
+            operation.release();
             reads.end(read);
         }
     }
@@ -372,7 +376,7 @@ public final class ReadPath {
         Pin pin = pin();
         View view = pin.view();
         try {
-            Operation found = find(view, bucket, key, sequence);
+            Operation found = find(view, bucket, key, sequence, new Operation());
             MemorySegment value = null;
             if (found != null && found.isLiveAt(nowMillis) && (!checksClock || isLive(found))) {
                 value = values(view).value(found, true);
@@ -441,9 +445,10 @@ public final class ReadPath {
      * Returns the newest visible operation on a key, or null. It resolves {@link #LATEST} after the
      * caller has taken the view, in the order that {@link ReadState} requires.
      */
-    private @Nullable Operation find(View view, int bucket, byte[] key, long sequence) {
+    private @Nullable Operation find(
+            View view, int bucket, byte[] key, long sequence, Operation operation) {
         long hash = KeyHash.of(hashSeed, bucket, key);
-        return KeySearch.find(view, hash, bucket, key, visible(sequence), verifies);
+        return KeySearch.find(view, hash, bucket, key, visible(sequence), verifies, operation);
     }
 
     /** Returns a cursor over a range as it was at a sequence number. */

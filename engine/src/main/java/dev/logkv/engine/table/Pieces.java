@@ -68,6 +68,7 @@ final class Pieces {
     @SuppressWarnings("ReferenceEquality") // identity is meant
     long search(long offset, int bucket, byte[] key, long sequenceMax, Operation view) {
         byte[] scratch = ScratchArrays.take();
+        boolean isBorrowed = false;
         try {
             int copied = (int) Math.min(LIKELY_BYTES, dataEnd - offset);
             preloader.require(offset, copied);
@@ -77,39 +78,47 @@ final class Pieces {
             if (!piece.isCompressed() && piece.end() > Blocks.COPIED_BYTES_MAX) {
                 return BY_BLOCK;
             }
-            if (piece.isCompressed() && piece.plainBytes >= CACHED_BYTES_MIN) {
-                byte[] plain = large(piece, offset, scratch, copied);
-                return search(piece, plain, 0, null, false, bucket, key, sequenceMax, view);
-            }
-            byte[] stored = verified(piece, offset, scratch, copied);
+            byte[] plain;
+            int start;
+            Lz4Decoder decoder = null;
             if (!piece.isCompressed()) {
-                return search(
-                        piece,
-                        stored,
-                        piece.payload,
-                        null,
-                        stored == scratch,
-                        bucket,
-                        key,
-                        sequenceMax,
-                        view);
+                plain = verified(piece, offset, scratch, copied);
+                start = piece.payload;
+            } else if (piece.plainBytes >= CACHED_BYTES_MIN) {
+                plain = large(piece, offset, scratch, copied);
+                start = 0;
+            } else {
+                byte[] stored = verified(piece, offset, scratch, copied);
+                plain = scratch;
+                start = STORED_BYTES_MAX;
+                decoder = decoder(piece, dictionary(piece.dictionary), stored, plain, start);
             }
-            Lz4Decoder decoder =
-                    decoder(piece, dictionary(piece.dictionary), stored, scratch, STORED_BYTES_MAX);
-            return search(
-                    piece,
-                    scratch,
-                    STORED_BYTES_MAX,
-                    decoder,
-                    true,
-                    bucket,
-                    key,
-                    sequenceMax,
-                    view);
+            MemorySegment bytes = MemorySegment.ofArray(plain);
+            int entry = find(bytes, start, start + piece.plainBytes, decoder, bucket, key);
+            if (entry < 0) {
+                return BlockLookup.OTHER_KEY;
+            }
+            long sequence = EntryLayout.read(bytes, entry, view);
+            if (sequence > sequenceMax) {
+                return BY_BLOCK;
+            }
+            // The read of a separated value needs a scratch array itself.
+            isBorrowed = plain == scratch && !view.isSeparated() && view.borrow(scratch);
+            if (!isBorrowed) {
+                int from = plain == scratch ? entry : 0;
+                byte[] own =
+                        plain == scratch
+                                ? Arrays.copyOfRange(plain, from, (int) view.end())
+                                : plain;
+                EntryLayout.read(MemorySegment.ofArray(own).asReadOnly(), entry - from, view);
+            }
+            return sequence;
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw malformed(offset);
         } finally {
-            ScratchArrays.give(scratch);
+            if (!isBorrowed) {
+                ScratchArrays.give(scratch);
+            }
         }
     }
 
@@ -215,40 +224,29 @@ final class Pieces {
     }
 
     /**
-     * @param decoder fills the array on demand; null if it is filled
-     * @param isScratch whether the view needs a copy of its entry
+     * Returns the offset of a key's first entry in a piece, or -1.
+     *
+     * @param decoder fills the memory on demand; null if it is filled
      */
-    private static long search(
-            Piece piece,
-            byte[] plain,
+    private static int find(
+            MemorySegment bytes,
             int start,
+            int end,
             @Nullable Lz4Decoder decoder,
-            boolean isScratch,
             int bucket,
-            byte[] key,
-            long sequenceMax,
-            Operation view) {
-        MemorySegment bytes = MemorySegment.ofArray(plain);
-        int end = start + piece.plainBytes;
+            byte[] key) {
         int entry = start;
         while (entry < end) {
             int next = decodeHeader(entry == start ? decoder : null, bytes, entry, end);
             if (decoder != null) {
                 decoder.decode(next + ENTRY_HEADER_BYTES_MAX); // with the next entry's header
             }
-            int operation = (int) EntryLayout.operation(bytes, entry);
-            if (Operation.isOn(bytes, operation, bucket, key)) {
-                long sequence = Varint.readLong(bytes, entry);
-                if (sequence > sequenceMax) {
-                    return BY_BLOCK;
-                }
-                byte[] own = isScratch ? Arrays.copyOfRange(plain, operation, next) : plain;
-                view.at(MemorySegment.ofArray(own).asReadOnly(), isScratch ? 0 : operation);
-                return sequence;
+            if (Operation.isOn(bytes, EntryLayout.operation(bytes, entry), bucket, key)) {
+                return entry;
             }
             entry = next;
         }
-        return BlockLookup.OTHER_KEY;
+        return -1;
     }
 
     /**
