@@ -89,7 +89,7 @@ final class TableContents {
     /**
      * Reads a block for a scan.
      *
-     * @param usesCache whether the scan may be short, so that it is like a get
+     * @param usesCache whether the block may come from the block cache, and enter it
      */
     EntryBlock readForScan(int block, boolean usesCache) {
         if (usesCache && blocks.isCacheable(block)) {

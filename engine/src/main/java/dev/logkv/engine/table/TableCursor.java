@@ -55,7 +55,7 @@ public final class TableCursor implements EntryCursor, Stretch {
      * Creates a cursor over a key range. A null bound leaves that end of the range open.
      *
      * @param defersValues whether to return {@link DeferredValue}s in place of large values that
-     *     are expensive to read
+     *     are expensive to read, and to use the block cache
      * @param cold the block loader for a compaction, otherwise null
      */
     TableCursor(

@@ -79,6 +79,42 @@ final class VerifiedReadsTest {
         }
     }
 
+    /** Repeated scans would find their blocks in the cache, so each flip follows a new open. */
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "LZ4"})
+    void scans_bitFlippedInAnUncachedTable_areRightOrThrow(Compression compression)
+            throws IOException {
+        try (FlippableStore store =
+                new FlippableStore(Options.builder().compression(compression))) {
+            write(store.db(), KEYS);
+            store.db().compact();
+            List<Map.Entry<String, byte[]>> tables =
+                    store.files().entrySet().stream()
+                            .filter(file -> file.getKey().endsWith(".table"))
+                            .toList();
+
+            for (int i = 0; i < FLIPS; i++) {
+                store.reopen();
+                LogKV db = store.db();
+                assertThat(entries(db.scan(Range.all()))).isEqualTo(entries(model));
+                Map.Entry<String, byte[]> table = tables.get(random.nextInt(tables.size()));
+                int size = table.getValue().length;
+                int offset = size - 1 - random.nextInt(i % 2 == 0 ? size : Math.min(size, 600));
+                int bit = 1 << random.nextInt(Byte.SIZE);
+                int from = random.nextInt(KEYS);
+                Range range = Range.from(key(from));
+
+                store.flip(table.getKey(), offset, bit);
+                expect(entries(model.tailMap(from)), () -> entries(db.scan(range)));
+                expect(
+                        entries(model.tailMap(from, true).descendingMap()),
+                        () -> entries(db.scan(range.reversed())));
+                store.flip(table.getKey(), offset, bit);
+            }
+            assertThat(refused).isGreaterThan(FLIPS / 5);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void cursor_bitFlippedWhileItIsOpen_keepsItsVerifiedCopy(boolean flushed) throws IOException {
@@ -93,9 +129,10 @@ final class VerifiedReadsTest {
         }
     }
 
-    /** A reverse scan meets a key's old versions first, and verifies a block in parts. */
-    @Test
-    void reverseScan_newestVersionFlipped_neverReturnsAnOlderOne() throws IOException {
+    /** A reverse scan meets a key's old versions first. A new store has no block in the cache. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 7, 13, 20, 26, 33, 38, 39})
+    void reverseScan_newestVersionFlipped_neverReturnsAnOlderOne(int flipped) throws IOException {
         try (FlippableStore store = new FlippableStore(Compressed.never())) {
             LogKV db = store.db();
             List<Snapshot> snapshots = new ArrayList<>();
@@ -105,24 +142,19 @@ final class VerifiedReadsTest {
                     db.put(key(i), versioned(i, version));
                 }
             }
-            db.compact();
+            db.flush(); // the sampling after a compaction would cache so small a table
             assertThat(entries(db.scan(Range.all()))).hasSize(80);
 
-            for (int i = 0; i < 40; i++) {
-                byte[] newest = versioned(i, 2);
-                store.flipIn(newest);
-                try (Cursor cursor = db.scan(Range.all().reversed())) {
-                    assertThatThrownBy(
-                                    () -> {
-                                        for (int next = 39; cursor.next(); next--) {
-                                            assertThat(cursor.value())
-                                                    .isEqualTo(versioned(next, 2));
-                                        }
-                                    })
-                            .isInstanceOf(LogKVException.Corruption.class);
-                }
-                newest[newest.length - 1] ^= 1;
-                store.flipIn(newest);
+            store.flipIn(versioned(flipped, 2));
+
+            try (Cursor cursor = db.scan(Range.all().reversed())) {
+                assertThatThrownBy(
+                                () -> {
+                                    for (int next = 39; cursor.next(); next--) {
+                                        assertThat(cursor.value()).isEqualTo(versioned(next, 2));
+                                    }
+                                })
+                        .isInstanceOf(LogKVException.Corruption.class);
             }
             snapshots.forEach(Snapshot::close);
         }
