@@ -55,10 +55,7 @@ final class PlainBlock {
     /** The offset of the block's separator in the index. */
     long separator;
 
-    /**
-     * The bytes to write to the file, or null until compression has run. They are compressed if
-     * they are shorter than {@link #dataBytes}.
-     */
+    /** Begins with the bytes to write to the file. Null until the block is packed. */
     volatile byte @Nullable [] stored;
 
     /** The dictionary to compress with, or null. Set before the block is queued. */
