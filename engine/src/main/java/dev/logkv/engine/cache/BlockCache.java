@@ -221,7 +221,11 @@ final class BlockCache {
         }
     }
 
-    /** Returns an entry that {@link #share} has stored, in place, or null. It stays readable. */
+    /**
+     * Returns an entry that {@link #share} has stored, or null. The result is a slice of the
+     * cache's chunk, not a copy. It stays valid after an eviction, because that chunk is never
+     * reused.
+     */
     @Nullable MemorySegment shared(long file, long offset) {
         AtomicLongArray table = slots;
         if (table == null) {
@@ -244,7 +248,10 @@ final class BlockCache {
         return null;
     }
 
-    /** Returns the chunk of a position if the piece there seems to have a key, or null. */
+    /**
+     * Returns the chunk of a ring position if the header there has a file and an offset, otherwise
+     * null. A writer may be overwriting the header, so check {@link #isOverwritten} afterwards.
+     */
     private byte @Nullable [] chunkWith(long position, long file, long offset) {
         byte[] chunk = position < tail ? null : chunks[chunkOf(position)];
         int at = offsetOf(position);
@@ -375,7 +382,10 @@ final class BlockCache {
         lane.position = position;
     }
 
-    /** Evicts the oldest chunk, and returns its array unless that is {@link #inUse}. */
+    /**
+     * Evicts the oldest chunk, and returns its array for reuse. Returns null if a lane may still
+     * write to the array, or a reader may still use a shared entry in it.
+     */
     private byte @Nullable [] evictChunk() {
         long evicted = tail;
         tail = evicted + (1L << CHUNK_BITS);

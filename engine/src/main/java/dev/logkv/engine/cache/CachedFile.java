@@ -183,7 +183,10 @@ public final class CachedFile {
         return bytes <= cache.entryBytesMax() && cache.isHot(id, key, bytes);
     }
 
-    /** Returns the cached image of a block, in place, or null. Counts only a hit. */
+    /**
+     * Returns a block's <i>image</i>, which is its verified and decompressed form in the block
+     * cache, or null. The image is not copied. The caller counts a miss with {@link #missImage}.
+     */
     public @Nullable MemorySegment image(int block) {
         return residency == null ? null : residency.shared().blocks().shared(id, imageKey(block));
     }
@@ -203,7 +206,10 @@ public final class CachedFile {
         }
     }
 
-    /** Returns a key that is neither an offset nor its complement, which other entries use. */
+    /**
+     * Returns the cache key of a block's image. Stored blocks use their file offset as the key, and
+     * decompressed ones {@code ~offset}, so images use a range far below both.
+     */
     private static long imageKey(int block) {
         return Long.MIN_VALUE + block;
     }

@@ -69,7 +69,10 @@ public final class Operation {
         return borrows;
     }
 
-    /** Gives back a borrowed array. The operation must not be read afterwards. */
+    /**
+     * Returns the array from {@link #borrow}, if any, to the {@link ScratchArrays}. Another lookup
+     * may then overwrite it, so this operation's key and value must not be read afterwards.
+     */
     public void release() {
         if (borrowed != null) {
             ScratchArrays.give(borrowed);

@@ -133,7 +133,8 @@ final class BlockBuilder implements AutoCloseable {
                         ? Math.min(blockBytes, TableSettings.UNCOMPRESSED_BLOCK_BYTES)
                         : blockBytes;
         if (limit < bytesLimit) {
-            bytes = new byte[0]; // otherwise the end of each block would copy it
+            // Drop the larger array, because end() copies every block that leaves much of it empty.
+            bytes = new byte[0];
         }
         bytesLimit = limit;
         if (queue != null

@@ -327,8 +327,8 @@ final class BlockIndex {
                 high = middle;
             }
         }
-        // The search did not verify checksums. If the two comparisons next to the result were
-        // right, so is the result.
+        // The binary search read unverified bytes. The separators are sorted, so its result is
+        // right if the two separators on either side of it are intact. Verify only those.
         if (blocks > 0) {
             verifyComparisons(
                     Math.max(low - 1, 0), Math.min(low, blocks - 1), place.bucket(), prefix);

@@ -111,7 +111,7 @@ final class CompressionQueue implements BlockSink {
         this.packer = packers.get();
     }
 
-    /** Returns an unused block, which may bring an array for its entries. */
+    /** Returns a block for the builder to fill: the {@link #spare} with its array, or a new one. */
     PlainBlock takeBlock() {
         PlainBlock block = spare != null ? spare : new PlainBlock();
         spare = null;

@@ -33,7 +33,10 @@ sealed class EntryBlock permits PieceBlock {
         return new EntryBlock(bytes, new int[] {start});
     }
 
-    /** Opens an {@link #image}, whose entries were checked when it was made. */
+    /**
+     * Returns a block that reads the result of {@link #image} in place. The entries need no check,
+     * because that method has checked them all.
+     */
     static EntryBlock ofImage(MemorySegment image) {
         int[] starts = new int[image.get(Layouts.U32, 0)];
         MemorySegment.copy(image, Layouts.U32, Integer.BYTES, starts, 0, starts.length);

@@ -102,7 +102,8 @@ final class Pieces {
             if (sequence > sequenceMax) {
                 return BY_BLOCK;
             }
-            // The read of a separated value needs a scratch array itself.
+            // The view keeps the scratch array only if the value is in it. Verifying a value in the
+            // value log takes a scratch array too, and would have to allocate a second one.
             isBorrowed = plain == scratch && !view.isSeparated() && view.borrow(scratch);
             if (!isBorrowed) {
                 int from = plain == scratch ? entry : 0;

@@ -37,13 +37,19 @@ final class PlainBlock {
     /** The bucket of the first entry. */
     int bucket;
 
-    /** The dictionary of a block of version 4, or null if it has none. */
+    /**
+     * The LZ4 dictionary for the pieces of this block, in table format 4. Null until {@link
+     * DictionarySampler} assigns one, and in a table without compression.
+     */
     @Nullable PieceDictionary pieceDictionary;
 
     /** Whether {@link #stored} is compressed. It is set first. */
     boolean isCompressed;
 
-    /** The length of {@link #stored}, whose array may be longer. It is set first. */
+    /**
+     * How many bytes of {@link #stored} are valid. Set before that volatile field, so a thread that
+     * sees the array also sees this length.
+     */
     int storedBytes;
 
     /** Whether the block is stored without an attempt to compress it. */
@@ -55,13 +61,16 @@ final class PlainBlock {
     /** The offset of the block's separator in the index. */
     long separator;
 
-    /** Begins with the bytes to write to the file. Null until the block is packed. */
+    /** The packed block, in the first {@link #storedBytes} bytes. Null until it is packed. */
     volatile byte @Nullable [] stored;
 
     /** The dictionary to compress with, or null. Set before the block is queued. */
     @Nullable BlockDictionary dictionary;
 
-    /** Begins a block in an array. No other thread may have seen this object. */
+    /**
+     * Resets this object for a new block, whose entries go into {@code bytes}. An object that a
+     * helper thread has seen must not be reset, because that thread may still pack it.
+     */
     void start(byte[] bytes, long separator, int bucket) {
         this.bucket = bucket;
         this.bytes = bytes;
@@ -115,7 +124,10 @@ final class PlainBlock {
         return dataBytes() < separatedBytes / POINTERS_PART;
     }
 
-    /** Publishes the bytes that the file gets, which are the first of an array. */
+    /**
+     * Hands the packed block to the table's writer, which writes the first {@code length} bytes of
+     * {@code result} to the file.
+     */
     void setStored(byte[] result, int length, boolean compressed) {
         storedBytes = length;
         isCompressed = compressed;
