@@ -133,7 +133,8 @@ final class BlockBuilder implements AutoCloseable {
                         ? Math.min(blockBytes, TableSettings.UNCOMPRESSED_BLOCK_BYTES)
                         : blockBytes;
         if (limit < bytesLimit) {
-            // Drop the larger array, because end() copies every block that leaves much of it empty.
+            // Blocks are smaller from now on, so drop the array that was sized for the old limit.
+            // They would leave much of it empty, and end() would then copy each of them.
             bytes = new byte[0];
         }
         bytesLimit = limit;

@@ -327,8 +327,9 @@ final class BlockIndex {
                 high = middle;
             }
         }
-        // The binary search read unverified bytes. The separators are sorted, so its result is
-        // right if the two separators on either side of it are intact. Verify only those.
+        // The binary search compared the key with separators (the keys between blocks) without
+        // verifying their checksums. They were written in order, so the block that it found is
+        // right if the separator before it and the one after it are intact. Verify only those.
         if (blocks > 0) {
             verifyComparisons(
                     Math.max(low - 1, 0), Math.min(low, blocks - 1), place.bucket(), prefix);

@@ -111,7 +111,10 @@ final class CompressionQueue implements BlockSink {
         this.packer = packers.get();
     }
 
-    /** Returns a block for the builder to fill: the {@link #spare} with its array, or a new one. */
+    /**
+     * Returns an object for the next block of {@link BlockBuilder}. This is the {@link #spare} if
+     * there is one, so that the builder can reuse its array instead of allocating another.
+     */
     PlainBlock takeBlock() {
         PlainBlock block = spare != null ? spare : new PlainBlock();
         spare = null;

@@ -102,8 +102,9 @@ final class Pieces {
             if (sequence > sequenceMax) {
                 return BY_BLOCK;
             }
-            // The view keeps the scratch array only if the value is in it. Verifying a value in the
-            // value log takes a scratch array too, and would have to allocate a second one.
+            // To save a copy, the result (view) keeps the scratch array that holds its entry. A
+            // separated value is in the value log instead, and verifying it needs a scratch array
+            // too. The view then does not keep this one, so that no second one is allocated.
             isBorrowed = plain == scratch && !view.isSeparated() && view.borrow(scratch);
             if (!isBorrowed) {
                 int from = plain == scratch ? entry : 0;

@@ -61,7 +61,10 @@ final class PlainBlock {
     /** The offset of the block's separator in the index. */
     long separator;
 
-    /** The packed block, in the first {@link #storedBytes} bytes. Null until it is packed. */
+    /**
+     * The block as it is written to the file, compressed or not. Only the first {@link
+     * #storedBytes} bytes count. Null until a {@link CompressionQueue.Packer} has computed them.
+     */
     volatile byte @Nullable [] stored;
 
     /** The dictionary to compress with, or null. Set before the block is queued. */
