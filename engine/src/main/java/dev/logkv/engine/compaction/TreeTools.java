@@ -44,6 +44,11 @@ public record TreeTools(
         return new TreeTools(directory, settings, values, shape.underLoad(storeBytes), numbers);
     }
 
+    /** Returns these tools without a second thread that compresses. */
+    public TreeTools unassisted() {
+        return new TreeTools(directory, settings.helpedBy(_ -> {}), values, shape, numbers);
+    }
+
     public Picker picker() {
         return new Picker(shape, values);
     }

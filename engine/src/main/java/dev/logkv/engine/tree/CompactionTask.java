@@ -22,6 +22,7 @@ import dev.logkv.engine.log.SegmentSizes;
 import dev.logkv.engine.measure.Recorded;
 import dev.logkv.engine.read.DeadSteps;
 import dev.logkv.engine.read.View;
+import dev.logkv.engine.table.TableSettings;
 import dev.logkv.engine.task.Events;
 import dev.logkv.engine.task.Scheduler;
 import dev.logkv.engine.task.Signal;
@@ -68,6 +69,12 @@ public final class CompactionTask implements Task {
      */
     private static final long CLOSE_RUN_BYTES_MIN = 256 << 10;
 
+    /**
+     * How long after the open old tables are first rewritten. Until then, the program and the JIT
+     * compiler are busy with its start, and a short program has ended.
+     */
+    private static final long FIRST_UPDATE_MILLIS = 10_000;
+
     /** Flushes the log on the calling thread, if there is space for that. */
     public interface FlushAtClose {
         void run() throws IOException;
@@ -103,6 +110,7 @@ public final class CompactionTask implements Task {
     private long sweptSnapshot = -1;
 
     private long nextFlushMillis = Long.MIN_VALUE;
+    private long nextUpdateMillis;
 
     /** The store's scan count when a compaction step last wrote to the bottom level. */
     private long compactedScans;
@@ -143,6 +151,7 @@ public final class CompactionTask implements Task {
         this.containment = new Containment(context);
         this.openedSequence = context.state().visibleSequence();
         this.compactedGets = -openedSequence;
+        this.nextUpdateMillis = context.scheduler().millis() + FIRST_UPDATE_MILLIS;
         this.rate =
                 new WriteRate(
                         openedSequence, appendedBytes.getAsLong(), context.scheduler().millis());
@@ -372,14 +381,15 @@ public final class CompactionTask implements Task {
             }
         }
         if (plan instanceof Plan.Nothing && mayUpdateFormat(step)) {
-            plan =
+            TableSettings settings = step.tools().settings();
+            Plan update =
                     picker.toUpdateFormat(
                             version,
                             input,
-                            number ->
-                                    context.tables()
-                                            .table(number)
-                                            .isOutdated(step.tools().settings()));
+                            number -> context.tables().table(number).isOutdated(settings));
+            if (update.isStep()) {
+                return updateFormat(update, step, input.pressure());
+            }
         }
         if (plan.isStep()) {
             long pause = run == null && flushAtClose == null ? readers.pauseMillis() : 0;
@@ -388,7 +398,7 @@ public final class CompactionTask implements Task {
             }
             double debt = Math.max(Picker.garbageDebt(version, input), context.headroom().debt());
             context.throttle().setSpaceDebt(debt);
-            return execute(plan, step, input.pressure()) ? AT_ONCE : awaitSpace();
+            return execute(plan, step, step.tools(), input.pressure()) ? AT_ONCE : awaitSpace();
         }
         if (install(containment.trim(step, 0))) {
             return AT_ONCE;
@@ -475,18 +485,34 @@ public final class CompactionTask implements Task {
         return AT_ONCE;
     }
 
+    /**
+     * Rewrites a table of an old format. Nothing waits for that, so it leaves the CPU to the
+     * program: it uses one thread, and then rests for as long as it has worked.
+     */
+    private long updateFormat(Plan plan, StepContext step, Pressure pressure) throws IOException {
+        long began = context.scheduler().millis();
+        long pause = Math.max(readers.pauseMillis(), nextUpdateMillis - began);
+        if (pause > 0) {
+            return Math.min(pause, Pressure.TICK_MILLIS);
+        }
+        boolean isDone = execute(plan, step, step.tools().unassisted(), pressure);
+        nextUpdateMillis = 2 * context.scheduler().millis() - began;
+        return isDone ? AT_ONCE : awaitSpace();
+    }
+
     /** Executes a step; returns false if there is no disk space for its edit. */
-    private boolean execute(Plan plan, StepContext step, Pressure pressure) throws IOException {
+    private boolean execute(Plan plan, StepContext step, TreeTools tools, Pressure pressure)
+            throws IOException {
         if (!prepareEdit(step)) {
             return false;
         }
         Recorded event = context.measures().compaction(plan.getClass().getSimpleName());
-        TreeTools tools =
+        TreeTools sized =
                 pressure.isQuiet() || manual != null
-                        ? step.tools()
-                        : step.tools().underLoad(context.diskBudget().tableBytes());
+                        ? tools
+                        : tools.underLoad(context.diskBudget().tableBytes());
         readers.beginStep();
-        Outcome outcome = tools.compactor().execute(plan, step);
+        Outcome outcome = sized.compactor().execute(plan, step);
         readers.endStep();
         if (outcome != null) {
             var ignored = install(outcome.equals(Outcome.NONE) ? null : outcome);

@@ -10,13 +10,16 @@ import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Resources;
+import dev.logkv.engine.compaction.TreeShape;
+import dev.logkv.engine.fs.DiskFileSystem;
 import dev.logkv.engine.tool.EngineTools;
 import dev.logkv.testkit.Compressed;
+import dev.logkv.testkit.SimulatedStore;
+import dev.logkv.testkit.VirtualClock;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.io.UncheckedIOException;
+import java.lang.foreign.Arena;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +53,7 @@ class DefaultCompressionTest {
     }
 
     @Test
-    void oldTables_areRewrittenInTheBackground_onceNoOldReaderIsLeft() {
+    void oldTables_areRewrittenInTheBackground_afterTheStart() throws IOException {
         Resources resources = Resources.own(16 << 20);
         EngineTools.keepOldTables(resources, () -> true);
         try (LogKV db = LogKV.open(store, Options.builder().resources(resources).build())) {
@@ -58,11 +61,23 @@ class DefaultCompressionTest {
         }
         assertThat(versions()).containsOnly(2);
 
-        try (LogKV db = LogKV.open(store)) {
-            while (!versions().stream().allMatch(version -> version == 4)) {
-                Thread.yield();
-            }
+        Options options = Options.builder().build();
+        SimulatedStore reopened =
+                SimulatedStore.open(
+                        new DiskFileSystem(),
+                        store,
+                        options,
+                        TreeShape.of(options.tableBytes()),
+                        1,
+                        new VirtualClock(),
+                        Arena::allocate);
+        try (LogKV db = reopened.db()) {
+            reopened.scheduler().advance(9_000);
+            assertThat(versions()).containsOnly(2);
 
+            reopened.scheduler().advance(9_000);
+
+            assertThat(versions()).containsOnly(4);
             assertThat(db.get(key(7))).isEqualTo(value(7));
         }
         assertThat(LogKV.verify(store).problems()).isEmpty();
@@ -150,17 +165,10 @@ class DefaultCompressionTest {
         }
     }
 
-    private List<Integer> versions() {
+    private List<Integer> versions() throws IOException {
         var versions = new ArrayList<Integer>();
-        try {
-            for (Path table : tables()) {
-                byte[] bytes = Files.readAllBytes(table);
-                versions.add(bytes.length > VERSION_OFFSET ? (int) bytes[VERSION_OFFSET] : 0);
-            }
-        } catch (NoSuchFileException replaced) {
-            versions.add(0);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        for (Path table : tables()) {
+            versions.add((int) Files.readAllBytes(table)[VERSION_OFFSET]);
         }
         return versions;
     }
