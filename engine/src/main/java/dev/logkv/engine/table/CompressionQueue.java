@@ -147,6 +147,14 @@ final class CompressionQueue implements BlockSink {
         return streakBlocks >= UNTRIED_PART;
     }
 
+    /**
+     * Continues as after a streak of some blocks, because samples of the next ones did not shrink.
+     */
+    void expectStreak(int blocks) throws IOException {
+        drain();
+        streakBlocks = Math.max(streakBlocks, blocks);
+    }
+
     /** Ends a streak, because a new dictionary may compress the next blocks. */
     void tryAgain() {
         streakBlocks = 0;

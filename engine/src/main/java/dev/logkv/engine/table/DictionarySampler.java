@@ -54,6 +54,9 @@ final class DictionarySampler implements BlockSink {
     private long measuredBytes;
     private long measuredStoredBytes;
 
+    /** Whether any piece of the window has shrunk in a measurement or a probe. */
+    private boolean hasShrunk;
+
     DictionarySampler(FileOutput output, CompressionQueue queue) {
         this.output = output;
         this.queue = queue;
@@ -74,11 +77,17 @@ final class DictionarySampler implements BlockSink {
         windowBytes += block.dataBytes();
         if (window.size() <= MEASURED_FIRST || window.size() % MEASURED_SPACING == 0) {
             measuredBytes += block.dataBytes();
-            measuredStoredBytes += packer.storedBytes(block, dictionary);
+            measuredStoredBytes += storedBytes(block, dictionary);
         }
         if (windowBytes >= WINDOW_BYTES) {
             drain();
         }
+    }
+
+    private int storedBytes(PlainBlock block, PieceDictionary tried) {
+        int bytes = packer.storedBytes(block, tried);
+        hasShrunk |= packer.hasCompressed();
+        return bytes;
     }
 
     private void pass(PlainBlock block) throws IOException {
@@ -105,6 +114,7 @@ final class DictionarySampler implements BlockSink {
         windowBytes = 0;
         measuredBytes = 0;
         measuredStoredBytes = 0;
+        hasShrunk = false;
     }
 
     private void tryNewDictionary() throws IOException {
@@ -112,17 +122,22 @@ final class DictionarySampler implements BlockSink {
         byte[] sample = sample(spacing);
         var index = new Lz4Encoder.Index(new Lz4(sample, sample.length));
         var candidate = new PieceDictionary(output.position(), index);
+        List<PlainBlock> probes = new ArrayList<>();
         long plain = 0;
-        long before = 0;
         long after = 0;
         for (int i = spacing / 2; i < window.size(); i += spacing) {
             PlainBlock probe = window.get(i);
             if (!probe.isNegligible()) {
+                probes.add(probe);
                 plain += probe.dataBytes();
-                before += packer.storedBytes(probe, dictionary);
-                after += packer.storedBytes(probe, candidate);
+                after += storedBytes(probe, candidate);
             }
         }
+        if (!hasShrunk) {
+            queue.expectStreak(window.size());
+            return;
+        }
+        long before = probes.stream().mapToLong(probe -> storedBytes(probe, dictionary)).sum();
         if (before - after <= GAIN_MIN * before) {
             return;
         }

@@ -48,6 +48,11 @@ final class PiecePacker implements CompressionQueue.Packer {
         return filled;
     }
 
+    /** Returns whether the latest block had a piece that shrank. */
+    boolean hasCompressed() {
+        return isCompressed;
+    }
+
     private void fill(PlainBlock block, @Nullable PieceDictionary dictionary) {
         int room = block.entriesBytes() + block.entries * OVERHEAD_MAX;
         if (stored.length < room) {

@@ -155,6 +155,24 @@ class PieceTableTest {
     }
 
     @Test
+    void text_afterAWindowOfRandomValues_isCompressed() throws IOException {
+        List<Entry> entries =
+                IntStream.range(0, 14_000)
+                        .mapToObj(i ->
+                                Entry.put(
+                                        1,
+                                        Change.bytes("k" + (10_000 + i)),
+                                        0,
+                                        i < 10_000 ? noise(i, 100) : new byte[250]))
+                        .toList();
+
+        TableProperties written = tables.write(1, SETTINGS, entries, List.of());
+
+        assertThat(written.fileBytes()).isLessThan(written.dataBytes() * 7 / 10);
+        assertThat(TableFixture.all(tables.open(1).cursor(null, null, false))).isEqualTo(entries);
+    }
+
+    @Test
     void values_ofEverySizeClass_areFound_alsoWhereMemoryIsScarce() throws IOException {
         var entries = new ArrayList<Entry>();
         for (int bytes :
