@@ -13,6 +13,7 @@ import dev.logkv.build.Effort;
 import dev.logkv.tests.support.QuietLog;
 import dev.logkv.tests.support.TreeStore;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -56,7 +57,9 @@ class ReadersStressTest {
                 stats = store.stats();
             }
             assertThat(stats.cursors() + stats.snapshots()).isZero();
-            for (int i = 0; i < 200 && store.stats().tree().releasableBytes() > 0; i++) {
+            // A background task releases the files, so a number of attempts is no bound.
+            Instant deadline = Instant.now().plusSeconds(30);
+            while (store.stats().tree().releasableBytes() > 0 && Instant.now().isBefore(deadline)) {
                 store.compact();
             }
             assertThat(store.stats().tree().releasableBytes()).as("pinned files").isZero();
