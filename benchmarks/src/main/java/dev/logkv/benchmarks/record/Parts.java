@@ -267,7 +267,7 @@ final class Parts {
                             "Server: search",
                             240,
                             List.of(LAUNCHER, KVROCKS),
-                            "server search",
+                            "server search --timeout 300",
                             "--documents 5000 --vectors 1000 --seconds 0.1",
                             """
                             A conversation has 50 messages of 1 KB, with three tags and a number.
