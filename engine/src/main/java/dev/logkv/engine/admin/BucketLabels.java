@@ -1,7 +1,6 @@
 package dev.logkv.engine.admin;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.PrintableBytes;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.CatalogLayout;
@@ -57,8 +56,7 @@ final class BucketLabels {
         BucketKey key = BucketKey.of(operation);
         newest.merge(key, sequence, Math::max);
         if (operation.kind() == OperationKind.PUT) {
-            byte[] value =
-                    Bytes.copy(operation.bytes(), operation.valueOffset(), operation.valueBytes());
+            byte[] value = operation.copyOfValue();
             CatalogLayout.decode(key.key(), value)
                     .filter(entry -> !entry.isNextId())
                     .ifPresent(entry -> byId.put(entry.id(), new Named(entry.name(), sequence)));

@@ -2,7 +2,7 @@ package dev.logkv.engine.codec;
 
 import java.lang.foreign.MemorySegment;
 
-/** Copies bytes out of memory segments, with a fast path for short lengths. */
+/** Copies bytes out of memory segments and arrays, with fast paths for short lengths. */
 public final class Bytes {
 
     /**
@@ -12,6 +12,38 @@ public final class Bytes {
     private static final int SMALL = 64;
 
     private Bytes() {}
+
+    /** Returns eight bytes of an array as a little-endian number, with zeros beyond its end. */
+    public static long word(byte[] bytes, int index) {
+        return index <= bytes.length - Long.BYTES
+                ? (long) Layouts.U64_IN_ARRAY.get(bytes, index)
+                : lastWord(bytes, index);
+    }
+
+    private static long lastWord(byte[] bytes, int index) {
+        int missing = index + Long.BYTES - bytes.length;
+        if (bytes.length >= Long.BYTES && missing < Long.BYTES) {
+            return (long) Layouts.U64_IN_ARRAY.get(bytes, index - missing)
+                    >>> (missing * Byte.SIZE);
+        }
+        long word = 0;
+        for (int at = bytes.length - 1; at >= index; at--) {
+            word = word << Byte.SIZE | (bytes[at] & 0xff);
+        }
+        return word;
+    }
+
+    /** Like {@link Segments#word}, for an array. */
+    public static long word(byte[] bytes, int index, int length) {
+        return lowBytes(word(bytes, index), length);
+    }
+
+    /** Keeps the lowest bytes of a word, or all of them if the length is eight or more. */
+    static long lowBytes(long word, int length) {
+        // Shift in two halves, because Java treats a shift by 64 as a shift by 0.
+        int halfShift = Math.min(length, Long.BYTES) * (Byte.SIZE / 2);
+        return word & ~(-1L << halfShift << halfShift);
+    }
 
     /** Copies a byte range into an array. */
     public static void copy(MemorySegment source, long offset, byte[] target, int to, int count) {

@@ -48,10 +48,7 @@ public final class Segments {
         if (offset > bytes.byteSize() - Long.BYTES) {
             return lastWord(bytes, offset, length);
         }
-        int halfShift =
-                // Shift in two halves, because Java treats a shift by 64 as a shift by 0.
-                Math.min(length, Long.BYTES) * (Byte.SIZE / 2);
-        return u64(bytes, offset) & ~(-1L << halfShift << halfShift);
+        return Bytes.lowBytes(u64(bytes, offset), length);
     }
 
     private static long lastWord(MemorySegment bytes, long offset, int length) {

@@ -78,6 +78,28 @@ public final class Varint {
         return bytes(readBytes(source, offset));
     }
 
+    /** Reads a {@code long} from a validated array. */
+    public static long readLong(byte[] source, int index) {
+        long word = Bytes.word(source, index);
+        long lasts = ~word & TOP_BITS;
+        long low = packed(word & (lasts ^ (lasts - 1)) & ~TOP_BITS);
+        return lasts != 0 ? low : low | (source[index + Long.BYTES] & 0x7fL) << (7 * Long.BYTES);
+    }
+
+    /** Returns the encoded length of the validated {@code long} at an index. */
+    public static int bytesAt(byte[] source, int index) {
+        return Long.numberOfTrailingZeros(~Bytes.word(source, index) & TOP_BITS) / Byte.SIZE + 1;
+    }
+
+    /**
+     * Returns the index after a {@code long} in bytes that may be corrupt, or -1 if no valid,
+     * shortest encoding ends within the input.
+     */
+    public static int endChecked(byte[] source, int index, int end) {
+        int next = index + bytesAt(source, index);
+        return next <= end && (next == index + 1 || source[next - 1] > 0) ? next : -1;
+    }
+
     /** Like {@link #readLongChecked}, and also -1 for a value that exceeds an {@code int}. */
     public static int readChecked(MemorySegment source, long offset, long end) {
         long value = readLongChecked(source, offset, Math.min(end, offset + BYTES_MAX));

@@ -2,7 +2,6 @@ package dev.logkv.engine.compaction;
 
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.EntryCursor;
-import dev.logkv.engine.entry.Keys;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.RangeDeletion;
 import java.util.List;
@@ -203,7 +202,7 @@ final class StepCursor implements EntryCursor {
     }
 
     private static long prefix(Operation operation) {
-        return Keys.prefix(operation.bytes(), operation.keyOffset(), operation.keyBytes());
+        return operation.keyPrefix();
     }
 
     /**
@@ -216,12 +215,6 @@ final class StepCursor implements EntryCursor {
         }
         return sourcePrefix != openPrefix
                 ? Long.compareUnsigned(sourcePrefix, openPrefix)
-                : Keys.compareAfterPrefix(
-                        source.bytes(),
-                        source.keyOffset(),
-                        source.keyBytes(),
-                        inOpen.bytes(),
-                        inOpen.keyOffset(),
-                        inOpen.keyBytes());
+                : source.compareKeyTo(inOpen);
     }
 }

@@ -1,6 +1,5 @@
 package dev.logkv.engine.entry;
 
-import dev.logkv.engine.codec.Bytes;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -38,9 +37,7 @@ public record BucketKey(int bucket, byte[] key) implements Comparable<BucketKey>
 
     /** Returns a copy of the key of an operation. */
     public static BucketKey of(Operation operation) {
-        return new BucketKey(
-                operation.bucket(),
-                Bytes.copy(operation.bytes(), operation.keyOffset(), operation.keyBytes()));
+        return new BucketKey(operation.bucket(), operation.copyOfKey());
     }
 
     /** Returns the bound that a scan crosses right before it reaches the key of an operation. */
@@ -91,8 +88,8 @@ public record BucketKey(int bucket, byte[] key) implements Comparable<BucketKey>
 
     /** Compares this key with the key of an operation. */
     public int compareTo(Operation operation) {
-        return compareTo(
-                operation.bucket(), operation.bytes(), operation.keyOffset(), operation.keyBytes());
+        int buckets = Integer.compare(bucket, operation.bucket());
+        return buckets != 0 ? buckets : -operation.compareKeyTo(key);
     }
 
     @Override

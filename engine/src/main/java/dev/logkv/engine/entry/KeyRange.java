@@ -81,10 +81,8 @@ public record KeyRange(int bucket, byte @Nullable [] from, byte @Nullable [] to,
     /** Returns whether the key of an operation is within the bounds. */
     public boolean contains(Operation key) {
         return key.bucket() == bucket
-                && (from == null
-                        || Keys.compare(key.bytes(), key.keyOffset(), key.keyBytes(), from) >= 0)
-                && (to == null
-                        || Keys.compare(key.bytes(), key.keyOffset(), key.keyBytes(), to) < 0);
+                && (from == null || key.compareKeyTo(from) >= 0)
+                && (to == null || key.compareKeyTo(to) < 0);
     }
 
     @Override

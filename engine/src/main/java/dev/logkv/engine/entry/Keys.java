@@ -1,5 +1,6 @@
 package dev.logkv.engine.entry;
 
+import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.codec.Segments;
 import java.lang.foreign.MemorySegment;
@@ -32,14 +33,42 @@ public final class Keys {
      * @param from the index of the first byte, at most the key's length
      */
     public static long prefix(byte[] key, int from) {
-        if (key.length - from >= Long.BYTES) {
-            return Long.reverseBytes((long) Layouts.U64_IN_ARRAY.get(key, from));
+        return Long.reverseBytes(Bytes.word(key, from));
+    }
+
+    /** Like {@link #prefix(MemorySegment, long, int)}, for a key within an array. */
+    static long prefix(byte[] bytes, int index, int length) {
+        return Long.reverseBytes(Bytes.word(bytes, index, length));
+    }
+
+    /** Returns whether two keys of the same length within arrays are equal. */
+    static boolean equal(byte[] left, int leftIndex, byte[] right, int rightIndex, int length) {
+        for (int at = (length - 1) & -Long.BYTES; at >= 0; at -= Long.BYTES) {
+            if (Bytes.word(left, leftIndex + at, length - at)
+                    != Bytes.word(right, rightIndex + at, length - at)) {
+                return false;
+            }
         }
-        long prefix = 0;
-        for (int i = 0; i < key.length - from; i++) {
-            prefix |= (key[from + i] & 0xffL) << (56 - 8 * i);
+        return true;
+    }
+
+    /** Compares two keys within arrays; the result is negative if the left key sorts first. */
+    static int compare(
+            byte[] left,
+            int leftIndex,
+            int leftLength,
+            byte[] right,
+            int rightIndex,
+            int rightLength) {
+        int length = Math.min(leftLength, rightLength);
+        for (int at = 0; at < length; at += Long.BYTES) {
+            long leftWord = prefix(left, leftIndex + at, length - at);
+            long rightWord = prefix(right, rightIndex + at, length - at);
+            if (leftWord != rightWord) {
+                return Long.compareUnsigned(leftWord, rightWord);
+            }
         }
-        return prefix;
+        return Integer.compare(leftLength, rightLength);
     }
 
     /** Returns whether two keys of the same length are equal. */
@@ -124,26 +153,6 @@ public final class Keys {
             }
         }
         return Integer.compare(leftLength, right.length);
-    }
-
-    /** Compares two keys whose {@linkplain #prefix prefixes} are equal. */
-    public static int compareAfterPrefix(
-            MemorySegment left,
-            long leftOffset,
-            int leftLength,
-            MemorySegment right,
-            long rightOffset,
-            int rightLength) {
-        // If one key ends within the prefix, the rest of the other key's prefix is zeros.
-        return Math.min(leftLength, rightLength) <= Long.BYTES
-                ? Integer.compare(leftLength, rightLength)
-                : compare(
-                        left,
-                        leftOffset + Long.BYTES,
-                        leftLength - Long.BYTES,
-                        right,
-                        rightOffset + Long.BYTES,
-                        rightLength - Long.BYTES);
     }
 
     /** Returns the length of the longest common prefix of two keys. */

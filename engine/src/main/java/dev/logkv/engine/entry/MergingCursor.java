@@ -283,14 +283,7 @@ public final class MergingCursor implements EntryCursor {
         if (left.prefix != right.prefix) {
             return Long.compareUnsigned(left.prefix, right.prefix);
         }
-        int keys =
-                Keys.compareAfterPrefix(
-                        left.operation.bytes(),
-                        left.operation.keyOffset(),
-                        left.operation.keyBytes(),
-                        right.operation.bytes(),
-                        right.operation.keyOffset(),
-                        right.operation.keyBytes());
+        int keys = left.operation.compareKeyTo(right.operation);
         return keys != 0 ? keys : Long.compare(right.cursor.sequence(), left.cursor.sequence());
     }
 
@@ -327,7 +320,7 @@ public final class MergingCursor implements EntryCursor {
          */
         void load() {
             bucket = operation.bucket();
-            prefix = Keys.prefix(operation.bytes(), operation.keyOffset(), operation.keyBytes());
+            prefix = operation.keyPrefix();
         }
     }
 }

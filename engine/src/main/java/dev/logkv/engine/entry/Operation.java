@@ -6,6 +6,8 @@ import dev.logkv.engine.codec.ScratchArrays;
 import dev.logkv.engine.codec.Segments;
 import dev.logkv.engine.codec.Varint;
 import java.lang.foreign.MemorySegment;
+import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  *
  * The key and the value of a DELETE_RANGE are the bounds of the range. DELETE_RANGE operations
  * occur only in the log, and value pointers only in tables.
+ *
+ * <p>Most operations that a read uses are verified copies in arrays. The methods that copy and
+ * compare keys and values read an array directly, which is faster than through {@link #bytes}.
  */
 public final class Operation {
 
@@ -31,10 +36,14 @@ public final class Operation {
     /** The value of {@link #expiryMillis()} for an operation that does not expire. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    private MemorySegment bytes = MemorySegment.NULL;
-
     /** The minimum size of an operation: kind, bucket, and the length of an empty key. */
     public static final int BYTES_MIN = 3;
+
+    /** The array that contains this operation, or null if only {@link #bytes} is known. */
+    private byte @Nullable [] array;
+
+    /** The memory that contains this operation. For an array, it is null until it is needed. */
+    private @Nullable MemorySegment bytes = MemorySegment.NULL;
 
     private byte kind;
     private int bucket;
@@ -83,16 +92,45 @@ public final class Operation {
     /** Decodes the operation at an offset. The bytes must have been validated. */
     public Operation at(MemorySegment bytes, long offset) {
         setBytes(bytes);
-        long header = commonHeader(bytes, offset);
-        if (header == 0) {
+        return decode(commonHeader(bytes, offset), offset);
+    }
+
+    /** Like {@link #at(MemorySegment, long)}, for an operation in an array. */
+    public Operation at(byte[] source, int index) {
+        setArray(source);
+        long header = Bytes.word(source, index);
+        return decode(isCommon(header) ? header : 0, index);
+    }
+
+    /**
+     * Decodes a table operation in an array that may be corrupt. Reads only its header.
+     *
+     * @param index the start, less than {@code end}
+     * @return false unless a complete operation ends at or before {@code end}
+     */
+    public boolean atChecked(byte[] source, int index, int end) {
+        setArray(source);
+        long header = Bytes.word(source, index);
+        if (isCommon(header) && isShortest(header)) {
+            return decode(header, index).end() <= end;
+        }
+        boolean isValid = tabledEndChecked(bytes(), index, end) >= 0;
+        if (isValid) {
+            readHeader(index);
+        }
+        return isValid;
+    }
+
+    private Operation decode(long commonHeader, long offset) {
+        if (commonHeader == 0) {
             readHeader(offset);
         } else {
             kind = OperationKind.PUT;
-            bucket = bucketOf(header);
-            keyBytes = keyBytesOf(header);
+            bucket = bucketOf(commonHeader);
+            keyBytes = keyBytesOf(commonHeader);
             expiryMillis = NEVER;
-            valueBytes = valueBytesOf(header);
-            keyOffset = offset + headerBytesOf(header);
+            valueBytes = valueBytesOf(commonHeader);
+            keyOffset = offset + headerBytesOf(commonHeader);
         }
         return this;
     }
@@ -112,6 +150,10 @@ public final class Operation {
         return (byte) header == OperationKind.PUT
                 && (header & 0x80_80_00L) == 0
                 && (!hasLongValue(header) || (header & 0x80_00_00_00_00L) == 0);
+    }
+
+    private static boolean isShortest(long header) {
+        return hasLongValue(header) == valueBytesOf(header) >= 0x80;
     }
 
     private static boolean hasLongValue(long header) {
@@ -143,10 +185,20 @@ public final class Operation {
     private void setBytes(MemorySegment memory) {
         if (bytes != memory) {
             bytes = memory;
+            array = null;
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // identity is meant
+    private void setArray(byte[] source) {
+        if (array != source) {
+            array = source;
+            bytes = null;
         }
     }
 
     private void readHeader(long offset) {
+        MemorySegment bytes = bytes();
         kind = Segments.u8(bytes, offset);
         long at = offset + 1;
         bucket = Varint.read(bytes, at);
@@ -168,7 +220,11 @@ public final class Operation {
 
     /** Positions this instance at the same operation as {@code other}. */
     public void copyFrom(Operation other) {
-        setBytes(other.bytes);
+        if (other.array != null) {
+            setArray(other.array);
+        } else {
+            setBytes(other.bytes());
+        }
         kind = other.kind;
         bucket = other.bucket;
         keyBytes = other.keyBytes;
@@ -177,9 +233,62 @@ public final class Operation {
         keyOffset = other.keyOffset;
     }
 
-    /** Returns the memory that contains this operation. */
+    /** Returns the memory that contains this operation, which is read-only for an array. */
     public MemorySegment bytes() {
-        return bytes;
+        MemorySegment known = bytes;
+        if (known == null) {
+            known = MemorySegment.ofArray(Objects.requireNonNull(array)).asReadOnly();
+            bytes = known;
+        }
+        return known;
+    }
+
+    public byte[] copyOfKey() {
+        return copy(keyOffset, keyBytes);
+    }
+
+    /** Returns a copy of the value, which must not be {@linkplain #isSeparated separated}. */
+    public byte[] copyOfValue() {
+        return copy(valueOffset(), valueBytes);
+    }
+
+    private byte[] copy(long offset, int count) {
+        return array != null
+                ? Arrays.copyOfRange(array, (int) offset, (int) offset + count)
+                : Bytes.copy(bytes(), offset, count);
+    }
+
+    /** Returns the {@linkplain Keys#prefix(byte[]) prefix} of the key. */
+    public long keyPrefix() {
+        return array != null
+                ? Keys.prefix(array, (int) keyOffset, keyBytes)
+                : Keys.prefix(bytes(), keyOffset, keyBytes);
+    }
+
+    /** Compares the key with another, regardless of buckets. */
+    public int compareKeyTo(byte[] key) {
+        return array != null
+                ? Keys.compare(array, (int) keyOffset, keyBytes, key, 0, key.length)
+                : Keys.compare(bytes(), keyOffset, keyBytes, key);
+    }
+
+    /** Compares the key with that of another operation, regardless of buckets. */
+    public int compareKeyTo(Operation other) {
+        return (array != null && other.array != null)
+                ? Keys.compare(
+                        array,
+                        (int) keyOffset,
+                        keyBytes,
+                        other.array,
+                        (int) other.keyOffset,
+                        other.keyBytes)
+                : Keys.compare(
+                        bytes(),
+                        keyOffset,
+                        keyBytes,
+                        other.bytes(),
+                        other.keyOffset,
+                        other.keyBytes);
     }
 
     /** Returns one of {@link OperationKind}. */
@@ -245,7 +354,7 @@ public final class Operation {
     /** Writes the header, with the given kind, and the key. Returns the index after them. */
     public int writeHeaderAndKey(byte[] target, int index, byte kind) {
         int at = writeHeader(target, index, kind, bucket, keyBytes, valueBytes, expiryMillis);
-        Bytes.copy(bytes, keyOffset, target, at, keyBytes);
+        Bytes.copy(bytes(), keyOffset, target, at, keyBytes);
         return at + keyBytes;
     }
 
@@ -256,9 +365,17 @@ public final class Operation {
 
     /** Returns whether this has the same bucket and key as another operation. */
     public boolean isOnKeyOf(Operation other) {
-        return keyBytes == other.keyBytes
-                && bucket == other.bucket
-                && Keys.equal(bytes, keyOffset, other.bytes, other.keyOffset, keyBytes);
+        if (keyBytes != other.keyBytes || bucket != other.bucket) {
+            return false;
+        }
+        return (array != null && other.array != null)
+                ? Keys.equal(array, (int) keyOffset, other.array, (int) other.keyOffset, keyBytes)
+                : Keys.equal(bytes(), keyOffset, other.bytes(), other.keyOffset, keyBytes);
+    }
+
+    /** Returns whether this has the given bucket and key. */
+    public boolean isOn(int otherBucket, byte[] key) {
+        return keyBytes == key.length && bucket == otherBucket && compareKeyTo(key) == 0;
     }
 
     /**
@@ -357,6 +474,12 @@ public final class Operation {
         return count;
     }
 
+    /** Returns whether possibly corrupt bytes are exactly one log operation. */
+    public static boolean isAlone(MemorySegment bytes, long from, long to) {
+        return OperationKind.isLogged(Segments.u8(bytes, from))
+                && endChecked(bytes, from, to) == to;
+    }
+
     /**
      * Validates that possibly corrupt bytes start with a complete table operation.
      *
@@ -365,7 +488,7 @@ public final class Operation {
      */
     public static long tabledEndChecked(MemorySegment bytes, long from, long to) {
         long header = commonHeader(bytes, from);
-        if (header != 0 && hasLongValue(header) == valueBytesOf(header) >= 0x80) {
+        if (header != 0 && isShortest(header)) {
             long end = from + headerBytesOf(header) + keyBytesOf(header) + valueBytesOf(header);
             return end <= to ? end : -1;
         }

@@ -1,7 +1,5 @@
 package dev.logkv.engine.entry;
 
-import dev.logkv.engine.codec.Bytes;
-
 /**
  * A range tombstone. It hides every operation in its key range that has a lower sequence number.
  *
@@ -17,7 +15,7 @@ public record RangeDeletion(BucketKey from, BucketKey to, long sequence) {
      * @param operation an operation of kind {@link OperationKind#DELETE_RANGE}
      */
     public static RangeDeletion of(Operation operation, long sequence) {
-        byte[] end = Bytes.copy(operation.bytes(), operation.valueOffset(), operation.valueBytes());
+        byte[] end = operation.copyOfValue();
         return new RangeDeletion(
                 BucketKey.of(operation),
                 BucketKey.endOfDeletion(operation.bucket(), end),

@@ -3,7 +3,6 @@ package dev.logkv.engine.feed;
 import dev.logkv.Change;
 import dev.logkv.ChangeBatch;
 import dev.logkv.Range;
-import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.entry.CatalogLayout;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
@@ -103,11 +102,11 @@ final class ChangeDecoder {
     }
 
     static byte[] key(Operation operation) {
-        return Bytes.copy(operation.bytes(), operation.keyOffset(), operation.keyBytes());
+        return operation.copyOfKey();
     }
 
     /** Returns a copy of an operation's inline value. */
     static byte[] value(Operation operation) {
-        return Bytes.copy(operation.bytes(), operation.valueOffset(), operation.valueBytes());
+        return operation.copyOfValue();
     }
 }

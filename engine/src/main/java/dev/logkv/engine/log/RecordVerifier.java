@@ -1,6 +1,7 @@
 package dev.logkv.engine.log;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.Fingerprint;
 import dev.logkv.engine.codec.Layouts;
 import dev.logkv.engine.codec.MappedReads;
@@ -105,23 +106,45 @@ public final class RecordVerifier implements LogVerifier {
      * than a mapping until the JIT compiler has finished.
      */
     private static int intactBytes(byte[] chunk, int count, long seed, long offset) {
-        CRC32C crc = new CRC32C();
         int at = 0;
         while (count - at >= RecordFormat.HEADER_BYTES) {
             int length = (int) Layouts.U32_IN_ARRAY.get(chunk, at + RecordFormat.LENGTH);
             if (length < RecordFormat.HEADER_BYTES || length > count - at) {
                 break;
             }
-            crc.reset();
-            crc.update(chunk, at + RecordFormat.LENGTH, length - RecordFormat.LENGTH);
-            int sum = (int) crc.getValue();
-            int actual = RecordEncoder.checksum(sum, seed, offset + at);
-            if (actual != (int) Layouts.U32_IN_ARRAY.get(chunk, at + RecordFormat.CHECKSUM)) {
+            if (!isIntact(chunk, at, length, seed, offset + at)) {
                 break;
             }
             at += length;
         }
         return at;
+    }
+
+    /** Returns whether the copy of the record at an offset matches its checksum. */
+    private static boolean isIntact(byte[] copy, int at, int length, long seed, long offset) {
+        CRC32C crc = new CRC32C();
+        crc.update(copy, at + RecordFormat.LENGTH, length - RecordFormat.LENGTH);
+        return RecordEncoder.checksum(crc.getValue(), seed, offset)
+                == (int) Layouts.U32_IN_ARRAY.get(copy, at + RecordFormat.CHECKSUM);
+    }
+
+    @Override
+    public boolean readCopy(int number, long offset, int bytesMax, Operation view) {
+        long record = offset - RecordFormat.HEADER_BYTES;
+        long lengthAndDelta = bytes.get(Layouts.U64, record + RecordFormat.LENGTH);
+        int length = (int) lengthAndDelta;
+        if (lengthAndDelta >>> Integer.SIZE != number
+                || length <= RecordFormat.HEADER_BYTES
+                || length > Math.min(bytesMax, bytes.byteSize() - record)
+                || (length >= LONG_BYTES && !Operation.isAlone(bytes, offset, record + length))) {
+            return false;
+        }
+        byte[] copy = Bytes.copy(bytes, record, length);
+        boolean isIntact = isIntact(copy, 0, length, seed, record);
+        if (isIntact) {
+            view.at(copy, RecordFormat.HEADER_BYTES);
+        }
+        return isIntact;
     }
 
     @Override
@@ -183,21 +206,30 @@ public final class RecordVerifier implements LogVerifier {
             long end = record + bytes.get(Layouts.U32, record + RecordFormat.LENGTH);
             if (end > offset
                     && end <= bytes.byteSize()
-                    && matches(record, end, first, number, withValue)) {
+                    && (end - record < LONG_BYTES
+                            ? matches(record, end)
+                            : matchesLong(record, end, first, number, withValue))) {
                 return true;
             }
         }
         return false;
     }
 
+    private boolean matches(long record, long end) {
+        long from = record + RecordFormat.LENGTH;
+        int stored = bytes.get(Layouts.U32, record + RecordFormat.CHECKSUM);
+        int crc = StoredChecksum.of(bytes, from, end - from);
+        return RecordEncoder.checksum(crc, seed, record) == stored;
+    }
+
     /**
-     * Returns whether a record's checksum matches, and if so caches the fingerprints of the
+     * Returns whether a long record's checksum matches, and if so caches the fingerprints of the
      * operations around {@code wanted}. The fingerprints are computed before the checksum, so that
      * the checksum detects any corruption that they include.
      */
-    private boolean matches(long record, long end, int first, int wanted, boolean withValue) {
+    private boolean matchesLong(long record, long end, int first, int wanted, boolean withValue) {
         long at = record + RecordFormat.HEADER_BYTES;
-        int count = end - record < LONG_BYTES ? 0 : Operation.countChecked(bytes, at, end);
+        int count = Operation.countChecked(bytes, at, end);
         boolean needsAll = withValue && count == 1;
         int skipped = (wanted - first) / WINDOW_OPERATIONS * WINDOW_OPERATIONS;
         long[] taken =
@@ -210,10 +242,7 @@ public final class RecordVerifier implements LogVerifier {
                 taken[i] = ofKey << Integer.SIZE | Integer.toUnsignedLong(ofValue(operation));
             }
         }
-        long from = record + RecordFormat.LENGTH;
-        int stored = bytes.get(Layouts.U32, record + RecordFormat.CHECKSUM);
-        int crc = StoredChecksum.of(bytes, from, end - from);
-        boolean matches = RecordEncoder.checksum(crc, seed, record) == stored;
+        boolean matches = matches(record, end);
         for (int i = 0; matches && i < taken.length; i++) {
             int number = first + skipped + i;
             pageOf(number)[number % PAGE_OPERATIONS] = taken[i];

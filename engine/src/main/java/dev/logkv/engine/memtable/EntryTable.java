@@ -69,12 +69,14 @@ final class EntryTable {
      * operation is returned as a copy, which cannot change after its verification.
      */
     void readWithValue(int number, Operation view) {
-        verify(number, true);
         long offset = offsetOf(number);
+        if (verifier != null && verifier.readCopy(number, offset, COPIED_BYTES_MAX, view)) {
+            return;
+        }
+        verify(number, true);
         view.at(log, offset);
         if (verifier != null && view.end() - offset <= COPIED_BYTES_MAX) {
-            byte[] copy = Bytes.copy(log, offset, (int) (view.end() - offset));
-            view.at(MemorySegment.ofArray(copy).asReadOnly(), 0);
+            view.at(Bytes.copy(log, offset, (int) (view.end() - offset)), 0);
         }
     }
 

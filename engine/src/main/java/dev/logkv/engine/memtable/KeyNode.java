@@ -211,7 +211,7 @@ final class KeyNode {
         for (int high = slots.length; low < high; ) {
             int middle = (low + high) >>> 1;
             Operation other = entries.peek(number(middle));
-            if (Keys.compare(other.bytes(), other.keyOffset(), other.keyBytes(), key) < 0) {
+            if (other.compareKeyTo(key) < 0) {
                 low = middle + 1;
             } else {
                 high = middle;

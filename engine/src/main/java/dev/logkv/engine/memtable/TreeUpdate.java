@@ -1,7 +1,5 @@
 package dev.logkv.engine.memtable;
 
-import dev.logkv.engine.codec.Bytes;
-import dev.logkv.engine.entry.Keys;
 import dev.logkv.engine.entry.Operation;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -216,7 +214,7 @@ final class TreeUpdate {
                 entries.touch(batch, next, Math.min(next + EntryTable.BATCH, batchSize));
             }
             Operation operation = entries.peek(batch[next]);
-            key = Bytes.copy(operation.bytes(), operation.keyOffset(), operation.keyBytes());
+            key = operation.copyOfKey();
         }
     }
 
@@ -225,6 +223,6 @@ final class TreeUpdate {
             return next < batchSize;
         }
         Operation end = entries.peek(fence);
-        return Keys.compare(end.bytes(), end.keyOffset(), end.keyBytes(), key) > 0;
+        return end.compareKeyTo(key) > 0;
     }
 }

@@ -3,7 +3,6 @@ package dev.logkv.engine.read;
 import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.KeyRange;
-import dev.logkv.engine.entry.Keys;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.entry.SkippingCursor;
@@ -178,14 +177,7 @@ final class FirstEntries {
 
     /** Compares two keys of the bucket in scan order. */
     private int compare(Operation left, Operation right) {
-        int order =
-                Keys.compare(
-                        left.bytes(),
-                        left.keyOffset(),
-                        left.keyBytes(),
-                        right.bytes(),
-                        right.keyOffset(),
-                        right.keyBytes());
+        int order = left.compareKeyTo(right);
         return range.reversed() ? -order : order;
     }
 

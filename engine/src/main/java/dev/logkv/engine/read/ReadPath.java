@@ -3,7 +3,6 @@ package dev.logkv.engine.read;
 import dev.logkv.Entry;
 import dev.logkv.Range;
 import dev.logkv.engine.cache.Residency;
-import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.KeyHash;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.entry.KeyRange;
@@ -431,9 +430,7 @@ public final class ReadPath {
     }
 
     private byte[] copyOfValue(Operation found, View view) {
-        return found.isSeparated()
-                ? values(view).copyOfValue(found, true)
-                : Bytes.copy(found.bytes(), found.valueOffset(), found.valueBytes());
+        return found.isSeparated() ? values(view).copyOfValue(found, true) : found.copyOfValue();
     }
 
     /** Resolves {@link #LATEST}. Call it after taking the view, see {@link ReadState}. */

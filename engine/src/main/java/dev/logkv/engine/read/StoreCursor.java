@@ -1,7 +1,6 @@
 package dev.logkv.engine.read;
 
 import dev.logkv.Cursor;
-import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.entry.KeyRange;
 import dev.logkv.engine.entry.Operation;
@@ -179,7 +178,7 @@ public final class StoreCursor implements SeekableCursor {
         int stamp = guard.beginRead();
         try {
             Operation entry = entry();
-            byte[] key = Bytes.copy(entry.bytes(), entry.keyOffset(), entry.keyBytes());
+            byte[] key = entry.copyOfKey();
             MappedReads.settle();
             values.checkNotRecycled();
             return key;

@@ -1,6 +1,5 @@
 package dev.logkv.engine.read;
 
-import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.entry.KeyRange;
 import dev.logkv.engine.entry.Operation;
 
@@ -41,7 +40,7 @@ final class ViewScan implements Navigator.Scan {
     @Override
     public byte[] key() {
         Operation entry = entries.current();
-        return Bytes.copy(entry.bytes(), entry.keyOffset(), entry.keyBytes());
+        return entry.copyOfKey();
     }
 
     @Override

@@ -1,9 +1,7 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.codec.Varint;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Operation;
-import java.lang.foreign.MemorySegment;
 
 /**
  * Iterates over the entries of one data block at a time, in either direction. An entry stays
@@ -15,7 +13,6 @@ final class BlockCursor {
     private final Operation probe = new Operation();
 
     private EntryBlock block = EntryBlock.EMPTY;
-    private MemorySegment bytes = block.bytes;
     private int[] starts = block.starts;
 
     /**
@@ -31,7 +28,6 @@ final class BlockCursor {
     /** Places the cursor before the first and after the last entry of a block. */
     BlockCursor enter(EntryBlock next) {
         block = next;
-        bytes = next.bytes;
         starts = next.starts;
         entry = -1;
         low = 0;
@@ -84,7 +80,7 @@ final class BlockCursor {
     private void moveTo(int number) {
         int start = starts[number];
         entry = start != EntryBlock.UNKNOWN ? start : block.start(number);
-        operation.at(bytes, EntryLayout.operation(bytes, entry));
+        block.read(entry, operation);
     }
 
     boolean hasMoved() {
@@ -96,7 +92,7 @@ final class BlockCursor {
     }
 
     long sequence() {
-        return Varint.readLong(bytes, entry);
+        return block.sequence(entry);
     }
 
     /**

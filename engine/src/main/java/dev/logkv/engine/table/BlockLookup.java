@@ -109,7 +109,9 @@ final class BlockLookup {
             return contents.blocks().search(block, bucket, key, sequenceMax, view);
         }
         BucketKey wanted = new BucketKey(bucket, key);
-        BlockCursor entries = new BlockCursor().enter(contents.blocks().readCached(block));
+        EntryBlock hot = contents.blocks().hot(block);
+        BlockCursor entries =
+                new BlockCursor().enter(hot != null ? hot : contents.blocks().readCached(block));
         entries.startAt(wanted);
         long result = OTHER_KEY;
         while (entries.next() && wanted.compareTo(entries.operation()) == 0) {

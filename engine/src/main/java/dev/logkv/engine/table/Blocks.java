@@ -64,13 +64,16 @@ final class Blocks {
      * @throws LogKVException.Corruption if the block is corrupt
      */
     EntryBlock read(int block) {
+        index.verifyEntry(block);
         return read(block, false);
     }
 
-    /** Like {@link #read}, through the block cache. Reads nothing else of the file. */
+    /**
+     * Like {@link #read}, through the block cache. Reads nothing else of the file. The caller has
+     * found no {@link #hot} block, and has verified the block's descriptor.
+     */
     EntryBlock readCached(int block) {
-        EntryBlock hot = hot(block);
-        return hot != null ? hot : read(block, true);
+        return read(block, true);
     }
 
     /**
@@ -103,7 +106,6 @@ final class Blocks {
     }
 
     private EntryBlock read(int block, boolean usesCache) {
-        index.verifyEntry(block);
         if (isPacked(block)) {
             return checked(block, MemorySegment.ofArray(unpacked(block, usesCache)));
         }
@@ -121,12 +123,14 @@ final class Blocks {
     }
 
     private EntryBlock entriesOf(int block, byte[] stored) {
-        if (!isCompressed(block)) {
-            return uncompressed(block, MemorySegment.ofArray(stored), stored);
+        if (pieces != null) {
+            return isCompressed(block) ? inPieces(block, stored) : uncompressed(block, stored);
         }
-        return pieces != null
-                ? inPieces(block, stored)
-                : checked(block, decompressedWhole(block, stored));
+        return checked(
+                block,
+                isCompressed(block)
+                        ? decompressedWhole(block, stored)
+                        : MemorySegment.ofArray(stored));
     }
 
     private EntryBlock inMapping(int block, boolean mustLoad) {
@@ -137,17 +141,19 @@ final class Blocks {
         }
         preloader.require(offset, length);
         checkStored(block);
-        return uncompressed(
-                block,
-                file.asSlice(offset, length),
-                Bytes.copy(file, offset, Piece.HEADER_BYTES_MAX));
-    }
-
-    private EntryBlock uncompressed(int block, MemorySegment bytes, byte[] start) {
+        MemorySegment bytes = file.asSlice(offset, length);
         try {
             return pieces == null
                     ? checked(block, bytes)
-                    : PieceBlock.ofUncompressed(bytes, start, index.entries(block));
+                    : PieceBlock.ofMapped(bytes, index.entries(block));
+        } catch (PackedBlock.Malformed e) {
+            throw malformedPiece(block);
+        }
+    }
+
+    private EntryBlock uncompressed(int block, byte[] stored) {
+        try {
+            return PieceBlock.ofUncompressed(stored, index.entries(block));
         } catch (PackedBlock.Malformed e) {
             throw malformedPiece(block);
         }
@@ -175,11 +181,10 @@ final class Blocks {
         long offset = index.offset(block);
         byte[] cached = cache.decompressed(offset, new byte[0]);
         if (cached != null) {
-            MemorySegment bytes = MemorySegment.ofArray(cached);
-            if (EntryLayout.endChecked(bytes, 0, cached.length) < 0) {
+            if (!EntryLayout.readChecked(cached, 0, cached.length, new Operation())) {
                 throw malformedPiece(block);
             }
-            return EntryBlock.ofOne(bytes, 0);
+            return EntryBlock.ofOne(cached);
         }
         PieceBlock read = inPieces(block, fetch(block));
         if (cache.admitsLarge(offset, index.dataBytes(block))) {

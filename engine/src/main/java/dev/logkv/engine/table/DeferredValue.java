@@ -31,6 +31,7 @@ public final class DeferredValue {
      */
     public static Operation read(Table table, Operation stub, boolean usesCache) {
         int block = (int) ValuePointer.offset(stub.bytes(), stub.valueOffset());
+        table.contents().index().verifyEntry(block);
         BlockCursor entries =
                 new BlockCursor().enter(table.contents().readForScan(block, usesCache));
         entries.next();

@@ -1,10 +1,12 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.codec.Varint;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Operation;
 import java.lang.foreign.MemorySegment;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A verified data block in memory, whose entries can be read by their numbers. Not thread-safe,
@@ -15,32 +17,55 @@ sealed class EntryBlock permits PieceBlock {
     /** The start of an entry that is not decompressed yet. */
     static final int UNKNOWN = -1;
 
-    static final EntryBlock EMPTY = new EntryBlock(MemorySegment.NULL, new int[0]);
+    static final EntryBlock EMPTY = new EntryBlock(new byte[0], new int[0]);
 
-    /** Has the entries, in the {@linkplain EntryLayout uncompressed layout}. Read-only. */
-    final MemorySegment bytes;
+    /**
+     * Has the entries, in the {@linkplain EntryLayout uncompressed layout}, unless they are mapped.
+     */
+    private final byte @Nullable [] array;
 
-    /** The offset of each entry in {@link #bytes}, or {@link #UNKNOWN}. */
+    /** Has the entries of a block that is too large to be copied, and is otherwise empty. */
+    private final MemorySegment mapped;
+
+    /** The offset of each entry, or {@link #UNKNOWN}. */
     final int[] starts;
 
-    EntryBlock(MemorySegment bytes, int[] starts) {
-        this.bytes = bytes.asReadOnly();
+    EntryBlock(byte[] array, int[] starts) {
+        this.array = array;
+        this.mapped = MemorySegment.NULL;
         this.starts = starts;
     }
 
-    /** Returns the block of one entry, which the caller has checked. */
-    static EntryBlock ofOne(MemorySegment bytes, int start) {
-        return new EntryBlock(bytes, new int[] {start});
+    /** Creates a block in a mapping, or in a segment that is a whole array. */
+    EntryBlock(MemorySegment bytes, int[] starts) {
+        this.array = (byte[]) bytes.heapBase().orElse(null);
+        this.mapped = array == null ? bytes.asReadOnly() : MemorySegment.NULL;
+        this.starts = starts;
+    }
+
+    /** Returns the block of the entry that starts an array, which the caller has checked. */
+    static EntryBlock ofOne(byte[] array) {
+        return new EntryBlock(array, new int[] {0});
     }
 
     /**
      * Returns a block that reads the result of {@link #image} in place. The entries need no check,
      * because that method has checked them all.
+     *
+     * @param image a slice of an array
      */
     static EntryBlock ofImage(MemorySegment image) {
-        int[] starts = new int[image.get(Layouts.U32, 0)];
-        MemorySegment.copy(image, Layouts.U32, Integer.BYTES, starts, 0, starts.length);
-        return new EntryBlock(image, starts);
+        byte[] array = (byte[]) image.heapBase().orElseThrow();
+        int from = (int) image.address();
+        int[] starts = new int[(int) Layouts.U32_IN_ARRAY.get(array, from)];
+        for (int entry = 0; entry < starts.length; entry++) {
+            starts[entry] =
+                    from
+                            + (int)
+                                    Layouts.U32_IN_ARRAY.get(
+                                            array, from + (1 + entry) * Integer.BYTES);
+        }
+        return new EntryBlock(array, starts);
     }
 
     /**
@@ -48,18 +73,30 @@ sealed class EntryBlock permits PieceBlock {
      * image, and the entries.
      */
     final byte[] image() {
-        complete();
+        byte[] entries = Objects.requireNonNull(complete().array);
         int head = (1 + starts.length) * Integer.BYTES;
-        byte[] image = new byte[head + (int) bytes.byteSize()];
+        byte[] image = new byte[head + entries.length];
         Layouts.U32_IN_ARRAY.set(image, 0, starts.length);
         for (int entry = 0; entry < starts.length; entry++) {
             Layouts.U32_IN_ARRAY.set(image, (1 + entry) * Integer.BYTES, head + starts[entry]);
         }
-        Bytes.copy(bytes, 0, image, head, image.length - head);
+        System.arraycopy(entries, 0, image, head, entries.length);
         return image;
     }
 
-    /** Returns the offset of an entry in {@link #bytes}, where it is then complete. */
+    /** Positions a view at the operation of the entry at an offset, and returns the view. */
+    final Operation read(int start, Operation view) {
+        return array != null
+                ? view.at(array, start + Varint.bytesAt(array, start))
+                : view.at(mapped, EntryLayout.operation(mapped, start));
+    }
+
+    /** Returns the sequence number of the entry at an offset. */
+    final long sequence(int start) {
+        return array != null ? Varint.readLong(array, start) : Varint.readLong(mapped, start);
+    }
+
+    /** Returns the offset of an entry, which is then complete. */
     int start(int entry) {
         return starts[entry];
     }
@@ -97,6 +134,6 @@ sealed class EntryBlock permits PieceBlock {
 
     /** Returns whether the entry at an offset is before a place. */
     final boolean isBefore(int start, BucketKey place, Operation probe) {
-        return place.compareTo(probe.at(bytes, EntryLayout.operation(bytes, start))) > 0;
+        return place.compareTo(read(start, probe)) > 0;
     }
 }

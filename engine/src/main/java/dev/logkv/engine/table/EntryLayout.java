@@ -26,11 +26,14 @@ final class EntryLayout {
         return entry + Varint.bytesAt(bytes, entry);
     }
 
-    /** Positions a view at the operation of an entry, and returns its sequence number. */
-    static long read(MemorySegment bytes, long entry, Operation view) {
-        long sequence = Varint.readLong(bytes, entry);
-        view.at(bytes, entry + Varint.bytes(sequence));
-        return sequence;
+    /**
+     * Positions a view at the operation of an entry that may be corrupt. Reads only its header.
+     *
+     * @return false unless a complete entry ends at or before {@code end}
+     */
+    static boolean readChecked(byte[] bytes, int entry, int end, Operation view) {
+        int operation = Varint.endChecked(bytes, entry, end - 1);
+        return operation >= 0 && view.atChecked(bytes, operation, end);
     }
 
     /**

@@ -5,7 +5,6 @@ import dev.logkv.engine.codec.Varint;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.OperationKind;
 import dev.logkv.engine.entry.ValuePointer;
-import java.lang.foreign.MemorySegment;
 import java.lang.ref.SoftReference;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +34,8 @@ final class LargeEntries {
     /** The sequence number and the operation of an entry, whose value may be missing. */
     record Entry(long sequence, Operation operation) {
         static Entry firstOf(EntryBlock block) {
-            Operation first = new Operation();
-            return new Entry(EntryLayout.read(block.bytes, block.firstKey(), first), first);
+            int first = block.firstKey();
+            return new Entry(block.sequence(first), block.read(first, new Operation()));
         }
     }
 
@@ -62,11 +61,7 @@ final class LargeEntries {
     /** Returns whether a cached stub shows that a block does not have a key. */
     boolean excludes(int block, int bucket, byte[] key) {
         byte[] known = cached(block);
-        if (known == null) {
-            return false;
-        }
-        MemorySegment stub = MemorySegment.ofArray(known);
-        return !Operation.isOn(stub, EntryLayout.operation(stub, 0), bucket, key);
+        return known != null && !EntryBlock.ofOne(known).read(0, new Operation()).isOn(bucket, key);
     }
 
     /** Returns whether a block's stub is cached. */
@@ -79,11 +74,9 @@ final class LargeEntries {
      *
      * @throws dev.logkv.LogKVException.Corruption if the block is corrupt
      */
-    MemorySegment stub(int block) {
+    EntryBlock stub(int block) {
         byte[] stub = cached(block);
-        return MemorySegment.ofArray(
-                        stub != null ? stub : remember(block, blocks.firstEntry(block)))
-                .asReadOnly();
+        return EntryBlock.ofOne(stub != null ? stub : remember(block, blocks.firstEntry(block)));
     }
 
     /** Caches and returns the stub of a block, given its entry. */

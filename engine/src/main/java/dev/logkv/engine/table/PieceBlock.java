@@ -1,6 +1,7 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.table.lz4.Lz4;
@@ -27,6 +28,9 @@ final class PieceBlock extends EntryBlock {
     private final int[] offsets;
     private final Supplier<LogKVException.Corruption> malformed;
 
+    /** Decodes the entries that are checked. */
+    private final Operation checked = new Operation();
+
     /** The piece that was decompressed last. */
     private int recent;
 
@@ -38,7 +42,7 @@ final class PieceBlock extends EntryBlock {
             int count,
             int entries,
             Supplier<LogKVException.Corruption> malformed) {
-        super(MemorySegment.ofArray(plain), new int[entries]);
+        super(plain, new int[entries]);
         this.stored = stored;
         this.plain = plain;
         this.dictionary = dictionary;
@@ -94,35 +98,52 @@ final class PieceBlock extends EntryBlock {
     /**
      * Opens a block without compressed pieces, in place.
      *
-     * @param headers a copy of the block, or of its start if it has one piece
      * @throws PackedBlock.Malformed if the pieces and their entries do not fill the block
      */
-    static EntryBlock ofUncompressed(MemorySegment bytes, byte[] headers, int entries) {
+    static EntryBlock ofUncompressed(byte[] bytes, int entries) {
         int[] starts = new int[entries];
+        Operation probe = new Operation();
         int entry = 0;
-        for (int at = 0; at < bytes.byteSize(); ) {
-            Piece piece = new Piece(headers, at);
+        for (int at = 0; at < bytes.length; ) {
+            Piece piece = new Piece(bytes, at);
             at = piece.end();
             PackedBlock.require(
                     !piece.isCompressed()
-                            && at <= bytes.byteSize()
+                            && at <= bytes.length
                             && piece.entries() <= entries - entry);
-            findEntries(bytes, piece.payload, piece, starts, entry);
+            findEntries(bytes, piece.payload, piece, starts, entry, probe);
             entry += piece.entries();
         }
         PackedBlock.require(entry == entries);
         return new EntryBlock(bytes, starts);
     }
 
+    /**
+     * Opens an uncompressed block that is too large to be copied.
+     *
+     * @throws PackedBlock.Malformed unless one piece with one entry fills it
+     */
+    static EntryBlock ofMapped(MemorySegment bytes, int entries) {
+        Piece piece = new Piece(Bytes.copy(bytes, 0, Piece.HEADER_BYTES_MAX), 0);
+        PackedBlock.require(
+                !piece.isCompressed()
+                        && piece.end() == bytes.byteSize()
+                        && piece.entries() == 1
+                        && entries == 1
+                        && EntryLayout.endChecked(bytes, piece.payload, piece.payloadEnd)
+                                == piece.payloadEnd);
+        return new EntryBlock(bytes, new int[] {piece.payload});
+    }
+
     /** Checks that a piece's entries fill it, and records their offsets. */
     private static void findEntries(
-            MemorySegment bytes, int start, Piece piece, int[] starts, int first) {
+            byte[] bytes, int start, Piece piece, int[] starts, int first, Operation probe) {
         int end = start + piece.plainBytes;
         int at = start;
         for (int entry = first; entry < first + piece.entries(); entry++) {
-            int next = Pieces.decodeHeader(null, bytes, at, end);
+            PackedBlock.require(EntryLayout.readChecked(bytes, at, end, probe));
             starts[entry] = at;
-            at = next;
+            at = (int) probe.end();
         }
         PackedBlock.require(at == end);
     }
@@ -156,7 +177,7 @@ final class PieceBlock extends EntryBlock {
             } else {
                 System.arraycopy(stored, piece.payload, plain, at, piece.plainBytes);
             }
-            findEntries(bytes, at, piece, starts, firstEntries[number]);
+            findEntries(plain, at, piece, starts, firstEntries[number], checked);
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw malformed.get();
         }
@@ -164,10 +185,10 @@ final class PieceBlock extends EntryBlock {
 
     @Override
     int firstKey() {
-        return firstKeyOf(0, new Operation());
+        return firstKeyOf(0);
     }
 
-    private int firstKeyOf(int number, Operation probe) {
+    private int firstKeyOf(int number) {
         Piece piece = pieces[number];
         int at = offsets[number];
         if (!piece.isCompressed() || starts[firstEntries[number]] != UNKNOWN) {
@@ -175,8 +196,8 @@ final class PieceBlock extends EntryBlock {
         }
         try {
             Lz4Decoder decoder = Pieces.decoder(piece, dictionary, stored, plain, at);
-            Pieces.decodeHeader(decoder, bytes, at, at + piece.plainBytes);
-            decoder.decode((int) probe.at(bytes, EntryLayout.operation(bytes, at)).valueOffset());
+            Pieces.readHeader(decoder, plain, at, at + piece.plainBytes, checked);
+            decoder.decode((int) checked.valueOffset());
             return at;
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw malformed.get();
@@ -193,7 +214,7 @@ final class PieceBlock extends EntryBlock {
             boolean isBefore =
                     firstEntries[middle] < first
                             || (firstEntries[middle] < end
-                                    && isBefore(firstKeyOf(middle, probe), place, probe));
+                                    && isBefore(firstKeyOf(middle), place, probe));
             if (isBefore) {
                 low = middle + 1;
             } else {

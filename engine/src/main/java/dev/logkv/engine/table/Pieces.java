@@ -93,26 +93,25 @@ final class Pieces {
                 start = STORED_BYTES_MAX;
                 decoder = decoder(piece, dictionary(piece.dictionary), stored, plain, start);
             }
-            MemorySegment bytes = MemorySegment.ofArray(plain);
-            int entry = find(bytes, start, start + piece.plainBytes, decoder, bucket, key);
+            int end = start + piece.plainBytes;
+            int entry = find(plain, start, end, decoder, bucket, key, view);
             if (entry < 0) {
                 return BlockLookup.OTHER_KEY;
             }
-            long sequence = EntryLayout.read(bytes, entry, view);
-            if (sequence > sequenceMax) {
-                return BY_BLOCK;
+            long sequence = Varint.readLong(plain, entry);
+            while (sequence > sequenceMax) {
+                entry = find(plain, (int) view.end(), end, decoder, bucket, key, view);
+                if (entry < 0) {
+                    return BY_BLOCK; // the key's versions may continue in the next piece
+                }
+                sequence = Varint.readLong(plain, entry);
             }
             // To save a copy, the result (view) keeps the scratch array that holds its entry. A
             // separated value is in the value log instead, and verifying it needs a scratch array
             // too. The view then does not keep this one, so that no second one is allocated.
             isBorrowed = plain == scratch && !view.isSeparated() && view.borrow(scratch);
-            if (!isBorrowed) {
-                int from = plain == scratch ? entry : 0;
-                byte[] own =
-                        plain == scratch
-                                ? Arrays.copyOfRange(plain, from, (int) view.end())
-                                : plain;
-                EntryLayout.read(MemorySegment.ofArray(own).asReadOnly(), entry - from, view);
+            if (plain == scratch && !isBorrowed) {
+                view.at(Arrays.copyOfRange(plain, entry, (int) view.end()), Varint.bytes(sequence));
             }
             return sequence;
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
@@ -215,38 +214,37 @@ final class Pieces {
                 at + piece.plainBytes);
     }
 
-    /** Decompresses an entry up to the start of its key, and returns the entry's end. */
-    static int decodeHeader(@Nullable Lz4Decoder decoder, MemorySegment plain, int entry, int end) {
+    /** Decompresses an entry up to the start of its key, checks it, and positions a view at it. */
+    static void readHeader(
+            @Nullable Lz4Decoder decoder, byte[] plain, int entry, int end, Operation view) {
         if (decoder != null) {
             decoder.decode(entry + ENTRY_HEADER_BYTES_MAX);
         }
-        long next = EntryLayout.endChecked(plain, entry, end);
-        PackedBlock.require(next >= 0);
-        return (int) next;
+        PackedBlock.require(EntryLayout.readChecked(plain, entry, end, view));
     }
 
     /**
-     * Returns the offset of a key's first entry in a piece, or -1.
+     * Returns the offset of a key's first entry in a piece, and positions the view at it. Returns
+     * -1 if there is none.
      *
-     * @param decoder fills the memory on demand; null if it is filled
+     * @param decoder fills the array on demand; null if it is filled
      */
     private static int find(
-            MemorySegment bytes,
+            byte[] plain,
             int start,
             int end,
             @Nullable Lz4Decoder decoder,
             int bucket,
-            byte[] key) {
-        int entry = start;
-        while (entry < end) {
-            int next = decodeHeader(entry == start ? decoder : null, bytes, entry, end);
+            byte[] key,
+            Operation view) {
+        for (int entry = start; entry < end; entry = (int) view.end()) {
+            readHeader(entry == start ? decoder : null, plain, entry, end, view);
             if (decoder != null) {
-                decoder.decode(next + ENTRY_HEADER_BYTES_MAX); // with the next entry's header
+                decoder.decode((int) view.end() + ENTRY_HEADER_BYTES_MAX); // with the next header
             }
-            if (Operation.isOn(bytes, EntryLayout.operation(bytes, entry), bucket, key)) {
+            if (view.isOn(bucket, key)) {
                 return entry;
             }
-            entry = next;
         }
         return -1;
     }

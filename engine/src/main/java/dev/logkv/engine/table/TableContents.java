@@ -87,7 +87,8 @@ final class TableContents {
     }
 
     /**
-     * Reads a block for a scan.
+     * Reads a block for a scan that has verified its descriptor, and has not found it {@linkplain
+     * Blocks#hot hot}.
      *
      * @param usesCache whether the block may come from the block cache, and enter it
      */

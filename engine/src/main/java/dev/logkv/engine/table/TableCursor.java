@@ -187,7 +187,7 @@ public final class TableCursor implements EntryCursor, Stretch {
             if (!contents.largeEntries().isCached(block)) {
                 contents.loadForScan(block);
             }
-            read = EntryBlock.ofOne(contents.largeEntries().stub(block), 0);
+            read = contents.largeEntries().stub(block);
         } else {
             boolean usesCache =
                     blocksSinceSeek < CACHED_BLOCKS || contents.blocks().isCachedIfHot(block);

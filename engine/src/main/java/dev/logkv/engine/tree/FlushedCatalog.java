@@ -2,7 +2,6 @@ package dev.logkv.engine.tree;
 
 import dev.logkv.Range;
 import dev.logkv.Stats;
-import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.CatalogLayout;
@@ -61,8 +60,7 @@ final class FlushedCatalog {
             BucketKey name = BucketKey.of(operation);
             long droppedAt = replacedAt.getOrDefault(name, NOT_DROPPED);
             replacedAt.put(name, cursor.sequence());
-            byte[] value =
-                    Bytes.copy(operation.bytes(), operation.valueOffset(), operation.valueBytes());
+            byte[] value = operation.copyOfValue();
             CatalogLayout.decode(name.key(), value)
                     .filter(entry -> !entry.isNextId())
                     .ifPresent(entry -> byId.put(entry.id(), new Listed(entry.name(), droppedAt)));

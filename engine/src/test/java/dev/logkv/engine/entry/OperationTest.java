@@ -3,7 +3,10 @@ package dev.logkv.engine.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** Tests the encoding, decoding and validation of operations. */
@@ -69,6 +72,65 @@ class OperationTest {
         assertThat(operation.end()).isEqualTo(whole.byteSize());
         assertThat(operation.expiryMillis())
                 .isEqualTo(kind == OperationKind.PUT_EXPIRING ? 77 : Operation.NEVER);
+    }
+
+    @Test
+    void atChecked_anyHeaderInAnArray_agreesWithTheCheckOfASegment() {
+        var random = new SplittableRandom(1);
+        byte[] alphabet = {0, 1, 1, 2, 3, 4, 5, 6, 7, -128, -127, -1};
+        int valid = 0;
+        for (int round = 0; round < 50_000; round++) {
+            byte[] bytes = new byte[1 + random.nextInt(round % 2 == 0 ? 12 : 200)];
+            for (int i = 0; i < Math.min(bytes.length, 8); i++) {
+                bytes[i] = alphabet[random.nextInt(alphabet.length)];
+            }
+            int end = 1 + random.nextInt(bytes.length);
+            Operation operation = new Operation();
+
+            long found = operation.atChecked(bytes, 0, end) ? operation.end() : -1;
+
+            assertThat(found)
+                    .isEqualTo(Operation.tabledEndChecked(MemorySegment.ofArray(bytes), 0, end));
+            valid += found < 0 ? 0 : 1;
+        }
+        assertThat(valid).isGreaterThan(1_000);
+    }
+
+    @Test
+    void keys_inArraysAndSegments_compareAsUnsignedBytes() {
+        var random = new SplittableRandom(1);
+        for (int round = 0; round < 20_000; round++) {
+            byte[] key = new byte[random.nextInt(20)];
+            byte[] other = new byte[random.nextBoolean() ? key.length : random.nextInt(20)];
+            for (byte[] changed : List.of(key, other)) {
+                if (changed.length > 0 && random.nextBoolean()) {
+                    changed[random.nextInt(changed.length)] = (byte) random.nextInt();
+                }
+            }
+            int order = Integer.signum(Arrays.compareUnsigned(key, other));
+            Operation left = put(key, random);
+            Operation right = put(other, random);
+
+            assertThat(Integer.signum(left.compareKeyTo(right))).isEqualTo(order);
+            assertThat(Integer.signum(left.compareKeyTo(other))).isEqualTo(order);
+            assertThat(left.isOnKeyOf(right)).isEqualTo(order == 0);
+            assertThat(left.isOn(1, other)).isEqualTo(order == 0);
+            assertThat(left.copyOfKey()).isEqualTo(key);
+            assertThat(left.keyPrefix())
+                    .isEqualTo(ByteBuffer.wrap(Arrays.copyOf(key, 8)).getLong());
+        }
+    }
+
+    /** Returns a put with a short, random value, in an array or in a segment. */
+    private static Operation put(byte[] key, SplittableRandom random) {
+        int valueBytes = random.nextInt(10);
+        byte[] bytes = new byte[4 + key.length + valueBytes];
+        random.nextBytes(bytes);
+        Operation.writeHeaderAndKey(
+                bytes, 0, OperationKind.PUT, 1, key, valueBytes, Operation.NEVER);
+        return random.nextBoolean()
+                ? new Operation().at(bytes, 0)
+                : new Operation().at(MemorySegment.ofArray(bytes), 0);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.engine.entry.BucketKey;
 import dev.logkv.engine.entry.KeyRange;
 import dev.logkv.engine.entry.LogVerifier;
+import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.SkippingCursor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.IntToLongFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,7 +49,18 @@ class TreeCursorTest {
     @Test
     void verifiedSeek_inANodeThatAnUnverifiedOneHasRead_verifiesItsKeysOnce() {
         List<Integer> verified = new ArrayList<>();
-        LogVerifier verifier = (number, offsets, withValue) -> verified.add(number);
+        LogVerifier verifier =
+                new LogVerifier() {
+                    @Override
+                    public void verify(int number, IntToLongFunction offsets, boolean withValue) {
+                        verified.add(number);
+                    }
+
+                    @Override
+                    public boolean readCopy(int number, long offset, int bytesMax, Operation view) {
+                        return false;
+                    }
+                };
         try (TestLog log = new TestLog(1 << 20);
                 Memtable memtable = new Memtable(new MemtableMemory(0), log.bytes(), FIRST, 7)) {
             for (byte i = 0; i < 20; i++) {

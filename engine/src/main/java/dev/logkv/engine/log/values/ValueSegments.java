@@ -1,7 +1,6 @@
 package dev.logkv.engine.log.values;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Bytes;
 import dev.logkv.engine.codec.MappedReads;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.entry.SegmentId;
@@ -200,7 +199,7 @@ public final class ValueSegments {
                 checkNotRecycled(segment);
             }
         }
-        return Bytes.copy(operation.bytes(), operation.valueOffset(), operation.valueBytes());
+        return operation.copyOfValue();
     }
 
     /**
