@@ -65,10 +65,10 @@ final class BlockCache {
 
     private static final int BYTES_PER_SLOT = 1024;
 
-    /** The {@link MissHistory} has a slot for each 8 KiB of the cache, up to this many. */
+    /** The {@link MissHistory} has a slot for each 4 KiB of the cache, up to this many. */
     private static final int HISTORY_SLOTS_MAX = 1 << 16;
 
-    private static final int HISTORY_SLOTS_PER_CHUNK = 16;
+    private static final int HISTORY_SLOTS_PER_CHUNK = 32;
 
     private static final VarHandle I64 =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
@@ -154,6 +154,15 @@ final class BlockCache {
 
     /** Counts a miss, and returns whether the entry is read often enough to be admitted. */
     boolean isHot(long file, long offset, int bytes) {
+        return isHot(file, offset, bytes, capacityBytes() / 2);
+    }
+
+    /** Like {@link #isHot}, but the misses may be any time apart while an entry evicts nothing. */
+    boolean isHotOrFits(long file, long offset, int bytes) {
+        return isHot(file, offset, bytes, isFull() ? capacityBytes() / 2 : Long.MAX_VALUE);
+    }
+
+    private boolean isHot(long file, long offset, int bytes, long intervalBytes) {
         MissHistory known = history;
         if (known == null) {
             known =
@@ -161,7 +170,7 @@ final class BlockCache {
                             Math.min(chunks.length * HISTORY_SLOTS_PER_CHUNK, HISTORY_SLOTS_MAX));
             history = known;
         }
-        return known.isHot(hash(file, offset), bytes, capacityBytes());
+        return known.isHot(hash(file, offset), bytes, intervalBytes);
     }
 
     /**

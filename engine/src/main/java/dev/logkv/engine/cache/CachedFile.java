@@ -174,13 +174,9 @@ public final class CachedFile {
             return false;
         }
         BlockCache cache = residency.shared().blocks();
-        return (bytes <= cache.entryBytesMax()
-                        && cache.bytes() + bytes <= cache.capacityBytes() / 2)
-                || isHot(cache, offset, bytes);
-    }
-
-    private boolean isHot(BlockCache cache, long key, int bytes) {
-        return bytes <= cache.entryBytesMax() && cache.isHot(id, key, bytes);
+        return bytes <= cache.entryBytesMax()
+                && (cache.bytes() + bytes <= cache.capacityBytes() / 2
+                        || cache.isHot(id, offset, bytes));
     }
 
     /**
@@ -200,7 +196,7 @@ public final class CachedFile {
         if (residency != null) {
             residency.shared().countMiss();
             BlockCache cache = residency.shared().blocks();
-            if (isHot(cache, imageKey(block), bytes)) {
+            if (bytes <= cache.entryBytesMax() && cache.isHotOrFits(id, imageKey(block), bytes)) {
                 cache.share(id, imageKey(block), image.get());
             }
         }

@@ -5,8 +5,9 @@ import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
  * Tells which large values and blocks are hot, by counting their recent misses. Time is measured in
- * the bytes of all such misses, so a value is hot if it keeps returning before the others could
- * fill half of the cache. Thread-safe; a race or a collision only loses a count.
+ * the bytes of all such misses, so a value is hot if it keeps returning within an interval, such as
+ * before the others could fill half of the cache. Thread-safe; a race or a collision only loses a
+ * count.
  */
 final class MissHistory {
 
@@ -27,14 +28,14 @@ final class MissHistory {
     }
 
     /** Counts a miss, and returns whether the value is hot. */
-    boolean isHot(long hash, int bytes, long cacheBytes) {
+    boolean isHot(long hash, int bytes, long intervalBytes) {
         long now = missedBytes.addAndGet(bytes) >> KIB_BITS;
         int slot = (int) Math.unsignedMultiplyHigh(hash, entries.length());
         long tag = hash << TAG_SHIFT;
         long entry = entries.getOpaque(slot);
         boolean isQuick =
                 (entry ^ tag) >>> TAG_SHIFT == 0
-                        && ((now - entry) & TIME_MASK) <= (cacheBytes / 2) >> KIB_BITS;
+                        && ((now - entry) & TIME_MASK) <= intervalBytes >> KIB_BITS;
         long count = isQuick ? ((entry ^ tag) >>> TIME_BITS) + 1 : 1;
         entries.setOpaque(
                 slot, count == HOT_MISSES ? 0 : tag | count << TIME_BITS | (now & TIME_MASK));

@@ -12,6 +12,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntToLongFunction;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,27 @@ class BlockCacheTest {
 
         assertThat(hotAmong.applyAsLong(3_000)).isLessThan(5);
         assertThat(hotAmong.applyAsLong(50)).isGreaterThan(700);
+    }
+
+    @Test
+    void isHotOrFits_missesFarApart_countOnlyUntilTheCacheIsFull() {
+        cache.limit(CAPACITY);
+        LongPredicate isAdmitted =
+                file -> {
+                    boolean isHot = false;
+                    for (int miss = 0; miss < 4; miss++) {
+                        assertThat(isHot).isFalse();
+                        isHot = cache.isHotOrFits(file, 0, CAPACITY);
+                    }
+                    return isHot;
+                };
+        assertThat(isAdmitted.test(1)).isTrue();
+
+        for (int n = 0; !cache.isFull(); n++) {
+            cache.put(3, n, block(n), false);
+        }
+
+        assertThat(isAdmitted.test(2)).isFalse();
     }
 
     @Test
