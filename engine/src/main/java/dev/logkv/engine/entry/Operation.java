@@ -253,9 +253,11 @@ public final class Operation {
     }
 
     private byte[] copy(long offset, int count) {
-        return array != null
-                ? Arrays.copyOfRange(array, (int) offset, (int) offset + count)
-                : Bytes.copy(bytes(), offset, count);
+        if (array == null) {
+            return Bytes.copy(bytes(), offset, count);
+        }
+        int from = Objects.checkFromIndexSize((int) offset, count, array.length);
+        return Arrays.copyOfRange(array, from, from + count);
     }
 
     /** Returns the {@linkplain Keys#prefix(byte[]) prefix} of the key. */

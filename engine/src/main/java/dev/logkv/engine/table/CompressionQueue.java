@@ -86,7 +86,7 @@ final class CompressionQueue implements BlockSink {
     /** The expected length of the waiting blocks in the file. */
     private long expectedBytes;
 
-    /** The number of consecutive blocks that were last written uncompressed. */
+    /** The number of consecutive blocks that were last written, or sampled, without shrinking. */
     private int streakBlocks;
 
     /** The number of blocks that will be stored without an attempt to compress them. */

@@ -36,9 +36,13 @@ sealed class EntryBlock permits PieceBlock {
         this.starts = starts;
     }
 
-    /** Creates a block in a mapping, or in a segment that is a whole array. */
+    /** Creates a block in a segment, which is read as an array if it is a whole one. */
     EntryBlock(MemorySegment bytes, int[] starts) {
-        this.array = (byte[]) bytes.heapBase().orElse(null);
+        this.array =
+                bytes.heapBase().orElse(null) instanceof byte[] whole
+                                && whole.length == bytes.byteSize()
+                        ? whole
+                        : null;
         this.mapped = array == null ? bytes.asReadOnly() : MemorySegment.NULL;
         this.starts = starts;
     }

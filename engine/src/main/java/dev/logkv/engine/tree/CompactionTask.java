@@ -495,6 +495,7 @@ public final class CompactionTask implements Task {
         if (pause > 0) {
             return Math.min(pause, Pressure.TICK_MILLIS);
         }
+        context.throttle().setSpaceDebt(0); // no space is being reclaimed
         boolean isDone = execute(plan, step, step.tools().unassisted(), pressure);
         nextUpdateMillis = 2 * context.scheduler().millis() - began;
         return isDone ? AT_ONCE : awaitSpace();
