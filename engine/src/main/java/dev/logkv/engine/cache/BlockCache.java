@@ -157,7 +157,10 @@ final class BlockCache {
         return isHot(file, offset, bytes, capacityBytes() / 2);
     }
 
-    /** Like {@link #isHot}, but the misses may be any time apart while an entry evicts nothing. */
+    /**
+     * Like {@link #isHot}. But until the cache is full, an admission evicts nothing, so the misses
+     * of an entry then count however far apart they are.
+     */
     boolean isHotOrFits(long file, long offset, int bytes) {
         return isHot(file, offset, bytes, isFull() ? capacityBytes() / 2 : Long.MAX_VALUE);
     }

@@ -40,7 +40,8 @@ public final class Bytes {
 
     /** Keeps the lowest bytes of a word, or all of them if the length is eight or more. */
     static long lowBytes(long word, int length) {
-        // Shift in two halves, because Java treats a shift by 64 as a shift by 0.
+        // The mask needs a shift by 8 * length bits, which can be 64. Java treats that as a shift
+        // by 0, so shift twice by half as many bits.
         int halfShift = Math.min(length, Long.BYTES) * (Byte.SIZE / 2);
         return word & ~(-1L << halfShift << halfShift);
     }

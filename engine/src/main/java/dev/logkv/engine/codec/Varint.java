@@ -86,7 +86,10 @@ public final class Varint {
         return lasts != 0 ? low : low | (source[index + Long.BYTES] & 0x7fL) << (7 * Long.BYTES);
     }
 
-    /** Returns the encoded length of the validated {@code long} at an index. */
+    /**
+     * Returns how many bytes the varint at an index takes. It does not check the encoding; {@link
+     * #endChecked} does.
+     */
     public static int bytesAt(byte[] source, int index) {
         return Long.numberOfTrailingZeros(~Bytes.word(source, index) & TOP_BITS) / Byte.SIZE + 1;
     }

@@ -44,7 +44,10 @@ public record TreeTools(
         return new TreeTools(directory, settings, values, shape.underLoad(storeBytes), numbers);
     }
 
-    /** Returns these tools without a second thread that compresses. */
+    /**
+     * Returns a copy of these tools whose table writers compress all blocks on their own thread,
+     * instead of sharing that work with a thread on an idle core.
+     */
     public TreeTools unassisted() {
         return new TreeTools(directory, settings.helpedBy(_ -> {}), values, shape, numbers);
     }

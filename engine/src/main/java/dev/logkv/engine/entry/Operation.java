@@ -42,7 +42,10 @@ public final class Operation {
     /** The array that contains this operation, or null if only {@link #bytes} is known. */
     private byte @Nullable [] array;
 
-    /** The memory that contains this operation. For an array, it is null until it is needed. */
+    /**
+     * The segment that contains this operation. If the operation is in {@link #array}, this is null
+     * until {@link #bytes()} wraps that array.
+     */
     private @Nullable MemorySegment bytes = MemorySegment.NULL;
 
     private byte kind;
@@ -247,7 +250,10 @@ public final class Operation {
         return copy(keyOffset, keyBytes);
     }
 
-    /** Returns a copy of the value, which must not be {@linkplain #isSeparated separated}. */
+    /**
+     * Returns a copy of the value that follows the key. Do not call it if the operation {@link
+     * #isSeparated}, because then only a pointer into the value log follows the key.
+     */
     public byte[] copyOfValue() {
         return copy(valueOffset(), valueBytes);
     }
@@ -267,14 +273,17 @@ public final class Operation {
                 : Keys.prefix(bytes(), keyOffset, keyBytes);
     }
 
-    /** Compares the key with another, regardless of buckets. */
+    /**
+     * Compares this operation's key with {@code key}, as unsigned bytes. The result is negative if
+     * this operation's key sorts first. The caller must compare the buckets.
+     */
     public int compareKeyTo(byte[] key) {
         return array != null
                 ? Keys.compare(array, (int) keyOffset, keyBytes, key, 0, key.length)
                 : Keys.compare(bytes(), keyOffset, keyBytes, key);
     }
 
-    /** Compares the key with that of another operation, regardless of buckets. */
+    /** Like {@link #compareKeyTo(byte[])}, with the key of another operation. */
     public int compareKeyTo(Operation other) {
         return (array != null && other.array != null)
                 ? Keys.compare(
@@ -476,7 +485,10 @@ public final class Operation {
         return count;
     }
 
-    /** Returns whether possibly corrupt bytes are exactly one log operation. */
+    /**
+     * Returns whether one valid log operation fills the range from {@code from} to {@code to}. The
+     * bytes may be corrupt. Unlike {@link #countChecked}, this decodes no further operation.
+     */
     public static boolean isAlone(MemorySegment bytes, long from, long to) {
         return OperationKind.isLogged(Segments.u8(bytes, from))
                 && endChecked(bytes, from, to) == to;

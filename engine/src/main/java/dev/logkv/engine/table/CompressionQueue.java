@@ -148,7 +148,9 @@ final class CompressionQueue implements BlockSink {
     }
 
     /**
-     * Continues as after a streak of some blocks, because samples of the next ones did not shrink.
+     * Behaves as if this many blocks in a row had been incompressible, so that most of the next
+     * blocks are stored without an attempt. For a caller whose samples of those blocks did not
+     * shrink.
      */
     void expectStreak(int blocks) throws IOException {
         drain();

@@ -88,7 +88,10 @@ sealed class EntryBlock permits PieceBlock {
         return image;
     }
 
-    /** Positions a view at the operation of the entry at an offset, and returns the view. */
+    /**
+     * Decodes the entry at offset {@code start} into {@code view}, and returns {@code view}. It
+     * skips the entry's sequence number, which {@link #sequence} reads.
+     */
     final Operation read(int start, Operation view) {
         return array != null
                 ? view.at(array, start + Varint.bytesAt(array, start))
@@ -100,7 +103,10 @@ sealed class EntryBlock permits PieceBlock {
         return array != null ? Varint.readLong(array, start) : Varint.readLong(mapped, start);
     }
 
-    /** Returns the offset of an entry, which is then complete. */
+    /**
+     * Returns the offset of the entry with a number. A {@link PieceBlock} first decompresses the
+     * piece with that entry, so the whole entry can be read afterwards.
+     */
     int start(int entry) {
         return starts[entry];
     }
