@@ -60,7 +60,7 @@
         <maven.compiler.release>25</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <!-- Fixes the timestamps inside the jars, so that equal sources give equal bytes. -->
-        <project.build.outputTimestamp>2027-01-08T00:00:00Z</project.build.outputTimestamp>
+        <project.build.outputTimestamp>2027-01-09T00:00:00Z</project.build.outputTimestamp>
 
         <!-- Each module's build directory. ./dev, ./logkv and -Plint use others. -->
         <logkv.output>target</logkv.output>

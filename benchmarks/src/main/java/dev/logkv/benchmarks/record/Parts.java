@@ -15,7 +15,8 @@ import java.util.List;
 
 /**
  * The parts of the record, in report order. Sizes and peers are chosen so that every store is
- * filled completely and the whole takes at most 90 minutes, unless rounds are repeated.
+ * filled completely and the estimates add up to at most 90 minutes. A slow host or repeated rounds
+ * take longer.
  */
 final class Parts {
 
