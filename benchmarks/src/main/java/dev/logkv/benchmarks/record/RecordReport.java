@@ -55,6 +55,7 @@ record RecordReport(
             page.paragraph("**Incomplete:** " + String.join(", ", absent) + ".");
         }
         page.properties("setup", properties());
+        addOtherSetups(page);
         page.paragraph(METHOD);
         page.paragraph(Summary.LEGEND);
         parts.forEach(part -> section(page, part));
@@ -108,6 +109,23 @@ record RecordReport(
         return properties;
     }
 
+    /** Adds a table for each other record that has contributed parts, with what differs there. */
+    private void addOtherSetups(Markdown page) {
+        var partNames = new LinkedHashMap<Setup, List<String>>();
+        for (Part part : parts) {
+            Outcome outcome = outcomes.get(part);
+            Setup own = outcome == null ? null : outcome.setup();
+            if (own != null && !own.equals(setup)) {
+                partNames.computeIfAbsent(own, _ -> new ArrayList<>()).add(part.name());
+            }
+        }
+        partNames.forEach((other, names) -> {
+            Map<String, String> differences = properties(other);
+            differences.entrySet().removeAll(properties(setup).entrySet());
+            page.properties("setup of " + String.join(", ", names), differences);
+        });
+    }
+
     private void section(Markdown page, Part part) {
         page.section(part.title());
         if (!status(part).isEmpty()) {
@@ -122,12 +140,6 @@ record RecordReport(
                                 + " % of the CPU time.");
             }
             page.paragraph(part.description());
-            Setup own = outcome.setup();
-            if (own != null && !own.equals(setup)) {
-                Map<String, String> differences = properties(own);
-                differences.entrySet().removeAll(properties(setup).entrySet());
-                page.properties("setup of this part", differences);
-            }
             page.paragraph(
                     "    benchmarks/run.sh "
                             + outcome.arguments().stream()

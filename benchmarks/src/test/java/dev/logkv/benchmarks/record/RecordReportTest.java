@@ -56,18 +56,21 @@ class RecordReportTest {
     }
 
     @Test
-    void page_partFromAnotherRecord_showsWhereItsSetupDiffers() {
+    void page_partsFromAnotherRecord_showsOnceWhereTheirSetupDiffers() {
         var setup = new Setup("abc", false, "", Map.of("cores", "2"));
         var other = new Setup("def", false, "", Map.of("cores", "2"));
 
-        assertThat(page(setup, outcome(setup, 0, ""))).doesNotContain("setup of this part");
+        assertThat(page(setup, outcome(setup, 0, ""))).doesNotContain("| setup of");
         assertThat(page(setup, outcome(other, 0, "")))
-                .contains("| setup of this part |  |\n|---|---|\n| build | `def` |\n\n");
+                .containsOnlyOnce("`def`")
+                .contains("| setup of threads, quiet |  |\n|---|---|\n| build | `def` |\n\n");
     }
 
     private static String page(Setup setup, Outcome outcome) {
-        Part part = Parts.named("threads");
-        return new RecordReport(setup, List.of(part), Map.of(part, outcome), _ -> "").page();
+        Part threads = Parts.named("threads");
+        Part quiet = Parts.named("quiet");
+        Map<Part, Outcome> outcomes = Map.of(threads, outcome, quiet, outcome);
+        return new RecordReport(setup, List.of(threads, quiet), outcomes, _ -> "").page();
     }
 
     private static Outcome outcome(int exit, String summary) {
