@@ -53,7 +53,7 @@
 
     <properties>
         <!-- The version of all modules. Change it with .ci/version.sh. -->
-        <revision>0.9.0</revision>
+        <revision>0.10.0-SNAPSHOT</revision>
         <!-- The URL of the source repository. Only -Ppublish requires it. -->
         <logkv.url/>
 
