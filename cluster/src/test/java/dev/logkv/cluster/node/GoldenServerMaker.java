@@ -15,8 +15,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Writes the archives of {@link ReleasedServerTest}. It uses only the public API, so that it runs
- * with the jars of a release first on the class path.
+ * Writes the archives of {@link ReleasedServerTest} and {@link ReleasedSearchTest}. It uses only
+ * the public API, so that it runs with the jars of a release first on the class path.
  */
 final class GoldenServerMaker {
     static final int SHARDS = 2;
@@ -29,6 +29,10 @@ final class GoldenServerMaker {
     public static void main(String[] args) throws IOException {
         GoldenArchive.pack(standalone(), Path.of(args[1], "server-" + args[0] + ".zip"));
         GoldenArchive.pack(node(), Path.of(args[1], "node-" + args[0] + ".zip"));
+        Path server = indexed(ServerOptions.builder().port(0));
+        GoldenArchive.pack(server, Path.of(args[1], "search-server-" + args[0] + ".zip"));
+        Path node = indexed(ServerOptions.builder().port(PORT).clusterInit(1));
+        GoldenArchive.pack(node, Path.of(args[1], "search-node-" + args[0] + ".zip"));
     }
 
     /** Returns a session once this node leads both shards. */
@@ -81,6 +85,25 @@ final class GoldenServerMaker {
             Path store = directory.resolve("shards/" + shard + "/store");
             Files.move(store, earlier.resolve("discarded-" + shard));
             Files.move(earlier.resolve("" + shard), store);
+        }
+        return directory;
+    }
+
+    /**
+     * A server or a node with search indexes, which a cluster of several shards cannot have. The
+     * first generation is in tables.
+     */
+    private static Path indexed(ServerOptions.Builder options) throws IOException {
+        Path directory = Files.createTempDirectory("golden");
+        try (LogKVServer server = LogKVServer.start(directory, options.build());
+                Session session = awaitLeadership(server)) {
+            await(() -> session.execute("JSON.DEL", "absent") != null);
+            GoldenIndexes.create(session);
+            GoldenIndexes.write(session, 0);
+            session.execute("KV.COMPACT", "START");
+            await(() ->
+                    GoldenKeys.run(session, "KV.COMPACT", "STATUS").toString().contains("done"));
+            GoldenIndexes.write(session, 1);
         }
         return directory;
     }

@@ -58,7 +58,7 @@ class ReleasedServerTest {
     @Test
     void node_appliesItsRaftLogs_hasEveryValue_andAcceptsWrites() throws IOException {
         GoldenArchive.unpack(nodeArchive(), directory);
-        moveToFreePorts();
+        moveToFreePorts(directory);
 
         try (var node = LogKVServer.start(directory, ServerOptions.defaults());
                 Session session = GoldenServerMaker.awaitLeadership(node)) {
@@ -111,8 +111,8 @@ class ReleasedServerTest {
     }
 
     /** The recorded ports may be in use here. */
-    private void moveToFreePorts() throws IOException {
-        var address = new NodeAddress("127.0.0.1", freePort(), freePort());
+    static void moveToFreePorts(Path directory) throws IOException {
+        var address = new NodeAddress("127.0.0.1", freePort(directory), freePort(directory));
         Identity recorded = NodeDirectory.identity(directory);
         try (var files = new NodeDirectory(directory)) {
             files.becomeMember(
@@ -120,7 +120,7 @@ class ReleasedServerTest {
         }
     }
 
-    private int freePort() {
+    private static int freePort(Path directory) {
         return new TestNode(directory).address.raftPort();
     }
 }
