@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.Session;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
@@ -48,7 +49,12 @@ final class GoldenIndexes {
             run(session, "HSET", "h:" + i, "color", color, "price", i, "title", title);
             run(session, "HSET", "h:" + i, "v", vector(i));
             String document = "{\"color\":\"%s\",\"price\":%s,\"title\":\"%s\",\"v\":[%s]}";
-            run(session, "JSON.SET", "d:" + i, "$", document.formatted(color, i, title, number(i)));
+            run(
+                    session,
+                    "JSON.SET",
+                    "d:" + i,
+                    "$",
+                    String.format(Locale.ROOT, document, color, i, title, number(i)));
             if (i % DELETED == 0) {
                 run(session, "DEL", "h:" + i);
                 run(session, "DEL", "d:" + i);
