@@ -8,6 +8,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.util.List;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -42,7 +43,7 @@ public final class TimeConverter implements ITypeConverter<Instant> {
     /**
      * Creates a converter.
      *
-     * @param localZone unless this is UTC, a time without a zone is refused
+     * @param localZone a time without a zone is refused unless it is the same here as in UTC
      */
     public TimeConverter(InstantSource clock, ZoneId localZone) {
         this.localZone = localZone;
@@ -85,7 +86,7 @@ public final class TimeConverter implements ITypeConverter<Instant> {
     }
 
     private Instant inUtc(String text, LocalDateTime time) {
-        if (!localZone.normalized().equals(ZoneOffset.UTC)) {
+        if (!localZone.getRules().getValidOffsets(time).equals(List.of(ZoneOffset.UTC))) {
             throw new TypeConversionException(
                     "'%s' has no time zone; write %s for the local time in %s, or %s for UTC"
                             .formatted(

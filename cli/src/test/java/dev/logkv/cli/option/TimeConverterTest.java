@@ -74,7 +74,9 @@ class TimeConverterTest {
 
         assertThatThrownBy(() -> inBerlin.convert(text))
                 .hasMessageContainingAll("no time zone", local + "+01:00", local + "Z");
-        assertThatThrownBy(() -> new TimeConverter(clock, ZoneId.of("Europe/London")).convert(text))
+        var inLondon = new TimeConverter(clock, ZoneId.of("Europe/London"));
+        assertThat(inLondon.convert(text)).isEqualTo(local + ":00Z");
+        assertThatThrownBy(() -> inLondon.convert("2026-07-01 14:30"))
                 .hasMessageContaining("no time zone");
         assertThat(inBerlin.convert(local + "+01:00")).isEqualTo(local + ":00+01:00");
         assertThat(inBerlin.convert("1h ago")).isEqualTo("2026-03-02T11:00:00Z");
