@@ -175,8 +175,10 @@ public interface Query<Q, K, V> {
      * transaction that holds each deletion in memory, and conflicts with writes to its range; see
      * {@link #deleteInSteps}.
      *
-     * <p>A range with one bound extends to the bucket's first or last key. To delete the old
-     * records of one symbol and keep those of other symbols, add {@link #prefix}:
+     * <p>A range with one bound extends to the bucket's first or last key. That is ambiguous if the
+     * bound names a group, such as a symbol before a time, so the deletion is refused if it would
+     * reach other groups. A whole key is not ambiguous if it is stored, or if it starts with a
+     * number and has no time. To delete the old records of one symbol, add {@link #prefix}:
      *
      * <pre>{@code
      * trades.query().prefix(symbol).toPrefix(symbol, cutoff).delete();

@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  * {@link LogKV#begin}, the caller does both, and must close the transaction. Until then, the disk
  * space of overwritten or deleted data is not reclaimed.
  *
- * <p>Only reads through the transaction, its cursors and its {@linkplain #asMap maps} are
- * validated. A {@link Body} that reads the store directly therefore gets an {@link
- * IllegalStateException}. To read outside the transaction on purpose, use a {@link Snapshot}.
+ * <p>If the thread of a {@link Body} reads the store directly, that read also sees the
+ * transaction's snapshot, and is validated. It throws {@link IllegalStateException} at a key that
+ * the transaction has written. To read outside the transaction on purpose, use a {@link Snapshot}.
  *
  * <p>A transaction is thread-safe, but threads that share one are not isolated from each other, and
  * its cursors are not thread-safe. A write that races with the commit is either included in it or

@@ -149,12 +149,15 @@ public final class DeleteCommand implements Callable<Integer> {
             BucketText text = json.text(session.db(), bucket);
             Range range = selected.apply(text);
             String lone = bounds.lone();
-            Range group = lone == null ? null : text.groupOf(json.key(lone, hex));
+            Range group =
+                    lone == null
+                            ? null
+                            : text.groupOf(json.key(lone, hex), key -> exists(target, key));
             if (group != null
                     && Stream.of(target.first(range), target.first(range.reversed()))
                             .anyMatch(end -> end != null && !group.contains(end.key()))) {
                 throw CommandFailure.usage(
-                        "this range has a bound at one end only, and reaches other leading components; add --prefix, or bound the other end too");
+                        "this range has a bound at one end only, and reaches other leading components; add --prefix to stay within one. To delete across them, bound the other end too");
             }
             remove(
                     session.db(),

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -607,10 +608,10 @@ public final class BucketText {
     }
 
     /**
-     * Returns the keys that share the first component of a bound with several. Returns null for any
-     * other bound, or if that component is a time, and so orders the keys instead of grouping them.
+     * Returns the group of keys that a bound names, such as those of one symbol. Returns null if it
+     * names none, or if it is a stored key, which marks a position in the bucket.
      */
-    public @Nullable Range groupOf(Field bound) {
+    public @Nullable Range groupOf(Field bound, Predicate<byte[]> isStored) {
         StoredCodecs known = isRaw(bound) ? null : codecs();
         if (known == null
                 || !known.keys().isCompositeKey()
@@ -618,12 +619,11 @@ public final class BucketText {
             return null;
         }
         Object tree = Json.tree(bound.text());
-        List<?> parts =
-                tree instanceof Map<?, ?> named ? new ArrayList<>(named.values()) : (List<?>) tree;
-        boolean isTime =
-                known.keys().components().getFirst().scalarKind().matches("instant|date|.*[Tt]ime");
-        return parts.size() < 2 || isTime
+        int given = tree instanceof Map<?, ?> named ? named.size() : ((List<?>) tree).size();
+        boolean isKey = given == known.keys().components().size();
+        byte[] group = known.keys().groupOf(known.keys().encodeBound(tree), isKey);
+        return group.length == 0 || (isKey && isStored.test(key(bound, false)))
                 ? null
-                : Range.prefix(known.keys().encodeBound(parts.subList(0, 1)));
+                : Range.prefix(group);
     }
 }

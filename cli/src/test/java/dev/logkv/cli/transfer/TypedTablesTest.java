@@ -36,6 +36,28 @@ class TypedTablesTest extends TypedBucketCommands {
     }
 
     @Test
+    void delete_upToAStoredKey_reachesOtherPrefixes() {
+        create(KeyCodec.ofRecord(LOOKUP, Visit.class), Codec.ofLong());
+        out("put [\"a\",\"1970-01-01T00:00:00Z\"] 1");
+        out("put [\"b\",\"1970-01-01T00:00:00Z\"] 2");
+
+        out("delete --to [\"b\",\"1970-01-01T00:00:00Z\"]");
+
+        assertThat(out("scan --json")).contains("'b'").doesNotContain("'a'");
+    }
+
+    @Test
+    void delete_upToAWholeKeyOfNumbers_reachesOtherPrefixes() {
+        create(KeyCodec.ofTuple(KeyCodec.ofLong(), KeyCodec.ofLong()), Codec.ofLong());
+        out("put [1,1] 11");
+        out("put [3,1] 31");
+
+        out("delete --to [2,0]");
+
+        assertThat(out("scan --json")).contains("31").doesNotContain("11");
+    }
+
+    @Test
     void export_hasAColumnForEachPartAndComponent_andTheExpiry() {
         try (LogKV db = LogKV.open(store)) {
             var items = db.bucket("b", KeyCodec.ofRecord(LOOKUP, Visit.class), named(Item.class));

@@ -41,6 +41,9 @@ final class BucketAccess<K, V> {
     final @Nullable Transaction transaction;
     final @Nullable Batch batch;
 
+    /** Whether this view's reads are direct ones, which join the enclosing transaction. */
+    private boolean isJoined;
+
     /**
      * Whether the transaction watches the bucket's codec row. Guarded by the transaction's lock.
      */
@@ -84,6 +87,21 @@ final class BucketAccess<K, V> {
         var access = new BucketAccess<>(lifecycle, codecs, other, null, durability);
         access.checkMigrated(other.sequence());
         return access;
+    }
+
+    /**
+     * Returns the view for one read by the calling thread. Inside {@code transact}, a view of the
+     * current state reads in that transaction, so it must use the indexes that the transaction
+     * sees.
+     */
+    BucketAccess<K, V> forRead() {
+        Transaction enclosing = isCurrent() ? bucket.host().enclosingTransaction() : null;
+        if (enclosing == null) {
+            return this;
+        }
+        BucketAccess<K, V> joined = in(enclosing);
+        joined.isJoined = true;
+        return joined;
     }
 
     /** Refuses a snapshot or a transaction that sees records from before a migration. */
@@ -223,7 +241,7 @@ final class BucketAccess<K, V> {
      * Returns a reader of the target bucket that uses this view's snapshot or transaction, if any.
      */
     BucketReader reader(Bucket target) {
-        if (isCurrent()) {
+        if (isJoined || isCurrent()) {
             return target;
         }
         return snapshot != null
@@ -248,6 +266,6 @@ final class BucketAccess<K, V> {
     /** Returns the writer for one operation of a transaction that already watches the codec row. */
     private IndexedWriter writer(Transaction enlisted) {
         codecs.check(bucket.history());
-        return new IndexedWriter(bucket, lifecycle.indexes.forWrite(), enlisted);
+        return lifecycle.indexes.writer(enlisted);
     }
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.logkv.Batch;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
+import dev.logkv.Transaction;
 import dev.logkv.engine.index.IndexPolicy.Action;
 import dev.logkv.engine.index.IndexPolicy.Evidence;
 import dev.logkv.engine.index.Rows.IndexRow;
@@ -24,8 +25,8 @@ import java.util.Map;
  *
  * <ul>
  *   <li>A typed write maintains every index in the layout, whichever handle has declared it, and
- *       first drops the stored indexes that no handle has declared. It is refused if one of them is
- *       unique.
+ *       first drops the stored indexes that no handle has declared. If one of them is unique, a put
+ *       is refused, and a deletion instead revokes their tokens.
  *   <li>A raw write, through the untyped API, is refused while the layout has an index. Otherwise
  *       it first revokes the tokens of the bucket's indexes.
  *   <li>A LogKV release without index support removes the store's token when it opens the store for
@@ -56,10 +57,66 @@ final class BucketIndexes {
         return layout;
     }
 
-    /** Returns the indexes that a write must maintain, after dropping all other stored indexes. */
-    List<ActiveIndex> forWrite() {
+    /**
+     * Returns the writer for one operation of a transaction. If a unique index is not declared, the
+     * writer can only delete.
+     */
+    IndexedWriter writer(Transaction transaction) {
+        Layout current = layout;
+        if (!current.hasUndeclared()) {
+            return new IndexedWriter(bucket, current.indexes(), transaction);
+        }
+        synchronized (bucket) {
+            String unique = UniqueIndexes.find(undeclared(layout.indexes()));
+            if (unique == null) {
+                return new IndexedWriter(bucket, dropUndeclared().indexes(), transaction);
+            }
+            Layout seen = layout;
+            return new IndexedWriter(
+                    bucket,
+                    seen.indexes(),
+                    transaction,
+                    isPut -> {
+                        if (isPut) {
+                            throw UniqueIndexes.refusal(bucket.name(), unique);
+                        }
+                        bypass(seen, transaction);
+                    });
+        }
+    }
+
+    /** Revokes the indexes' tokens before a deletion that cannot maintain them. */
+    @SuppressWarnings("ReferenceEquality") // each change replaces the layout
+    private void bypass(Layout seen, Transaction transaction) {
+        synchronized (bucket) {
+            if (layout != seen) {
+                throw host.conflict(
+                        transaction,
+                        "the indexes of bucket '%s' were declared during this write: run the transaction again"
+                                .formatted(bucket.name()));
+            }
+            bucket.system.bypass(bucket.name());
+        }
+    }
+
+    /** Returns the indexes that a load must maintain, after dropping all other stored indexes. */
+    List<ActiveIndex> forLoad() {
         Layout current = layout;
         return (current.hasUndeclared() ? dropUndeclared() : current).indexes();
+    }
+
+    /**
+     * Refuses a new handle that declares indexes, but not a unique one that the bucket has. Its
+     * program could not write.
+     */
+    void checkComplete(List<String> declared) {
+        if (!declared.isEmpty() && layout.hasUndeclared()) {
+            synchronized (bucket) {
+                Map<String, IndexRow> missing = undeclared(layout.indexes());
+                missing.keySet().removeAll(declared);
+                UniqueIndexes.checkDeclared(bucket.name(), missing);
+            }
+        }
     }
 
     private Layout dropUndeclared() {
@@ -161,7 +218,7 @@ final class BucketIndexes {
     /**
      * Compares indexes with the records, activates the correct indexes, and returns the incorrect
      * ones. No write may commit between the comparison and the activation. The layout therefore
-     * sends all writers to {@link #dropUndeclared}, where they wait for the metadata lock.
+     * makes each new {@link #writer} wait for the metadata lock.
      */
     private List<IndexDeclaration> compare(List<ActiveIndex> indexes, long token) {
         layout = new Layout(layout.indexes(), true);

@@ -136,8 +136,11 @@ public interface Host {
      */
     <R extends @Nullable Object> R transact(Function<Transaction, R> write, Durability durability);
 
-    /** Throws if the calling thread must read through a transaction. */
-    void checkDirectRead();
+    /**
+     * Returns the transaction that the calling thread's direct reads of a bucket join, or null
+     * outside the body of {@code transact}.
+     */
+    @Nullable Transaction enclosingTransaction();
 
     /**
      * Reads like {@link Transaction#entry}, but passes an entry that has expired and is still

@@ -117,7 +117,7 @@ final class IndexLifecycle {
     long load(RecordCodecs<?, ?> codecs, Consumer<Load> source) {
         bucket.checkWritable();
         List<ActiveIndex> unique =
-                indexes.forWrite().stream().filter(active -> active.row().isUnique()).toList();
+                indexes.forLoad().stream().filter(active -> active.row().isUnique()).toList();
         Consumer<Load> checked =
                 load -> {
                     try (var check = new LoadCheck(bucket, unique, load)) {
@@ -136,7 +136,7 @@ final class IndexLifecycle {
 
     private long install(RecordCodecs<?, ?> codecs, LongSupplier install) {
         codecs.check(bucket.history()); // a migration may have run while the source was read
-        indexes.forWrite(); // drops the undeclared indexes
+        indexes.forLoad(); // drops the undeclared indexes
         try {
             indexes.resetAll(Host.NO_TOKEN); // the loaded records bypass the indexes
             return install.getAsLong();

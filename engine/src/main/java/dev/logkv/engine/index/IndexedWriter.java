@@ -30,7 +30,13 @@ final class IndexedWriter {
     @SuppressWarnings("ArrayRecordComponent") // equals is never called
     private record Write(byte[] key, byte @Nullable [] value) {}
 
+    /** Runs before records change, and throws to prevent that. */
+    interface Guard {
+        void before(boolean isPut);
+    }
+
     private final StoredBucket bucket;
+    private final Guard guard;
     private final List<ActiveIndex> indexes;
     private final Transaction transaction;
 
@@ -40,7 +46,13 @@ final class IndexedWriter {
     private @Nullable Entry expired;
 
     IndexedWriter(StoredBucket bucket, List<ActiveIndex> indexes, Transaction transaction) {
+        this(bucket, indexes, transaction, _ -> {});
+    }
+
+    IndexedWriter(
+            StoredBucket bucket, List<ActiveIndex> indexes, Transaction transaction, Guard guard) {
         this.bucket = bucket;
+        this.guard = guard;
         this.indexes = indexes;
         this.transaction = transaction;
     }
@@ -71,6 +83,7 @@ final class IndexedWriter {
      */
     void replace(
             byte[] key, @Nullable Entry old, @Nullable RecordValue next, @Nullable Instant expiry) {
+        guard.before(next != null);
         var lost = new HashMap<ActiveIndex, Set<ByteBuffer>>();
         List<Write> writes = entries(key, old, next, expiry, lost);
         writes.addAll(0, findEntries(lost));
@@ -83,6 +96,9 @@ final class IndexedWriter {
      * every key is counted.
      */
     long deleteAll(List<byte[]> keys) {
+        if (!keys.isEmpty()) {
+            guard.before(false);
+        }
         var lost = new HashMap<ActiveIndex, Set<ByteBuffer>>();
         long count = 0;
         for (byte[] key : keys) {
@@ -212,6 +228,7 @@ final class IndexedWriter {
 
     /** Deletes a range of records. If there are indexes, it must be the range of all records. */
     void deleteRange(Range range) {
+        guard.before(false);
         transaction.deleteRange(bucket.writable(), range);
         closingOnFailure(() ->
                 indexes.forEach(active ->

@@ -39,7 +39,7 @@ final class Migrator<K, V> {
     void begin(List<? extends Index<? super V, ?>> indexes) {
         var undeclared = bucket.rows();
         indexes.forEach(index -> undeclared.remove(index.name()));
-        UniqueIndexes.checkNone(bucket.name(), undeclared);
+        UniqueIndexes.checkDeclared(bucket.name(), undeclared);
         History recorded = bucket.history();
         History before = recorded == null ? History.of(conversion.from().row(), 0) : recorded;
         conversion.from().checkReads(before);

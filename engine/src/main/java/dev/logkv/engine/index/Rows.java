@@ -168,6 +168,13 @@ public final class Rows {
         return rows;
     }
 
+    /** Returns the rows of one bucket's indexes, by the index's name. */
+    static Map<String, IndexRow> indexesOf(Bucket types, String bucket) {
+        var rows = new LinkedHashMap<String, IndexRow>();
+        indexes(types, bucket).forEach((names, row) -> rows.put((String) names.getLast(), row));
+        return rows;
+    }
+
     static byte[] join(byte[] first, byte[] second) {
         byte[] both = Arrays.copyOf(first, first.length + second.length);
         System.arraycopy(second, 0, both, first.length, second.length);

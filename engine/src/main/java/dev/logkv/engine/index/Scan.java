@@ -82,10 +82,11 @@ final class Scan<K, V> implements AutoCloseable {
      */
     @SuppressWarnings("ReferenceEquality") // a change of the index replaces the object
     Scan(
-            BucketAccess<K, V> view,
+            BucketAccess<K, V> given,
             @Nullable IndexTrust trust,
             Range range,
             Conditions<V> conditions) {
+        BucketAccess<K, V> view = given.forRead();
         this.index = trust == null ? null : trust.declared;
         StoredBucket bucket = view.bucket;
         view.codecs.check(bucket.history());
@@ -98,9 +99,6 @@ final class Scan<K, V> implements AutoCloseable {
         this.transaction = view.transaction;
         this.returned = transaction == null || index == null ? null : new HashMap<>();
         this.writesAtStart = writes();
-        if (needsSnapshot) {
-            bucket.host().checkDirectRead();
-        }
         this.own = needsSnapshot ? bucket.host().db().snapshot() : null;
         try {
             BucketAccess<K, V> at = own == null ? view : view.in(own);

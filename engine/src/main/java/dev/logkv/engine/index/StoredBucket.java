@@ -8,7 +8,6 @@ import dev.logkv.BucketReader;
 import dev.logkv.LogKVException;
 import dev.logkv.Transaction;
 import dev.logkv.engine.index.Rows.IndexRow;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -84,10 +83,7 @@ final class StoredBucket {
 
     /** Returns the rows of the stored indexes by name. The store must be writable. */
     Map<String, IndexRow> rows() {
-        var rows = new LinkedHashMap<String, IndexRow>();
-        Rows.indexes(types(), name())
-                .forEach((names, row) -> rows.put((String) names.getLast(), row));
-        return rows;
+        return Rows.indexesOf(types(), name());
     }
 
     /**

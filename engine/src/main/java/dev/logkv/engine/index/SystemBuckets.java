@@ -96,6 +96,15 @@ final class SystemBuckets {
         return host.unguarded(bucket);
     }
 
+    /** Prepares a write that bypasses a bucket's indexes, and warns if it is the first. */
+    void bypass(String name) {
+        if (revoke(name)) {
+            host.warn(
+                    "a write to '%s' bypasses its indexes. The application rebuilds them at its next start"
+                            .formatted(name));
+        }
+    }
+
     /**
      * Marks a bucket's indexes as untrusted by clearing their {@linkplain Host#token tokens},
      * before a write bypasses them. Returns whether any index had a valid token.

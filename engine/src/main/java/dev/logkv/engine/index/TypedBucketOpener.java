@@ -48,6 +48,7 @@ final class TypedBucketOpener<K, V> {
     }
 
     TypedBucketView<K, V> open() {
+        lifecycle.indexes.checkComplete(indexes.stream().map(Index::name).toList());
         if (!isRecorded(bucket.history())) {
             return view(lifecycle.changeLock.call(this::change));
         }

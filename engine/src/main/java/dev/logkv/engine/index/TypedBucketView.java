@@ -66,7 +66,7 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
     @Override
     public @Nullable V get(K key) {
         byte[] encoded = encode(key);
-        byte[] value = access.reader(bucket.records()).get(encoded);
+        byte[] value = access.forRead().reader(bucket.records()).get(encoded);
         return value == null ? null : decode(encoded, value);
     }
 
@@ -86,17 +86,18 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
             throw new IllegalArgumentException(
                     declared + " is not unique; use query(index).equalTo(key)");
         }
-        boolean isCurrent = access.isCurrent();
-        ActiveIndex active = isCurrent ? access.ifAccepted(trust) : access.forQuery(trust);
+        BucketAccess<K, V> view = access.forRead();
+        boolean isCurrent = view.isCurrent();
+        ActiveIndex active = isCurrent ? view.ifAccepted(trust) : view.forQuery(trust);
         byte[] term = declared.term(requireNonNull(indexKey));
         if (active != null && declared.fits(term, term)) {
             byte[] key =
-                    access.reader(bucket.storedEntries())
+                    view.reader(bucket.storedEntries())
                             .get(declared.entryKey(active.prefix(), term, term));
-            if (key == null && (!isCurrent || access.ifAccepted(trust) == active)) {
+            if (key == null && (!isCurrent || view.ifAccepted(trust) == active)) {
                 return null;
             }
-            byte[] stored = key == null ? null : access.reader(bucket.records()).get(key);
+            byte[] stored = key == null ? null : view.reader(bucket.records()).get(key);
             V value = key == null || stored == null ? null : decode(key, stored);
             if (value != null && declared.hasKey(value, indexKey, term)) {
                 return value;
@@ -108,7 +109,7 @@ final class TypedBucketView<K, V> implements TypedBucket<K, V> {
 
     @Override
     public @Nullable TypedEntry<K, V> entry(K key) {
-        Entry found = access.reader(bucket.records()).entry(encode(key));
+        Entry found = access.forRead().reader(bucket.records()).entry(encode(key));
         return found == null
                 ? null
                 : new TypedEntry<>(

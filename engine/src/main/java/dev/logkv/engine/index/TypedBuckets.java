@@ -87,12 +87,11 @@ public final class TypedBuckets {
 
     /**
      * Prepares a bucket for its first untyped write, which bypasses the indexes. Makes the id
-     * generator observe the bucket's writes, and marks the indexes as untrusted. Returns whether
-     * any index was trusted before.
+     * generator observe the bucket's writes, and marks the indexes as untrusted.
      */
-    public boolean beforeFirstWrite(Bucket records) {
+    public void beforeFirstWrite(Bucket records) {
         system.ids(records);
-        return system.revoke(records.name());
+        system.bypass(records.name());
     }
 
     /**

@@ -381,23 +381,30 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
 
     /**
      * Refuses a deletion whose only bound names a group, such as a symbol, and that would reach the
-     * records of other groups.
+     * records of other groups. A stored key is not ambiguous: it marks a position in the bucket.
      */
     private void checkConfined(BucketAccess<K, V> where) {
         Bound lone = ends.lower == null ? ends.upper : ends.upper == null ? ends.lower : null;
         byte[] group = lone == null ? new byte[0] : order().groupOf(lone);
         byte[] after = Range.prefix(group).to();
-        if (group.length == 0 || (ends.upper == null && after == null)) {
+        if (lone == null || group.length == 0 || (ends.upper == null && after == null)) {
             return;
         }
         ViewQuery<Q, K, V> outside =
                 narrow(ends.lower == null ? Range.to(group) : Range.of(after, null));
         try (Scan<K, V> scan = outside.open(where)) {
-            if (scan.next()) {
+            if (scan.next() && !(lone.isKey() && isStored(lone, where))) {
                 throw new IllegalArgumentException(
-                        "this deletion has a bound at one end only, and would reach other leading components, such as those of the record %s. Add prefix(...) to stay within one, or bound the other end too"
+                        "this deletion has a bound at one end only, and would reach other leading components, such as those of the record %s. Add prefix(...) to stay within one. To delete across them, bound the other end too"
                                 .formatted(view.codecs.show(scan.encodedKey())));
             }
+        }
+    }
+
+    private boolean isStored(Bound key, BucketAccess<K, V> where) {
+        Range exact = Range.of(key.bytes(), after(key.bytes(), key.hasZone()));
+        try (var scan = new Scan<>(where, trust, exact.limit(1), new Conditions<V>(null, null))) {
+            return scan.next();
         }
     }
 

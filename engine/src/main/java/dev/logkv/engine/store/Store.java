@@ -163,7 +163,6 @@ final class Store extends StoreBucket implements LogKV {
     @Override
     public Transaction begin() {
         checkOpen();
-        parts.isolation().scope().checkRead();
         return new StoreTransaction(parts, true, null);
     }
 

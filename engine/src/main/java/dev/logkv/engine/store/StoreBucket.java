@@ -3,6 +3,7 @@ package dev.logkv.engine.store;
 import static java.util.Objects.requireNonNull;
 
 import dev.logkv.Bucket;
+import dev.logkv.BucketReader;
 import dev.logkv.Codec;
 import dev.logkv.Cursor;
 import dev.logkv.Durability;
@@ -97,7 +98,7 @@ class StoreBucket implements ServingBucket {
 
     /**
      * Whether this is an {@link #unguarded} handle. The engine reads through it inside transaction
-     * bodies, so it is exempt from the check for reads that bypass a transaction.
+     * bodies, so its reads join no transaction.
      */
     private final boolean isInternal;
 
@@ -292,14 +293,22 @@ class StoreBucket implements ServingBucket {
         checkExistsAt(Long.MAX_VALUE);
     }
 
-    private void checkRead() {
+    /** Checks a read, and returns its reader if it joins a transaction, or else null. */
+    private @Nullable BucketReader beginRead() {
         checkExists();
-        if (transacting.isUsed && !isInternal) {
-            transacting.checkRead();
-            if (isMigrating) {
-                transacting.checkNotInPass(name);
-            }
+        if (!transacting.isUsed || isInternal) {
+            return null;
         }
+        if (isMigrating) {
+            transacting.checkNotInPass(name);
+        }
+        StoreTransaction enclosing = transacting.enclosing();
+        return enclosing == null ? null : new JoinedReader(enclosing, this);
+    }
+
+    /** Returns whether the calling thread's reads join a transaction. */
+    boolean isInTransaction() {
+        return transacting.enclosing() != null;
     }
 
     @Override
@@ -685,8 +694,8 @@ class StoreBucket implements ServingBucket {
     @Override
     public List<byte @Nullable []> getAll(List<byte[]> keys) {
         keys.forEach(Arguments::checkKey);
-        checkRead();
-        return readPath.getAll(id, keys, ReadPath.LATEST);
+        BucketReader joined = beginRead();
+        return joined != null ? joined.getAll(keys) : readPath.getAll(id, keys, ReadPath.LATEST);
     }
 
     @Override
@@ -698,7 +707,7 @@ class StoreBucket implements ServingBucket {
     @Override
     public List<Peek> peekAll(List<byte[]> keys, int valueBytesMax) {
         keys.forEach(Arguments::checkKey);
-        checkRead();
+        checkExists();
         return readPath.peekAll(id, keys, ReadPath.LATEST, valueBytesMax);
     }
 
@@ -707,37 +716,39 @@ class StoreBucket implements ServingBucket {
         if (key.length > LogKV.KEY_BYTES_MAX) {
             Arguments.checkKey(key);
         }
-        checkRead();
-        return readPath.get(id, key, ReadPath.LATEST);
+        BucketReader joined = beginRead();
+        return joined != null ? joined.get(key) : readPath.get(id, key, ReadPath.LATEST);
     }
 
     @Override
     public @Nullable Entry entry(byte[] key) {
         Arguments.checkKey(key);
-        checkRead();
-        return readPath.entry(id, key, ReadPath.LATEST);
+        BucketReader joined = beginRead();
+        return joined != null ? joined.entry(key) : readPath.entry(id, key, ReadPath.LATEST);
     }
 
     @Override
     public <R extends @Nullable Object> @Nullable R read(
             byte[] key, Function<? super MemorySegment, ? extends R> reader) {
         Arguments.checkKey(key);
-        checkRead();
-        return readPath.read(id, key, ReadPath.LATEST, reader);
+        BucketReader joined = beginRead();
+        return joined != null
+                ? joined.read(key, reader)
+                : readPath.read(id, key, ReadPath.LATEST, reader);
     }
 
     @Override
     public <R extends @Nullable Object> @Nullable R read(
             byte[] key, Instant liveAt, Function<? super MemorySegment, ? extends R> reader) {
         Arguments.checkKey(key);
-        checkRead();
+        checkExists();
         return readPath.read(id, key, ReadPath.LATEST, liveAt, reader);
     }
 
     @Override
     public Cursor scan(Range range) {
-        checkRead();
-        return readPath.scan(id, range, ReadPath.LATEST);
+        BucketReader joined = beginRead();
+        return joined != null ? joined.scan(range) : readPath.scan(id, range, ReadPath.LATEST);
     }
 
     @Override

@@ -35,7 +35,7 @@ final class StoreSource implements MapSource {
 
     @Override
     public boolean allowsReadAhead() {
-        return true;
+        return !bucket.isInTransaction();
     }
 
     @Override

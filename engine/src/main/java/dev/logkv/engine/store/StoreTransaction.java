@@ -16,6 +16,7 @@ import dev.logkv.engine.entry.CatalogLayout;
 import dev.logkv.engine.entry.KeyRange;
 import dev.logkv.engine.entry.Operation;
 import dev.logkv.engine.read.Leaks;
+import dev.logkv.engine.read.Overlay;
 import dev.logkv.engine.read.Pin;
 import dev.logkv.engine.read.ReadPath;
 import dev.logkv.engine.read.ReadSet;
@@ -300,15 +301,30 @@ final class StoreTransaction implements Transaction {
 
     @Override
     public Cursor scan(Range range) {
-        return scan(CatalogLayout.DEFAULT_ID, range);
+        return scan(CatalogLayout.DEFAULT_ID, range, null);
     }
 
     @Override
     public Cursor scan(Bucket bucket, Range range) {
-        return scan(idOf(bucket), range);
+        return scan(idOf(bucket), range, null);
     }
 
-    private Cursor scan(int bucket, Range range) {
+    /**
+     * Returns a cursor that passes each key to a check before it returns the entry. The cursor does
+     * not skip the keys that this transaction has deleted, so that the check sees them too.
+     */
+    Cursor scanChecking(Bucket bucket, Range range, Consumer<byte[]> check) {
+        return scan(idOf(bucket), range, check);
+    }
+
+    /** Returns whether this transaction has put or deleted a key. */
+    boolean hasWritten(Bucket bucket, byte[] key) {
+        synchronized (lock) {
+            return writes.find(idOf(bucket), key) != null;
+        }
+    }
+
+    private Cursor scan(int bucket, Range range, @Nullable Consumer<byte[]> check) {
         synchronized (lock) {
             checkOpen();
             KeyRange keys = KeyRange.of(bucket, range);
@@ -321,10 +337,11 @@ final class StoreTransaction implements Transaction {
                                     Long.MAX_VALUE,
                                     beginning.sequence(),
                                     beginning.millis(),
-                                    writes.overlay()),
+                                    check == null ? writes.overlay() : Overlay.NONE),
                             writes.puts(),
                             keys,
-                            range.limit());
+                            range.limit(),
+                            check);
             cursors.add(cursor);
             return cursor;
         }
@@ -562,6 +579,10 @@ final class StoreTransaction implements Transaction {
             ended = true;
             return wasOpen;
         }
+    }
+
+    boolean hasEnded() {
+        return ended;
     }
 
     private void closeCursors() {

@@ -75,14 +75,7 @@ final class StoreTypes implements Host {
             // metadata that contains the current token, and so make a stale index look valid.
             deleteToken();
         } else {
-            CacheOnly.suspend(() -> {
-                if (buckets.beforeFirstWrite(bucket)) {
-                    parts.events()
-                            .warn(
-                                    "a write to '%s' bypasses its indexes. The application rebuilds them at its next start",
-                                    bucket.name());
-                }
-            });
+            CacheOnly.suspend(() -> buckets.beforeFirstWrite(bucket));
         }
     }
 
@@ -255,7 +248,7 @@ final class StoreTypes implements Host {
 
     @Override
     public void enterPass() {
-        parts.isolation().scope().set(TransactionScope.CallbackKind.PASS);
+        parts.isolation().scope().enterPass();
     }
 
     @Override
@@ -309,8 +302,8 @@ final class StoreTypes implements Host {
     }
 
     @Override
-    public void checkDirectRead() {
-        parts.isolation().scope().checkRead();
+    public @Nullable Transaction enclosingTransaction() {
+        return parts.isolation().scope().enclosing();
     }
 
     @Override

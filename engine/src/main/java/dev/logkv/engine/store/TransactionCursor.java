@@ -10,6 +10,7 @@ import dev.logkv.engine.store.OwnWrites.Write;
 import dev.logkv.engine.task.OverlapGuard;
 import java.lang.foreign.MemorySegment;
 import java.time.Instant;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ final class TransactionCursor implements SeekableCursor {
     private final StoreCursor stored;
     private final TransactionScan scan;
     private final Navigator navigator;
+    private final @Nullable Consumer<byte[]> check;
     private final OverlapGuard guard = new OverlapGuard(StoreCursor.KIND);
 
     private boolean atEntry;
@@ -40,13 +42,16 @@ final class TransactionCursor implements SeekableCursor {
      *
      * @param stored a cursor over the same range, without a limit
      * @param puts the transaction's own puts so far
+     * @param check receives the key at which each move arrives, and throws to fail the move
      */
     TransactionCursor(
             StoreTransaction transaction,
             StoreCursor stored,
             PersistentMap<Write> puts,
             KeyRange range,
-            long limit) {
+            long limit,
+            @Nullable Consumer<byte[]> check) {
+        this.check = check;
         this.transaction = transaction;
         this.stored = stored;
         this.scan = new TransactionScan(transaction, stored, puts, range);
@@ -72,7 +77,11 @@ final class TransactionCursor implements SeekableCursor {
             throw failure;
         }
         try {
-            atEntry = navigator.prepare(move) && scan.next();
+            boolean hasEntry = navigator.prepare(move) && scan.next();
+            if (hasEntry && check != null) {
+                check.accept(scan.key());
+            }
+            atEntry = hasEntry;
         } catch (RuntimeException e) {
             failure = e;
             throw e;

@@ -1,20 +1,24 @@
 package dev.logkv.engine.store;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.logkv.engine.codec.ThreadStripes;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A thread-local flag that is set while a thread runs the body of a transaction, to catch access
- * that bypasses the transaction. A direct write is rejected: it would not be part of the
- * transaction, and would be repeated on each retry. So is a direct read, which is not checked for
- * conflicts.
+ * Tracks the transaction whose body a thread runs, to catch access that bypasses the transaction. A
+ * direct write is rejected: it would not be part of the transaction, and would be repeated on each
+ * retry. A direct read {@linkplain JoinedReader joins} the transaction.
  */
-final class TransactionScope extends ThreadLocal<TransactionScope.@Nullable CallbackKind> {
+final class TransactionScope extends ThreadLocal<TransactionScope.@Nullable Callback> {
+
+    /** User code that a thread runs in a transaction. */
+    record Callback(CallbackKind kind, StoreTransaction transaction) {}
 
     /** The kind of user code that a thread runs. */
     enum CallbackKind {
-        /** The body of {@code transact}, which should read through its transaction. */
+        /** The body of {@code transact}, whose direct reads join its transaction. */
         BODY,
         /**
          * The function of {@code compute}, or an index function, which has no transaction to read
@@ -41,13 +45,18 @@ final class TransactionScope extends ThreadLocal<TransactionScope.@Nullable Call
     boolean isUsed;
 
     /** Marks the calling thread as running a callback, until {@link #exit}. */
-    void enter(CallbackKind callback) {
+    void enter(CallbackKind kind, StoreTransaction transaction) {
         // Write the flag only once, because a write invalidates a cache line that every get reads.
         if (!isUsed) {
             isUsed = true;
         }
         RUNNING.incrementAndGet(stripe());
-        set(callback);
+        set(new Callback(kind, transaction));
+    }
+
+    /** Marks the running callback as a {@link CallbackKind#PASS}. */
+    void enterPass() {
+        set(new Callback(CallbackKind.PASS, requireNonNull(get()).transaction()));
     }
 
     void exit() {
@@ -60,14 +69,16 @@ final class TransactionScope extends ThreadLocal<TransactionScope.@Nullable Call
     }
 
     /**
-     * Throws if the calling thread runs a transaction's body, which must read through its
-     * transaction.
+     * Returns the transaction that the calling thread's direct reads join. Returns null outside the
+     * body of {@code transact}, and after the body has closed its transaction.
      */
-    void checkRead() {
-        if (RUNNING.getPlain(stripe()) != 0 && get() == CallbackKind.BODY) {
-            throw new IllegalStateException(
-                    "cannot read the store directly inside transact, because updates could be lost: read through the transaction, as with bucket.in(tx) or tx.get(bucket, key). To read outside it on purpose, use a snapshot");
-        }
+    @Nullable StoreTransaction enclosing() {
+        Callback running = isUsed && RUNNING.getPlain(stripe()) != 0 ? get() : null;
+        return running != null
+                        && running.kind() == CallbackKind.BODY
+                        && !running.transaction().hasEnded()
+                ? running.transaction()
+                : null;
     }
 
     /** Throws if the calling thread is inside a callback, where direct writes are not allowed. */
@@ -79,16 +90,21 @@ final class TransactionScope extends ThreadLocal<TransactionScope.@Nullable Call
 
     /** Refuses a read of a migrating bucket if the calling thread runs the migration's function. */
     void checkNotInPass(String bucket) {
-        if (get() == CallbackKind.PASS) {
+        if (isInPass()) {
             throw new IllegalStateException(
                     "a migration must not read bucket '%s' while its records are being converted: first copy what it needs to another bucket"
                             .formatted(bucket));
         }
     }
 
+    private boolean isInPass() {
+        Callback running = get();
+        return running != null && running.kind() == CallbackKind.PASS;
+    }
+
     /** Returns the exception for a direct write from inside a callback. */
     IllegalStateException refusal() {
-        if (get() == CallbackKind.PASS) {
+        if (isInPass()) {
             return new IllegalStateException(
                     "a migration or an index function must not write to the store: write before or after the bucket is opened");
         }

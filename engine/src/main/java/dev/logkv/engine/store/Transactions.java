@@ -229,7 +229,7 @@ final class Transactions {
         boolean isTimed = mayBeInvited || conflicts.count() > 0;
         long began = isTimed ? scheduler.millis() : 0;
         try {
-            parts.isolation().scope().enter(callback);
+            parts.isolation().scope().enter(callback, transaction);
             result = body.run(transaction);
         } catch (Throwable failure) {
             transaction.close();

@@ -133,10 +133,23 @@ public final class StoredCodecs {
 
         /** Throws if the key has a descending component and the bounds are in the wrong order. */
         public void checkRange(byte[] from, byte[] to) {
-            new KeyOrder<>(SchemaCodec.keyCodec(schema))
-                    .checkRange(
-                            new KeyOrder.Bound(from, false, null),
-                            new KeyOrder.Bound(to, false, null));
+            order().checkRange(
+                            new KeyOrder.Bound(from, false, null, false),
+                            new KeyOrder.Bound(to, false, null, false));
+        }
+
+        /**
+         * Returns the prefix of the group that a bound of a composite key names, such as a symbol.
+         * It is empty if the bound names none.
+         *
+         * @param isKey whether the bound has all components
+         */
+        public byte[] groupOf(byte[] bound, boolean isKey) {
+            return order().groupOf(new KeyOrder.Bound(bound, false, null, isKey));
+        }
+
+        private KeyOrder<?> order() {
+            return new KeyOrder<>(SchemaCodec.keyCodec(schema));
         }
 
         /**

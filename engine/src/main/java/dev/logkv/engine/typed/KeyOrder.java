@@ -36,12 +36,19 @@ public final class KeyOrder<T> {
      * @param inexact the whole bound with its zones masked, if components follow the first zone;
      *     otherwise null. If present, keys that start with {@code bytes} must be checked against it
      *     with {@link KeyOrder#compare}
+     * @param isKey whether the bound was given as a whole key, and not as a prefix
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record Bound(byte[] bytes, boolean hasZone, byte @Nullable [] inexact) {}
+    public record Bound(byte[] bytes, boolean hasZone, byte @Nullable [] inexact, boolean isKey) {}
 
     private static final Set<String> TIMES =
             Set.of("instant", "date", "dateTime", "yearMonth", "offsetDateTime", "zonedDateTime");
+
+    private static final Set<String> NUMBERS =
+            Set.of("byte", "short", "int", "long", "float", "double", "bigInteger", "decimalKey");
+
+    /** The number of components of a bound that is given as a key. */
+    private static final int WHOLE_KEY = Integer.MAX_VALUE;
 
     private final KeyCodec<T> codec;
     private final Schema schema;
@@ -68,7 +75,7 @@ public final class KeyOrder<T> {
 
     /** Encodes a complete key as a bound. */
     public Bound atKey(T key) {
-        return bound(Integer.MAX_VALUE, each -> each.encode(key));
+        return bound(WHOLE_KEY, each -> each.encode(key));
     }
 
     /** Encodes the leading components of a composite key as a bound. */
@@ -84,18 +91,19 @@ public final class KeyOrder<T> {
      *     variant
      */
     private Bound bound(int components, Function<KeyCodec<T>, byte[]> encoder) {
+        boolean isKey = components == WHOLE_KEY;
         byte[] exact = encoder.apply(codec);
         byte[] masked = masks.isEmpty() ? exact : encoder.apply(masks.getFirst());
         int zoneAt = masks.isEmpty() ? -1 : Arrays.mismatch(masked, encoder.apply(masks.getLast()));
         if (zoneAt < 0) {
-            return new Bound(exact, false, null);
+            return new Bound(exact, false, null, isKey);
         }
         long fromZone =
                 parts().limit(components)
                         .flatMap(KeyOrder::leaves)
                         .dropWhile(leaf -> !isZoned(leaf))
                         .count();
-        return new Bound(Arrays.copyOf(masked, zoneAt), true, fromZone > 1 ? masked : null);
+        return new Bound(Arrays.copyOf(masked, zoneAt), true, fromZone > 1 ? masked : null, isKey);
     }
 
     /**
@@ -149,18 +157,22 @@ public final class KeyOrder<T> {
     /**
      * Returns the leading components of a bound that name a group of keys, such as the symbol
      * before a time. These are all but the bound's last component, up to the first time. The result
-     * is empty if there are none.
+     * is empty if there are none. A whole key that starts with a number and has no time names no
+     * group, because that number may be a time or a position.
      */
     public byte[] groupOf(Bound bound) {
         KeyCodec<?> stored = codec;
         while (stored instanceof MappedCodec<?, ?> mapped) {
             stored = mapped.stored();
         }
+        boolean isPosition =
+                bound.isKey
+                        && leaves(schema).limit(1).allMatch(leaf -> NUMBERS.contains(leaf.kind()))
+                        && !hasTime(schema);
         int end = 0;
-        if (stored instanceof KeyTuple<?> tuple && bound.bytes.length > 0) {
+        if (stored instanceof KeyTuple<?> tuple && bound.bytes.length > 0 && !isPosition) {
             for (KeyCodec<?> part : tuple.parts().subList(0, tuple.parts().size() - 1)) {
-                boolean isTime =
-                        leaves(Schemas.of(part)).anyMatch(leaf -> TIMES.contains(leaf.kind()));
+                boolean isTime = hasTime(Schemas.of(part));
                 int next = isTime ? bound.bytes.length : KeyPart.end(part, bound.bytes, end);
                 if (next >= bound.bytes.length && (isTime || !bound.hasZone)) {
                     break;
@@ -223,6 +235,10 @@ public final class KeyOrder<T> {
         return schema.parts().isEmpty()
                 ? Stream.of(schema)
                 : schema.parts().stream().flatMap(KeyOrder::leaves);
+    }
+
+    private static boolean hasTime(Schema schema) {
+        return leaves(schema).anyMatch(leaf -> TIMES.contains(leaf.kind()));
     }
 
     private static boolean isZoned(Schema leaf) {

@@ -21,8 +21,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -135,12 +137,58 @@ class SafeDefaultsTest {
                     .withMessageContaining("prefix(...)");
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> trades.query().fromPrefix("b", 5L).deleteInSteps());
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> trades.query().to(new Trade("b", 5)).delete());
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> trades.query().toPrefix("b", 9L).delete());
             assertThat(trades.query().count()).isEqualTo(6);
 
             trades.query().prefix("b").toPrefix("b", 5L).delete();
             trades.query().toPrefix("b").delete();
             assertThat(trades.query().keys())
                     .containsExactly(new Trade("b", 9), new Trade("c", 1), new Trade("c", 9));
+        }
+    }
+
+    @Test
+    void deletionByQuery_upToAStoredKey_worksForAnyComponents() {
+        List<KeyCodec<?>> firsts =
+                List.of(KeyCodec.ofLong(), KeyCodec.ofString(), KeyCodec.ofUuid());
+        List<Function<Integer, Object>> values =
+                List.of(i -> (long) i, i -> "topic " + i, i -> new UUID(0, i));
+        for (int type = 0; type < firsts.size(); type++) {
+            try (LogKV db = LogKV.inMemory()) {
+                var keys = KeyCodec.ofTuple(firsts.get(type), KeyCodec.ofInstant());
+                var outbox = db.bucket("outbox", keys, LONGS);
+                for (int i = 0; i < 9; i++) {
+                    outbox.put(List.of(values.get(type).apply(i), EXPIRY), 0L);
+                }
+                var all = outbox.query().keys().toList();
+
+                outbox.query().through(all.get(2)).delete();
+                outbox.query().through(all.get(2)).delete();
+                assertThat(outbox.query().to(all.get(5)).deleteInSteps()).isEqualTo(2);
+                assertThat(outbox.query().from(all.get(7)).deleteAndCount()).isEqualTo(2);
+
+                assertThat(outbox.query().keys()).isEqualTo(all.subList(5, 7));
+            }
+        }
+    }
+
+    @Test
+    void deletionByQuery_upToAnAbsentKeyOfNumbers_works_butNotUpToASensorsTime() {
+        try (LogKV db = LogKV.inMemory()) {
+            var outbox = db.bucket("outbox", KeyCodec.ofTuple(INTS, INTS), LONGS);
+            var readings =
+                    db.bucket("readings", KeyCodec.ofTuple(INTS, KeyCodec.ofInstant()), LONGS);
+            for (int i = 0; i < 9; i++) {
+                outbox.put(List.of(i, 1), 0L);
+                readings.put(List.of(i, Instant.EPOCH), 0L);
+            }
+
+            assertThat(outbox.query().to(List.of(4, 0)).deleteAndCount()).isEqualTo(4);
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> readings.query().to(List.of(4, EXPIRY)).delete());
         }
     }
 

@@ -11,25 +11,17 @@ import dev.logkv.Entry;
 import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
-import dev.logkv.Snapshot;
 import dev.logkv.Transaction;
-import dev.logkv.tests.support.LoggedMessages;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentNavigableMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests a transaction's entry and typed-map views, and the warning that is logged when the body of
- * {@code transact} reads the store directly.
- */
+/** Tests a transaction's entry and typed-map views. */
 class TransactionViewsTest {
 
     private static final byte[] KEY = bytes("a");
@@ -99,77 +91,5 @@ class TransactionViewsTest {
             assertThatIllegalStateException().isThrownBy(values::next);
         }
         assertThat(outside).isEqualTo(Map.of("b", 3L, "c", 9L));
-    }
-
-    @Test
-    void transact_bodyReadsPastItsTransaction_isRefused() {
-        List<Consumer<LogKV>> reads =
-                List.of(
-                        s -> s.get(KEY),
-                        s -> s.bucket("b").entry(KEY),
-                        s -> s.getAll(List.of(KEY)),
-                        s -> s.read(KEY, ignored -> 1),
-                        s -> s.first(),
-                        s -> s.begin().close(),
-                        s -> assertThat(s.asMap(KeyCodec.ofInt(), Codec.ofLong()).get(1)).isNull());
-        try (LogKV store = LogKV.inMemory()) {
-            var typed = store.bucket("typed", KeyCodec.ofInt(), Codec.ofLong());
-            var all = new ArrayList<>(reads);
-            all.add(s -> typed.get(1));
-            all.add(s -> assertThat(typed.query().count()).isZero());
-            for (Consumer<LogKV> read : all) {
-                assertThatIllegalStateException()
-                        .isThrownBy(() ->
-                                store.transact(t -> {
-                                    read.accept(store);
-                                    return t;
-                                }))
-                        .withMessageContaining("read through the transaction");
-            }
-
-            typed.put(1, 5L);
-            Long outside =
-                    store.transact(t -> {
-                        typed.in(t).put(1, 6L);
-                        try (Snapshot snapshot = store.snapshot()) {
-                            return typed.in(snapshot).get(1);
-                        }
-                    });
-            assertThat(outside).isEqualTo(5L);
-        }
-    }
-
-    @Test
-    void otherReads_doNotWarn() {
-        assertThat(warningsOf(this::readProperly)).isEmpty();
-    }
-
-    private void readProperly(LogKV store) {
-        try (Snapshot before = store.snapshot()) {
-            store.transact(t -> {
-                t.asMap(store.bucket("new"), KeyCodec.ofInt(), Codec.ofLong())
-                        .merge(1, 1L, Long::sum);
-                before.get(KEY);
-                db.get(KEY); // another store
-                return CompletableFuture.supplyAsync(
-                                () -> store.get(KEY), Thread::startVirtualThread)
-                        .join();
-            });
-        }
-        store.compute(KEY, ignored -> store.get(KEY));
-        try (Transaction ignored = store.begin()) {
-            store.get(KEY);
-        }
-    }
-
-    /** Returns the logged messages that name this class. */
-    private static List<String> warningsOf(Consumer<LogKV> program) {
-        return LoggedMessages.containing(
-                "TransactionViewsTest",
-                () -> {
-                    try (LogKV store = LogKV.inMemory()) {
-                        program.accept(store);
-                    }
-                });
     }
 }

@@ -49,6 +49,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -342,13 +343,13 @@ class IndexTrustTest {
     @Test
     void laterRun_withFewerIndexes_dropsTheOthersAtItsFirstWrite() {
         reopen();
-        var fewer = Users.open(db, List.of(BY_TAG));
         assertThatIllegalStateException()
-                .isThrownBy(() -> fewer.put(1, user("u0")))
-                .withMessageContaining("dropIndex");
-        assertThat(fewer.get(1)).isEqualTo(user("u1"));
-        assertThatIllegalStateException().isThrownBy(() -> db.dropIndex("users", "tag"));
+                .isThrownBy(() -> Users.open(db, List.of(BY_TAG)))
+                .withMessageContainingAll(
+                        "roll back", "rename", "db.dropIndex(\"users\", \"email\")");
         assertThat(db.dropIndex("users", "email")).isTrue();
+        var fewer = Users.open(db, List.of(BY_TAG));
+        assertThatIllegalStateException().isThrownBy(() -> db.dropIndex("users", "tag"));
         assertThat(db.dropIndex("users", "email")).isFalse();
         assertThat(db.bucket(".indexes").first()).isNotNull();
 
@@ -358,6 +359,65 @@ class IndexTrustTest {
         reopen();
         assertThat(db.bucket(".indexes").first()).isNull();
         openUsers();
+    }
+
+    @Test
+    void laterRun_thatRenamesAUniqueIndex_isRefusedBeforeItBuildsAnything() {
+        reopen();
+        long sequence = db.stats().sequence();
+        var renamed = Index.of("address", KeyCodec.ofString(), User::email).unique();
+
+        assertThatIllegalStateException().isThrownBy(() -> Users.open(db, List.of(renamed)));
+
+        assertThat(db.stats().sequence()).isEqualTo(sequence);
+        try (LogKV reader = LogKV.openReadOnly(store)) {
+            assertThat(Users.open(reader, List.of(Users.BY_PLACE)).query(Users.BY_PLACE).count())
+                    .isEqualTo(3);
+        }
+    }
+
+    @Test
+    void laterRun_withoutIndexes_readsAndDeletes_butCannotPut() {
+        List<Consumer<TypedBucket<Integer, User>>> deletions =
+                List.of(
+                        plain -> plain.delete(0),
+                        plain -> plain.compute(0, _ -> null),
+                        plain -> plain.compareAndSet(0, user("u0"), null),
+                        plain -> plain.query().takeFirst(),
+                        plain -> plain.query().to(1).delete(),
+                        plain -> plain.query().limit(1).deleteInSteps(),
+                        plain -> db.write(batch -> plain.in(batch).delete(0)),
+                        plain -> db.update(tx -> plain.in(tx).delete(0)));
+        for (var deletion : deletions) {
+            reopen();
+            var plain = Users.open(db, List.of());
+            long sequence = db.stats().sequence();
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> plain.put(7, user("u1")))
+                    .withMessageContaining("unique index 'email'");
+            assertThat(db.stats().sequence()).isEqualTo(sequence);
+
+            deletion.accept(plain);
+
+            assertThat(plain.get(0)).isNull();
+            assertThatIllegalStateException().isThrownBy(() -> plain.put(7, user("u1")));
+            openUsers();
+            assertThat(users.get(BY_EMAIL, "u0")).isNull();
+            users.put(0, user("u0"));
+        }
+    }
+
+    @Test
+    void deletion_withoutIndexes_conflictsIfTheyAreDeclaredBeforeItCommits() {
+        reopen();
+        var plain = Users.open(db, List.of());
+        try (Transaction tx = db.begin()) {
+            plain.in(tx).delete(0);
+            openUsers();
+
+            assertThatThrownBy(tx::commit).isInstanceOf(LogKVException.Conflict.class);
+        }
+        assertThat(users.verifyIndexes()).isEmpty();
     }
 
     @Test
