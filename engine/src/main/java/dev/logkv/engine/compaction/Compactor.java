@@ -248,14 +248,7 @@ public final class Compactor {
             throws IOException {
         StepCursor cursor = inputs.cursor(retention);
         try (TableOutputs outputs = new TableOutputs(tools, retention, values, control)) {
-            Step step =
-                    new Step(
-                            inputs,
-                            cursor,
-                            retention,
-                            outputs,
-                            tools.shape().tableBytes(),
-                            bytesMax);
+            Step step = new Step(inputs, cursor, retention, outputs, tools.shape(), bytesMax);
             if (!step.run(control)) {
                 return null;
             }

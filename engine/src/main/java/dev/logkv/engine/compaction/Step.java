@@ -26,6 +26,7 @@ final class Step {
     private final TableOutputs outputs;
     private final long tableBytes;
     private final long bytesMax;
+    private final long readFactor;
     private long bytesRead;
 
     /**
@@ -38,7 +39,7 @@ final class Step {
     private @Nullable BucketKey sourcesEnd;
 
     /**
-     * @param tableBytes target size of an output table
+     * @param shape gives the size of an output table
      * @param bytesMax approximate limit on the bytes written
      */
     Step(
@@ -46,13 +47,14 @@ final class Step {
             StepCursor cursor,
             Retention retention,
             TableOutputs outputs,
-            long tableBytes,
+            TreeShape shape,
             long bytesMax) {
         this.inputs = inputs;
         this.cursor = cursor;
         this.retention = retention;
         this.outputs = outputs;
-        this.tableBytes = tableBytes;
+        this.tableBytes = shape.tableBytes();
+        this.readFactor = (long) READ_FACTOR * shape.workFactor();
         this.bytesMax = bytesMax;
         this.tableBytesMax = tableBytes;
     }
@@ -110,7 +112,7 @@ final class Step {
     }
 
     private boolean isEnough() {
-        return outputs.totalBytes() >= bytesMax || bytesRead / READ_FACTOR >= bytesMax;
+        return outputs.totalBytes() >= bytesMax || bytesRead / readFactor >= bytesMax;
     }
 
     /**

@@ -90,7 +90,7 @@ public final class TableOutputs implements AutoCloseable {
 
     /** Returns the approximate size of the current table, in bytes. */
     public long bytes() {
-        return writer == null ? 0 : writer.bytes();
+        return writer == null ? 0 : writer.bytes(tools.shape().workFactor());
     }
 
     /** Returns the approximate total of bytes written, including value segments. */

@@ -10,8 +10,11 @@ import dev.logkv.engine.table.TableSettings;
  * @param upperLevels the number of levels above the bottom level, 1 to 5; the two levels after
  *     those are reserved for the {@link Quarantine}
  * @param blockBytes size of a data block, in bytes
+ * @param workFactor how many times more keys and uncompressed data a table or a step may have than
+ *     {@code tableBytes} suggests; above 1 only on a small disk
  */
-public record TreeShape(long tableBytes, int runsPerLevel, int upperLevels, int blockBytes) {
+public record TreeShape(
+        long tableBytes, int runsPerLevel, int upperLevels, int blockBytes, int workFactor) {
 
     /**
      * The default number of runs at which a level is full. More runs per level raise read
@@ -37,6 +40,12 @@ public record TreeShape(long tableBytes, int runsPerLevel, int upperLevels, int 
      */
     static final long TABLE_BYTES_LEAST = 16 << 10;
 
+    /**
+     * A small disk limits the files of a step, but leaves it the time and memory for tables of this
+     * size. With less, a step on very compressible data would cost more than it achieves.
+     */
+    private static final long WORK_BYTES_LEAST = 4 << 20;
+
     /** The lower limit, in bytes, when {@link #underLoad} reduces the table size. */
     private static final long LOADED_BYTES_LEAST = 16 << 20;
 
@@ -48,6 +57,10 @@ public record TreeShape(long tableBytes, int runsPerLevel, int upperLevels, int 
 
     /** A table or segment is small if it has less than the full size divided by this. */
     static final int SMALL_PART = 8;
+
+    public TreeShape(long tableBytes, int runsPerLevel, int upperLevels, int blockBytes) {
+        this(tableBytes, runsPerLevel, upperLevels, blockBytes, 1);
+    }
 
     /** Returns the default shape with the given table size. */
     public static TreeShape of(long tableBytes) {
@@ -74,8 +87,9 @@ public record TreeShape(long tableBytes, int runsPerLevel, int upperLevels, int 
     }
 
     private TreeShape partOf(long bytes, long leastBytes) {
-        long part = Math.max(bytes / PART_OF_ROOM, leastBytes);
-        return new TreeShape(Math.min(part, tableBytes), runsPerLevel, upperLevels, blockBytes);
+        long part = Math.min(Math.max(bytes / PART_OF_ROOM, leastBytes), tableBytes);
+        int factor = (int) Math.max(1, Math.min(tableBytes, WORK_BYTES_LEAST) / part);
+        return new TreeShape(part, runsPerLevel, upperLevels, blockBytes, workFactor * factor);
     }
 
     /**

@@ -226,16 +226,18 @@ public final class TableWriter implements AutoCloseable {
      * Returns the approximate file size if the table were finished now, in bytes. The result is
      * deliberately too high if the entries are very short or compress very well, so that the caller
      * ends the table early.
+     *
+     * @param workFactor how many times more keys or uncompressed bytes that takes
      */
-    public long bytes() {
+    public long bytes(int workFactor) {
         long fileBytes =
                 output.position()
                         + block.pendingBytes()
                         + keys * KEY_BYTES
                         + index.bytes()
                         + TableFooter.BYTES;
-        return Math.max(
-                fileBytes, Math.max(keys * KEY_WEIGHT_BYTES, tally.dataBytes() / RATIO_MAX));
+        long weight = Math.max(keys * KEY_WEIGHT_BYTES, tally.dataBytes() / RATIO_MAX);
+        return Math.max(fileBytes, workFactor == 1 ? weight : weight / workFactor);
     }
 
     /** Writes the rest of the file and syncs it. The table must not be empty. */

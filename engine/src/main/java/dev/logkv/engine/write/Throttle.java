@@ -56,9 +56,15 @@ public final class Throttle {
 
     /**
      * The debt at which pauses stop growing. The cap keeps a write under 20 ms, including wake-up
-     * latency. Only a large write that is throttled for space debt can pause longer.
+     * latency. Only space debt with large writes, and run debt with small segments, pause longer.
      */
     public static final double DEBT_MAX = Math.sqrt(2);
+
+    /**
+     * Each segment adds a sorted run. The pauses for too many runs therefore grow beyond {@link
+     * #DEBT_MAX} until a segment takes this long to fill, which affects only small segments.
+     */
+    private static final long RUN_NANOS_MAX = 1_000_000_000;
 
     /**
      * The pause for space debt grows with the size of a write, up to this size. Large batches would
@@ -98,6 +104,9 @@ public final class Throttle {
 
     private volatile double debt;
     private volatile double spaceDebt;
+
+    /** The pause for the run debt alone. */
+    private volatile long runPauseNanos;
 
     /** Completes when the stall ends; null if there is none. */
     private volatile @Nullable CompletableFuture<@Nullable Void> stopped;
@@ -158,7 +167,9 @@ public final class Throttle {
         synchronized (this) {
             View view = state.view();
             updatedFor = null;
-            debt = Math.max(flushDebt(view), runDebt.applyAsDouble(view));
+            double ofRuns = runDebt.applyAsDouble(view);
+            debt = Math.max(flushDebt(view), ofRuns);
+            runPauseNanos = runPauseNanos(ofRuns, longestSegment(view));
             if ((isFull(view) || loadStalls > 0) && !ended) {
                 if (stopped == null) {
                     stopped = new CompletableFuture<>();
@@ -215,16 +226,17 @@ public final class Throttle {
     private double flushDebt(View view) {
         double free = (double) memoryBudget / MEMORY_FREE_PART;
         double ofMemory = (view.memoryBytes() - free) / free;
-        double ofLog = (sealedSegments(view) - SEALED_FREE) / SEALED_FREE;
+        double ofLog =
+                ((double) view.sealedBytes() / longestSegment(view) - SEALED_FREE) / SEALED_FREE;
         return view.hasSealed() ? Math.max(memory.debt(), Math.max(ofMemory, ofLog)) : 0;
     }
 
-    private static double sealedSegments(View view) {
+    private static long longestSegment(View view) {
         long longest = 1;
         for (Segment segment : view.segments()) {
             longest = Math.max(longest, segment.capacity());
         }
-        return (double) view.sealedBytes() / longest;
+        return longest;
     }
 
     /** Fails the stalled writers and disables stalls, because no more flushes will run. */
@@ -345,7 +357,7 @@ public final class Throttle {
         long bytes =
                 Math.min(appendedBytes - pacedBytes.getAndSet(appendedBytes), CHARGED_BYTES_MAX);
         long forSpace = pauseNanos(spaceDebt) * bytes / PACE_BYTES;
-        long forDebt = Math.max(pauseNanos(debt), forSpace);
+        long forDebt = Math.max(Math.max(pauseNanos(debt), runPauseNanos), forSpace);
         long forSegment = Math.min((long) (lag * LAG_NANOS), pauseNanos(DEBT_MAX));
         long nanos = Math.max(forDebt, forSegment);
         if (nanos > 0) {
@@ -360,6 +372,12 @@ public final class Throttle {
             }
             pausedNanos.addAndGet(nanos);
         }
+    }
+
+    static long runPauseNanos(double runDebt, long segmentBytes) {
+        return Math.min(
+                (long) (runDebt * runDebt * PAUSE_NANOS),
+                RUN_NANOS_MAX * PACE_BYTES / Math.max(segmentBytes, PACE_BYTES));
     }
 
     private static long pauseNanos(double debt) {
