@@ -211,7 +211,8 @@ public final class Backup {
      * <p>The store retains log for about seven days, and less if the disk is full. Each backup
      * releases the log that it has copied. After a {@linkplain Bucket#load bulk load}, the next
      * backup also creates an extra backup that ends just before the load. Points in time between
-     * the load and the next backup may be missing. A restored or repaired store keeps this setting.
+     * the load and the next backup may be missing. A restored or repaired store keeps this setting,
+     * but retains its log only from its first backup on.
      *
      * @param store the store's directory; the store may be open
      * @param bytes the maximum amount of log to retain, or 0 to stop retaining it

@@ -24,7 +24,6 @@ import dev.logkv.engine.entry.RangeDeletions;
 import dev.logkv.engine.fs.Directory;
 import dev.logkv.engine.fs.SalvageDirectory;
 import dev.logkv.engine.log.LogAnchor;
-import dev.logkv.engine.log.LogPosition;
 import dev.logkv.engine.log.recovery.StoredLog;
 import dev.logkv.engine.log.retention.Hold;
 import dev.logkv.engine.log.retention.Holds;
@@ -263,21 +262,18 @@ final class StoreRepair {
         tables.sort(Comparator.comparing(TableMeta::first));
         SegmentFactory.writeFirst(target, START, settings.storeId(), nowMillis);
         LostFeeds.mark(target, settings.storeId(), LostFeeds.namesIn(source), nowMillis);
-        renewBackupHolds();
+        markBackupHolds();
         target.sync();
         Manifest.create(target, settings.storeId(), settings.hashSeed(), version(tables)).close();
     }
 
-    /** Recreates the backup holds in the new store, with the same limits. */
-    private void renewBackupHolds() throws IOException {
+    /** Makes the new store keep its log as the old one did, once it is backed up. */
+    private void markBackupHolds() throws IOException {
         Holds holds = new Holds(source);
         for (String name : holds.names()) {
             Hold old = name.startsWith(Hold.BACKUP_PREFIX) ? readHold(holds, name) : null;
             if (old != null) {
-                LogPosition start = LogPosition.at(START);
-                Hold hold =
-                        Hold.create(
-                                name, settings.storeId(), Version.EMPTY.branch(), start, nowMillis);
+                Hold hold = Hold.marker(name, settings.storeId(), nowMillis);
                 new Holds(target).put(hold.withLimits(old.bytesMax(), old.ageMillisMax()));
             }
         }

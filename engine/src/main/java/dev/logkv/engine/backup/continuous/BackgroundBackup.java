@@ -108,6 +108,7 @@ public final class BackgroundBackup implements ContinuousBackup {
     private @Nullable AutoCloseable unclosed;
 
     private boolean isFenced;
+    private boolean isRefused;
     private boolean mustResume;
     private long pauseMillis;
 
@@ -281,7 +282,26 @@ public final class BackgroundBackup implements ContinuousBackup {
         return current;
     }
 
+    /**
+     * Begins the backup. A restored store keeps its log from the first attempt on, so that a wait
+     * loses no point in time, but not after it was refused.
+     */
     private BackupFollower begin() throws IOException {
+        if (!isRefused) {
+            places.hold(store).activate(clock.millis());
+        }
+        try {
+            return takeOver();
+        } catch (Predecessor.Waiting | Ownership.Waiting waiting) {
+            throw waiting;
+        } catch (IllegalArgumentException refusal) {
+            isRefused = true;
+            Cleanup.after(refusal, () -> places.hold(store).suspend(clock.millis()));
+            throw refusal;
+        }
+    }
+
+    private BackupFollower takeOver() throws IOException {
         Repository repository = openLocked();
         unclosed = repository;
         try {

@@ -87,7 +87,7 @@ public final class LogHold {
             StoredManifest manifest = LiveManifest.read(directory, found -> found);
             UUID branch = manifest.version().branch();
             Hold hold =
-                    present != null && present.branch().equals(branch)
+                    present != null && !present.isMarker() && present.branch().equals(branch)
                             ? present
                             : Hold.create(
                                     name,
@@ -99,6 +99,36 @@ public final class LogHold {
         }
     }
 
+    /**
+     * Records the hold's limit in a marker, which retains nothing until {@link #begin} or the end
+     * of the next backup. A store that is never backed up thus keeps no log.
+     */
+    public void mark(long bytesMax, long nowMillis) throws IOException {
+        try (Directory directory = fileSystem.openDirectory(store)) {
+            UUID storeId = LiveManifest.read(directory, found -> found).storeId();
+            Hold marker = Hold.marker(name, storeId, nowMillis);
+            new Holds(directory).put(marker.withLimits(bytesMax, marker.ageMillisMax()));
+        }
+    }
+
+    /** Turns a marker into a hold. */
+    public void activate(long nowMillis) throws IOException {
+        Hold present = present();
+        if (present != null && present.isMarker()) {
+            begin(present.bytesMax(), nowMillis);
+        }
+    }
+
+    /** Turns a hold that no backup has moved into a marker. */
+    public void suspend(long nowMillis) throws IOException {
+        Hold present = present();
+        if (present != null
+                && !present.isMarker()
+                && present.movedMillis() == present.createdMillis()) {
+            mark(present.bytesMax(), nowMillis);
+        }
+    }
+
     /** Advances the hold, if there is one, to the end of a backup. */
     public void release(StoredBackup backup, long nowMillis) throws IOException {
         if (isThere()) {
@@ -106,14 +136,19 @@ public final class LogHold {
                 Holds holds = new Holds(directory);
                 Hold present = read(holds);
                 holds.put(
-                        present != null
+                        present != null && !present.isMarker()
                                 ? present.movedTo(backup.end(), nowMillis)
                                 : Hold.create(
-                                        name,
-                                        backup.storeId(),
-                                        backup.version().branch(),
-                                        backup.end(),
-                                        nowMillis));
+                                                name,
+                                                backup.storeId(),
+                                                backup.version().branch(),
+                                                backup.end(),
+                                                nowMillis)
+                                        .withLimits(
+                                                present == null
+                                                        ? Hold.BYTES_MAX
+                                                        : present.bytesMax(),
+                                                Hold.AGE_MILLIS_MAX));
             }
         }
     }

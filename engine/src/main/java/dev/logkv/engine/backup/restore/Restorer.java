@@ -307,7 +307,7 @@ public record Restorer(
                                 request.target,
                                 StoreIds.restoredBranch(
                                         nowMillis, repository.contents().fingerprint(), random),
-                                () -> holdAgain(request, plan));
+                                () -> markHold(request, plan));
         return new Backup.Restored(
                 request.target,
                 plan.backup().number(),
@@ -317,13 +317,10 @@ public record Restorer(
                 Duration.ofNanos(System.nanoTime() - request.beganNanos));
     }
 
-    /**
-     * Gives the restored store a hold on its log, so that later backups have no gap after the
-     * restore.
-     */
-    private void holdAgain(Request request, RestorePlan plan) throws IOException {
+    /** Makes the restored store keep its log as the original did, once it is backed up. */
+    private void markHold(Request request, RestorePlan plan) throws IOException {
         if (plan.backup().heldBytes() > 0) {
-            request.places.hold(request.target).begin(plan.backup().heldBytes(), clock.millis());
+            request.places.hold(request.target).mark(plan.backup().heldBytes(), clock.millis());
         }
     }
 

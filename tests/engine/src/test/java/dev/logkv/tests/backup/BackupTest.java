@@ -72,12 +72,14 @@ class BackupTest {
         BackupFixture again = new BackupFixture(fs, COPY, home.history.upTo(27), home.clock, 9);
         long back = home.clock.millis();
         home.clock.advance(1_000);
-        write(again, 30);
+        write(again, 3);
+        again.create(); // the store keeps its log from here on
+        write(again, 27);
         flush(again);
         long last = again.create().sequence();
 
         Backup.Listing listing = again.backups().list();
-        assertThat(listing.backups()).extracting(Backup.Entry::line).containsExactly(1, 1, 1, 2);
+        assertThat(listing.backups()).extracting(Backup.Entry::line).containsExactly(1, 1, 1, 2, 2);
         assertThat(listing.spans()).extracting(Backup.Span::line).containsExactly(2, 1);
         assertThat(again.check(new RestorePoint.Newest()).sequence()).isEqualTo(last);
         assertThat(again.check(new RestorePoint.AtTime(back)).sequence()).isEqualTo(wanted);

@@ -21,6 +21,7 @@ import dev.logkv.tests.backup.MemoryBucket.Fault;
 import dev.logkv.tests.corruption.SmallTrees;
 import dev.logkv.tests.support.Interception;
 import dev.logkv.tests.support.QuietLog;
+import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
@@ -151,6 +152,26 @@ class TakeoverTest {
 
         assertThat(site.textAt(remote, early)).isEqualTo("early");
         assertThat(site.newestText(remote)).isEqualTo("late");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restoredCopy_withoutABackupOrWithARefusedOne_keepsNoLog(boolean triesBackup)
+            throws IOException {
+        BackgroundBackup production = start(production(remote, Kind.RESTORED_STORE), STORE);
+        BackupRepository ofCopy = copy(remote, Kind.RESTORED_STORE);
+        if (triesBackup) {
+            run(100, production, start(ofCopy, COPY));
+        }
+
+        try (LogKV store = site.open(COPY)) {
+            store.delete(KEY);
+            store.compact();
+        }
+
+        try (var files = site.fs.openDirectoryForReading(COPY)) {
+            assertThat(files.list()).filteredOn(name -> name.endsWith(".log")).hasSize(1);
+        }
     }
 
     @Test
