@@ -12,8 +12,8 @@ import java.util.Optional;
  * @param buckets the number of named buckets
  * @param segments the log segments, oldest first; the last one is the active segment
  * @param logBytes the size of all records in the log, in bytes
- * @param diskBytes the size of all segments and tables, including preallocated and obsolete ones,
- *     in bytes. A read-only store omits the segments that are kept for feeds and backups
+ * @param diskBytes the size of the store's files, in bytes, including preallocated and obsolete
+ *     ones, and the log that is kept for feeds and backups
  * @param freeBytes the free disk space, in bytes; 0 if it cannot be determined, as when the
  *     directory is gone, or {@link Long#MAX_VALUE} if the disk has no fixed size
  * @param entries the number of operations in the memtables, including those that were later
@@ -138,7 +138,8 @@ public record Stats(
      * @param levels the non-empty levels, from newest to oldest
      * @param valueSegments the value log: the segments with large values that tables point to
      * @param releasableBytes the size of obsolete files, in bytes; they are deleted once no reader,
-     *     such as an open cursor, pins them, and no other program forbids it
+     *     such as an open cursor, pins them, no feed or backup needs them, and no other program
+     *     forbids it
      * @param flushes the number of memtables flushed
      * @param flushedBytes the number of bytes that flushes wrote to tables and value segments
      * @param mergeSteps the number of compaction steps, each of which rewrites, moves or drops

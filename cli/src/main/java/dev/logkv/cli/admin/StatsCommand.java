@@ -9,6 +9,9 @@ import dev.logkv.cli.command.Stores;
 import dev.logkv.cli.console.Output;
 import dev.logkv.cli.console.Style;
 import dev.logkv.cli.option.StoreDirectory;
+import dev.logkv.engine.tool.BackupHold;
+import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,18 +41,20 @@ public final class StatsCommand implements Callable<Integer> {
     private boolean json;
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         Output out = context.streams().out();
         try (Stores.Session session = store.openToRead()) {
             Stats stats = session.db().stats();
             Compression compression = LogKV.compressionOf(store.directory());
+            List<BackupHold> holds = BackupHold.of(store.directory());
             if (json) {
                 out.line(
                         StatsJson.of(
                                 stats,
                                 compression,
                                 session.db().bucketNames(),
-                                session.db().feeds()));
+                                session.db().feeds(),
+                                holds));
             } else {
                 StatsText.lines(
                                 stats,
@@ -58,8 +63,9 @@ public final class StatsCommand implements Callable<Integer> {
                                 session.isReadOnly(),
                                 Style.of(context.streams()))
                         .forEach(out::line);
-                FeedsText.lines(session.db().feeds(), Style.of(context.streams()))
+                HoldsText.ofFeeds(session.db().feeds(), Style.of(context.streams()))
                         .forEach(out::line);
+                HoldsText.ofBackups(holds, Style.of(context.streams())).forEach(out::line);
             }
         }
         out.flush();

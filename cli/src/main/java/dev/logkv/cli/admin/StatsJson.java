@@ -4,6 +4,7 @@ import dev.logkv.Compression;
 import dev.logkv.FeedInfo;
 import dev.logkv.Stats;
 import dev.logkv.cli.option.CompressionArgument;
+import dev.logkv.engine.tool.BackupHold;
 import java.io.StringWriter;
 import java.util.HexFormat;
 import java.util.List;
@@ -19,7 +20,11 @@ final class StatsJson {
 
     /** Returns one JSON object whose members are named after the components of {@link Stats}. */
     static String of(
-            Stats stats, Compression compression, List<String> buckets, List<FeedInfo> feeds) {
+            Stats stats,
+            Compression compression,
+            List<String> buckets,
+            List<FeedInfo> feeds,
+            List<BackupHold> holds) {
         var text = new StringWriter();
         try (JsonGenerator json =
                 new JsonFactory().createGenerator(ObjectWriteContext.empty(), text)) {
@@ -55,6 +60,9 @@ final class StatsJson {
             json.writeEndArray();
             json.writeArrayPropertyStart("feeds");
             feeds.forEach(feed -> write(json, feed));
+            json.writeEndArray();
+            json.writeArrayPropertyStart("backups");
+            holds.forEach(hold -> write(json, hold));
             json.writeEndArray();
             json.writeArrayPropertyStart("corruptFiles");
             stats.corruptFiles().forEach(file -> write(json, file));
@@ -103,6 +111,14 @@ final class StatsJson {
         if (key != null) {
             json.writeStringProperty(name, HexFormat.of().formatHex(key));
         }
+    }
+
+    private static void write(JsonGenerator json, BackupHold hold) {
+        json.writeStartObject();
+        json.writeStringProperty("repository", hold.repository());
+        json.writeNumberProperty("keptBytes", hold.keptBytes());
+        json.writeStringProperty("moved", hold.moved().toString());
+        json.writeEndObject();
     }
 
     private static void write(JsonGenerator json, FeedInfo feed) {

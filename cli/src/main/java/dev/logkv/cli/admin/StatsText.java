@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 final class StatsText {
 
     private static final String NONE = "none";
+    private static final String OTHER_FILES = ": the manifest, and spare or retained files";
 
     private StatsText() {}
 
@@ -73,7 +74,8 @@ final class StatsText {
         TreeStats tree = stats.tree();
         long inTables = tree.levels().stream().mapToLong(LevelStats::entries).sum();
         long logBytes =
-                stats.diskBytes() - tree.bytes() - tree.valueBytes() - tree.releasableBytes();
+                stats.segments().stream().mapToLong(Stats.SegmentStats::capacityBytes).sum();
+        long otherBytes = stats.diskBytes() - logBytes - tree.bytes() - tree.valueBytes();
         var table =
                 Table.aligningLeft(2)
                         .row("buckets", buckets.isEmpty() ? NONE : names(buckets))
@@ -92,14 +94,16 @@ final class StatsText {
                                                 Humanize.bytes(logBytes),
                                                 Humanize.bytes(tree.bytes()),
                                                 values(tree)))
+                        .row("other files", Humanize.bytes(otherBytes) + OTHER_FILES)
                         .row("reclaimable", Humanize.bytes(stats.reclaimableBytes()));
         if (!tree.levels().isEmpty()) {
             table.row("compression", compression(compression, tree));
         }
         if (tree.releasableBytes() > 0) {
             table.row(
-                    "pinned by cursors",
-                    Humanize.bytes(tree.releasableBytes()) + " of obsolete files");
+                    "obsolete files",
+                    Humanize.bytes(tree.releasableBytes())
+                            + ", kept for cursors, feeds or backups");
         }
         table.row("free disk space", free(stats.freeBytes()))
                 .row("not yet synced", Humanize.bytes(stats.unsyncedBytes()));

@@ -55,6 +55,18 @@ class StatsTest {
     }
 
     @Test
+    void stats_nameTheBackupThatKeepsTheLog(@TempDir Path repository) {
+        Cli.run("put", store, "k", "v");
+        Cli.run("backup", store, repository, "--keep-log", "1G");
+        Cli.run("put", store, "k", "w");
+        Cli.run("flush", store);
+
+        assertThat(Cli.run("stats", store).out()).contains("Log kept for backups", "retained");
+        assertThat(Cli.run("stats", store, "--json").out())
+                .containsPattern("\"backups\":\\[\\{\"repository\":\".+\",\"keptBytes\":[1-9]");
+    }
+
+    @Test
     void statsAsJson_haveEveryFigure_underItsName() {
         Cli.run("put", store, "k", "v", "--bucket", "trades");
         Cli.run("flush", store);

@@ -28,7 +28,7 @@ class StatsTextTest {
                 .contains("compaction debt      none: flushes and compactions keep up")
                 .contains("throttling           none")
                 .contains("write stalls         none")
-                .doesNotContain("pinned by cursors", "compression");
+                .doesNotContain("obsolete files", "compression");
     }
 
     @Test
@@ -56,12 +56,12 @@ class StatsTextTest {
                                 250_000));
 
         assertThat(text)
-                .contains("operations         2 in the log, 1,200 in tables")
+                .contains("operations       2 in the log, 1,200 in tables")
                 .contains(
-                        "on disk            84.0 MiB: log 64.0 MiB, tables 12.0 MiB, values 6.0"
+                        "on disk          84.0 MiB: log 64.0 MiB, tables 12.0 MiB, values 6.0"
                                 + " MiB")
-                .contains("compression        lz4, ratio 3.25: the tables hold 39.0 MiB of entries")
-                .contains("pinned by cursors  2.0 MiB of obsolete files")
+                .contains("compression      lz4, ratio 3.25: the tables hold 39.0 MiB of entries")
+                .contains("obsolete files   2.0 MiB, kept for cursors, feeds or backups")
                 .contains("appended to the log  10.0 MiB")
                 .contains("flushed to tables    8.0 MiB, 1 memtable\n")
                 .contains("compacted            24.0 MiB, 1,234 steps\n")

@@ -4,7 +4,6 @@ import dev.logkv.FeedInfo;
 import dev.logkv.FeedLost;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.StoreFile;
 import dev.logkv.engine.log.LogFiles;
 import dev.logkv.engine.log.LogPosition;
 import dev.logkv.engine.log.SegmentHeader;
@@ -154,7 +153,7 @@ public final class NamedFeeds {
      */
     public Hold beginPassing(long number, StoredManifest store, long nowMillis) throws IOException {
         for (String name : holds.names()) {
-            Hold left = name.startsWith(PASSING) ? readable(name) : null;
+            Hold left = name.startsWith(PASSING) ? holds.readIfIntact(name) : null;
             if (left != null && nowMillis - left.movedMillis() > FORGOTTEN_MILLIS) {
                 holds.drop(name);
             }
@@ -195,7 +194,7 @@ public final class NamedFeeds {
         LogFiles files = LogFiles.of(directory);
         List<FeedInfo> feeds = new ArrayList<>();
         for (String name : holds.names()) {
-            Hold hold = name.startsWith(PREFIX) ? readable(name) : null;
+            Hold hold = name.startsWith(PREFIX) ? holds.readIfIntact(name) : null;
             if (hold != null && !name.equals(PREFIX + LostFeeds.ANY)) {
                 feeds.add(
                         new FeedInfo(
@@ -204,7 +203,7 @@ public final class NamedFeeds {
                                 hold.from().nextSequence() > sequence
                                         ? 0 // ignore later records that have no operations
                                         : behindBytes(files, hold.from(), endPosition),
-                                keptBytes(hold.from().segment(), logBegins),
+                                files.bytes(hold.from().segment(), logBegins),
                                 Instant.ofEpochMilli(hold.movedMillis()),
                                 LogGap.after(files, hold.from()) != null));
             }
@@ -222,26 +221,5 @@ public final class NamedFeeds {
             }
         }
         return 0;
-    }
-
-    private @Nullable Hold readable(String name) throws IOException {
-        try {
-            return holds.read(name);
-        } catch (LogKVException e) {
-            return null; // the store itself reports unreadable holds
-        }
-    }
-
-    private long keptBytes(long from, long logBegins) throws IOException {
-        LogFiles files = LogFiles.of(directory);
-        long bytes = 0;
-        for (long number : files.numbers()) {
-            if (number >= from && number < logBegins) {
-                try (StoreFile file = files.open(number)) {
-                    bytes += file == null ? 0 : file.size();
-                }
-            }
-        }
-        return bytes;
     }
 }

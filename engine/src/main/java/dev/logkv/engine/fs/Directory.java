@@ -37,6 +37,17 @@ public interface Directory extends AutoCloseable {
      */
     List<String> list() throws IOException;
 
+    /** Returns the total size of the {@linkplain #list listed} files. */
+    default long bytes() throws IOException {
+        long bytes = 0;
+        for (String name : list()) {
+            try (StoreFile file = openIfPresent(name)) {
+                bytes += file == null ? 0 : file.size();
+            }
+        }
+        return bytes;
+    }
+
     /** Returns whether the directory has nothing but lock files and {@link SystemFiles}. */
     default boolean isEmpty() throws IOException {
         return list().isEmpty();

@@ -46,6 +46,19 @@ public interface LogFiles {
         }
     }
 
+    /** Returns the total size of the files from one segment up to another, which is excluded. */
+    default long bytes(long from, long to) throws IOException {
+        long bytes = 0;
+        for (long number : numbers()) {
+            if (number >= from && number < to) {
+                try (StoreFile file = open(number)) {
+                    bytes += file == null ? 0 : file.size();
+                }
+            }
+        }
+        return bytes;
+    }
+
     /**
      * Fsyncs a segment that another process wrote. Does nothing if the segment was deleted, because
      * its data is then durable in tables.

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
 
 /** Collects the metrics of an open store into a {@link Stats}. */
 final class StatsReport {
@@ -73,13 +74,8 @@ final class StatsReport {
                     buckets,
                     segments,
                     logBytes,
-                    segments.stream().mapToLong(SegmentStats::capacityBytes).sum()
-                            + parts.segments().supply().preparedBytes()
-                            + parts.segments().finished().heldBytes()
-                            + tree.bytes()
-                            + tree.valueBytes()
-                            + tree.releasableBytes(),
-                    freeBytes(parts),
+                    diskBytes(parts, segments, tree),
+                    ofDisk(parts, parts.directory()::freeBytes),
                     segments.stream().mapToLong(SegmentStats::entries).sum(),
                     segments.stream().mapToLong(SegmentStats::indexBytes).sum(),
                     parts.options().memoryBudget(),
@@ -100,6 +96,22 @@ final class StatsReport {
                     reclaimableBytes(parts),
                     parts.tables().residency().shared().stats());
         }
+    }
+
+    /**
+     * Returns the size of all files. A read-only store has to look for those that it does not use.
+     */
+    private static long diskBytes(StoreParts parts, List<SegmentStats> segments, TreeStats tree) {
+        long known =
+                segments.stream().mapToLong(SegmentStats::capacityBytes).sum()
+                        + parts.segments().supply().preparedBytes()
+                        + tree.bytes()
+                        + tree.valueBytes()
+                        + tree.releasableBytes()
+                        + parts.tables().manifestBytes();
+        return parts.health().isForReading()
+                ? Math.max(known, ofDisk(parts, parts.directory()::bytes))
+                : known;
     }
 
     private static List<SegmentStats> segments(View view) {
@@ -208,16 +220,15 @@ final class StatsReport {
         return parts.pressure().garbage().reclaimableBytes();
     }
 
-    private static long freeBytes(StoreParts parts) {
+    /** Asks the file system for a size, and returns 0 if it fails. */
+    private static long ofDisk(StoreParts parts, Callable<Long> size) {
         try {
-            return parts.environment()
-                    .scheduler()
-                    .call("stats", () -> parts.directory().freeBytes());
+            return parts.environment().scheduler().call("stats", size);
         } catch (Exception e) {
             if (e instanceof IOException || parts.health().isReadOnly()) {
                 return 0; // the other metrics matter most when the disk fails
             }
-            throw new LogKVException.Io("cannot determine the free disk space", e);
+            throw new LogKVException.Io("cannot determine the disk space", e);
         }
     }
 }

@@ -214,6 +214,10 @@ public final class TableSet implements OpenFiles {
         return residency.isScarce();
     }
 
+    public long manifestBytes() {
+        return manifest.fileBytes();
+    }
+
     /** Returns the disk space that the next edit needs. */
     long editBytes() {
         return manifest.editBytes();

@@ -55,6 +55,7 @@ public final class Manifest implements AutoCloseable {
     private final AtomicLong nextNumber;
 
     private volatile Version version;
+    private volatile long fileBytes;
 
     // The fields below are guarded by this.
 
@@ -153,6 +154,7 @@ public final class Manifest implements AutoCloseable {
                 roomBytes,
                 stored.version(),
                 stored.number());
+        fileBytes = stored.bytes();
     }
 
     /**
@@ -329,6 +331,11 @@ public final class Manifest implements AutoCloseable {
         return isUndecided;
     }
 
+    /** Returns the size of the current file, in bytes. Does not block. */
+    public long fileBytes() {
+        return fileBytes;
+    }
+
     /** Returns the size that a new manifest file would have now, in bytes. */
     public long rollBytes() {
         return ManifestFile.capacity(ManifestRecord.of(version), roomBytes);
@@ -419,6 +426,7 @@ public final class Manifest implements AutoCloseable {
         }
         isUndecided = false;
         file = begun;
+        fileBytes = begun.capacity();
     }
 
     private void checkOpen() {

@@ -81,6 +81,10 @@ final class ManifestFile implements AutoCloseable {
         }
     }
 
+    long capacity() {
+        return header.capacity();
+    }
+
     /** Returns the usual length of a file that starts with the given version record. */
     static long capacity(byte[] record, long roomBytes) {
         return length(record, Math.min((long) GROWTH * record.length + roomBytes, EDIT_BYTES_MAX));

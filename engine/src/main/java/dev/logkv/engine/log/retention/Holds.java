@@ -72,6 +72,17 @@ public final class Holds {
     }
 
     /**
+     * Like {@link #read}, but also returns null for a hold that the store reports as unreadable.
+     */
+    public @Nullable Hold readIfIntact(String name) throws IOException {
+        try {
+            return read(name);
+        } catch (LogKVException e) {
+            return null;
+        }
+    }
+
+    /**
      * Creates a hold, or atomically replaces the one with the same name. Durable when this returns.
      */
     public void put(Hold hold) throws IOException {

@@ -2,6 +2,7 @@ package dev.logkv.tests.space;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import dev.logkv.Backup;
 import dev.logkv.ChangeBatch;
@@ -133,6 +134,22 @@ class LogSpaceTest {
             }
             db.compact();
             assertThat(sizes(store(), ".log")).doesNotContain(FULL_BYTES);
+        }
+    }
+
+    @Test
+    void stats_countEveryFileOnce_alsoInAReader() throws IOException {
+        try (LogKV db = open()) {
+            db.changes("f", FeedStart.now()).close();
+            fillIntoFullSegment(db, VALUE_BYTES);
+            db.compact();
+        }
+
+        try (LogKV reader = LogKV.openReadOnly(store())) {
+            assertThat(reader.stats().diskBytes()).isCloseTo(total(store(), ""), within(1_000L));
+        }
+        try (LogKV db = open()) {
+            assertThat(db.stats().diskBytes()).isCloseTo(total(store(), ""), within(1_000L));
         }
     }
 

@@ -8,10 +8,14 @@ import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.Stats;
+import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.version.LiveManifest;
 import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -173,12 +177,13 @@ public record SpaceScenario(Sizes sizes, Removal removal, Rate rate, Event event
             start = db.stats().tree();
             write(SECONDS);
             Stats end = db.stats();
+            long disk = end.diskBytes() - manifestBytes();
             rewritten += end.tree().mergeWrittenBytes() - start.mergeWrittenBytes();
             appended += end.tree().appendedBytes() - start.appendedBytes();
             db.compact();
             long live = storedBytes();
             db.close();
-            check(end.diskBytes(), live, rewritten, Math.max(0, before - live) + appended);
+            check(disk, live, rewritten, Math.max(0, before - live) + appended);
         }
 
         private void check(long disk, long live, long rewritten, long garbage) {
@@ -192,6 +197,15 @@ public record SpaceScenario(Sizes sizes, Removal removal, Rate rate, Event event
             assertThat(rewritten)
                     .as("bytes rewritten for %d of garbage", garbage)
                     .isLessThan((long) (cost * garbage) + 2 * SEGMENT_BYTES);
+        }
+
+        /** The manifest is negligible only beside segments of the usual size. */
+        private long manifestBytes() {
+            try (Directory files = fs.openDirectoryForReading(SimulatedStore.PATH)) {
+                return LiveManifest.read(files, manifest -> manifest).bytes();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
 
         private long storedBytes() {
