@@ -273,8 +273,8 @@ public interface LogKV extends Bucket, AutoCloseable {
      *
      * <p>All typed handles of a bucket maintain the indexes that any of them has declared since the
      * store was opened. A stored index that no handle has declared is dropped at the first typed
-     * write, with a warning. If it is unique, that write is refused instead, as is an untyped put;
-     * see {@link #dropIndex}.
+     * write, with a warning. A unique one is removed only by {@link #dropIndex}. Until then, a
+     * handle without indexes can only read and delete, like the untyped one.
      *
      * <p>A {@linkplain #openReadOnly read-only} store neither records nor builds anything. If an
      * index may have missed a write, a query first compares it with all records.
@@ -286,6 +286,8 @@ public interface LogKV extends Bucket, AutoCloseable {
      * @param indexes the indexes, with distinct names
      * @throws IllegalArgumentException if the codecs cannot read the bucket; the message names the
      *     component and the remedy, and nothing was recorded
+     * @throws IllegalStateException if {@code indexes} is not empty, but lacks a unique index that
+     *     the bucket has and no handle has declared
      * @throws DuplicateKey if two records have the same key in a unique index. To change them, open
      *     the bucket with that index deferred
      */
@@ -674,9 +676,10 @@ public interface LogKV extends Bucket, AutoCloseable {
      * still running on other threads throw {@link IllegalStateException}, as do open cursors, feeds
      * and zero-copy reads. Closing a closed store has no effect.
      *
-     * <p>If the log has a large segment that is partly unused, the log is flushed so that its space
-     * is freed. If the store was open only briefly, overdue compaction steps follow, which write a
-     * few tables at most. A failure of these steps loses nothing and does not fail the call.
+     * <p>A log of more than about a megabyte is flushed. If the store was written to and has up to
+     * 128 MiB of live data, it then reclaims most of its garbage, which can take a few seconds. A
+     * larger store only takes overdue compaction steps, if it was open briefly. A failure of these
+     * steps loses nothing and does not fail the call.
      *
      * @throws LogKVException.Io if the final fsync fails; all resources are still released
      */

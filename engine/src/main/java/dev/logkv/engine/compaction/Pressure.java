@@ -66,6 +66,14 @@ public record Pressure(
      */
     private static final int QUIET_HEADROOM_PART = 16;
 
+    /**
+     * The pressure under which a small store closes: that of a slow writer with segments of 8 MiB.
+     * It tolerates 0.29 bytes of garbage per live byte, or 288 KiB. It is not quiet, so no step
+     * serves only readers.
+     */
+    public static final Pressure AT_CLOSE =
+            new Pressure(8 << 20, QUIET_BYTES_PER_SECOND + 1, 0, false, 0, 0);
+
     /** Returns the pressure of writers at full speed on a disk with enough space. */
     public static Pressure atFullSpeed(long segmentBytes) {
         return new Pressure(segmentBytes, FULL_SPEED, 0, false, 0, 0);

@@ -9,9 +9,9 @@ import dev.logkv.engine.write.Faults;
 import java.io.IOException;
 
 /**
- * Frees the log's preallocated space when a store is compacted or closed. Like an idle store, it
- * rolls to a short segment, and the flush then deletes the oversized one. A closing store also
- * catches up on compaction.
+ * Frees the log's space when a store is compacted or closed. Like an idle store, it rolls to a
+ * short segment, and the flush then deletes the longer ones. A closing store also catches up on
+ * compaction.
  *
  * <p>The data is safe whether or not this succeeds, so an I/O error is only logged, and a full disk
  * is ignored. Thread-safe.

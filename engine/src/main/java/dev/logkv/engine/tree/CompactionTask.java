@@ -51,15 +51,18 @@ public final class CompactionTask implements Task {
      */
     private static final long SOON_MILLIS = 5;
 
+    /** The most live data that a close rewrites to reclaim garbage. That takes a few seconds. */
+    private static final long SMALL_STORE_BYTES = 128 << 20;
+
     /**
      * The write budget of {@link #catchUpAtClose}, as a multiple of the size of a full compaction
-     * step.
+     * step, or of a small store.
      */
     private static final int CLOSE_FULL_STEPS = 2;
 
     /**
-     * The maximum number of compaction steps at close. The write budget alone is not enough,
-     * because a step may read much and write little.
+     * The maximum number of compaction steps when a large store closes. The write budget alone is
+     * not enough, because a step may read much and write little.
      */
     private static final int CLOSE_STEPS_MAX = 16;
 
@@ -596,28 +599,42 @@ public final class CompactionTask implements Task {
     }
 
     /**
-     * Runs overdue compaction steps while the store closes, so that a store that is only ever open
-     * briefly does not fall behind. It runs only steps that would be due even under full write
-     * load, but tolerates garbage only in proportion to what was written since the open. All
-     * compaction output since the store was opened counts against the budget, so a long-running
-     * store usually does nothing here. Must be called on an engine thread, after the background
-     * tasks have stopped.
+     * Runs compaction steps while a store closes that was written to. A small store reclaims its
+     * garbage down to {@link Pressure#AT_CLOSE}. That would take too long in a large one, which
+     * only catches up, so that it does not fall behind if it is only ever open briefly. Must be
+     * called on an engine thread, after the background tasks have stopped.
      */
     public void catchUpAtClose(FlushAtClose flush) throws IOException {
+        if (context.state().visibleSequence() == openedSequence) {
+            return;
+        }
         manual = null;
         flushAtClose = flush;
         compactedScans = scans();
         compactedGets = excessGets();
         DiskBudget budget = context.diskBudget();
-        long runBytes = Math.max(appendedBytes.getAsLong(), CLOSE_RUN_BYTES_MIN);
-        Pressure pressure = Pressure.atFullSpeed(Math.min(runBytes, budget.longestSegmentBytes()));
-        long bytesMax = CLOSE_FULL_STEPS * budget.tools().shape().stepBytes();
-        boolean isDue = context.state().visibleSequence() != openedSequence;
-        for (int i = 0; isDue && i < CLOSE_STEPS_MAX && writtenBytes.get() < bytesMax; i++) {
+        if (budget.storeBytes() - context.garbage().reclaimableBytes() <= SMALL_STORE_BYTES) {
+            long bytesMax = writtenBytes.get() + CLOSE_FULL_STEPS * SMALL_STORE_BYTES;
+            stepAtClose(Pressure.AT_CLOSE, Integer.MAX_VALUE, bytesMax);
+        } else {
+            // Tolerate garbage in proportion to what this run has written. All compaction output
+            // since the open counts against the budget, so a long run usually does nothing here.
+            long runBytes = Math.max(appendedBytes.getAsLong(), CLOSE_RUN_BYTES_MIN);
+            stepAtClose(
+                    Pressure.atFullSpeed(Math.min(runBytes, budget.longestSegmentBytes())),
+                    CLOSE_STEPS_MAX,
+                    CLOSE_FULL_STEPS * budget.tools().shape().stepBytes());
+        }
+    }
+
+    private void stepAtClose(Pressure pressure, int stepsMax, long writtenBytesMax)
+            throws IOException {
+        boolean isDue = true;
+        for (int i = 0; isDue && i < stepsMax && writtenBytes.get() < writtenBytesMax; i++) {
             context.show();
             isDue =
                     !context.health().isReadOnly()
-                            && budget.hasSpaceToShrink()
+                            && context.diskBudget().hasSpaceToShrink()
                             && !containment.isNeeded(context.tables().version())
                             && step(pressure, WorkControl.neverCancelled()) == AT_ONCE;
         }

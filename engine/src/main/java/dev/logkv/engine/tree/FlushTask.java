@@ -99,7 +99,7 @@ public final class FlushTask implements Task {
         reached.await(signal);
     }
 
-    /** Calls {@link #flushAtClose} if that frees an oversized segment. */
+    /** Calls {@link #flushAtClose} unless the log is short. */
     public void shrinkAtClose() throws IOException {
         context.show();
         if (active.isWorthShrinking()) {

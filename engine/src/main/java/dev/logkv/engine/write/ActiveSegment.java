@@ -348,13 +348,14 @@ public final class ActiveSegment {
     }
 
     /**
-     * Returns whether a closing store should flush its log, to free an oversized segment. A small
-     * segment with entries is not flushed, because frequent closes would then create many tiny
-     * tables. Call it after the last write.
+     * Returns whether a closing store should flush its log, because tables take less space and need
+     * no replay. A short log with entries is not flushed, because frequent closes would then create
+     * many tiny tables. Call it after the last write.
      */
     public boolean isWorthShrinking() {
-        return Arrays.stream(state.view().segments())
-                .anyMatch(segment -> isOversized(segment) && !isSmallAndUsed(segment));
+        long bytes = Arrays.stream(state.view().segments()).mapToLong(Segment::capacity).sum();
+        boolean isEmpty = log.active().header().firstSequence() == log.nextSequence();
+        return bytes > SegmentSizes.FIRST_BYTES + (isEmpty ? 0 : SMALL_BYTES_MAX);
     }
 
     /**
@@ -363,15 +364,6 @@ public final class ActiveSegment {
      */
     public void rollAtClose() throws IOException {
         rollTo(supply.takeAtClose(), clock.millis());
-    }
-
-    private boolean isSmallAndUsed(Segment segment) {
-        return segment.capacity() <= SMALL_BYTES_MAX
-                && segment.header().firstSequence() < log.nextSequence();
-    }
-
-    private static boolean isOversized(Segment segment) {
-        return SegmentSizes.isOversized(segment.capacity(), segment.usedBytes());
     }
 
     /** Adds the tables of a bulk load to the store. */

@@ -43,7 +43,8 @@ class LogShrinkFaultTest {
     private static final Options OPTIONS =
             Options.builder()
                     .durability(Durability.SYNC)
-                    .segmentBytes((1 << 20) + 4096) // the smallest that a close flushes
+                    .segmentBytes(
+                            (1 << 20) + SHORT_BYTES + 4096) // the smallest that a close flushes
                     .freeSpaceFloor(0)
                     .build();
 

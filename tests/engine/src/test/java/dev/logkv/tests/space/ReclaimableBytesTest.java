@@ -28,6 +28,7 @@ class ReclaimableBytesTest {
     private static final int DATA_BYTES = 900_000;
 
     private final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
+    private final long diskBytes = fs.freeBytes();
     private SimulatedStore store = open(new VirtualClock());
 
     @AfterEach
@@ -69,7 +70,9 @@ class ReclaimableBytesTest {
         db.flush();
         long flushed = measure();
         assertThat(flushed).as("flushed").isCloseTo(stored / 3, within(stored / 8));
+        fs.limit(diskBytes - fs.freeBytes()); // so that the close cannot compact
         db.close();
+        fs.limit(diskBytes);
         store = open(store.clock());
         assertThat(store.db().stats().reclaimableBytes())
                 .as("at once after a restart")
