@@ -9,10 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -28,7 +25,6 @@ import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.util.IOUtils;
-import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MemoizedSupplier;
 import org.apache.ratis.util.Preconditions;
 import org.apache.ratis.util.TimeDuration;
@@ -52,8 +48,6 @@ public final class LogKVDivision extends RaftServerImpl {
             TimeDuration rpcSleepTime,
             TimeDuration rpcSlownessTimeout)
             implements DivisionProperties {}
-
-    private static final long CLOSE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /**
      * Serializes appends. The group's monitor cannot be used for this, because an append must not
@@ -262,7 +256,6 @@ public final class LogKVDivision extends RaftServerImpl {
         try {
             if (log.isInitialized()) {
                 stopCacheEviction(log.get());
-                Thread.startVirtualThread(() -> wakeStoppedWriter(log.get()));
             }
         } finally {
             super.close();
@@ -282,35 +275,5 @@ public final class LogKVDivision extends RaftServerImpl {
     private static void stopCacheEviction(RaftLogBase log) {
         AtomicReference<@Nullable Thread> thread = read(read(log, "cacheEviction"), "daemon");
         Optional.ofNullable(thread.getAndSet(null)).ifPresent(Thread::interrupt);
-    }
-
-    /**
-     * Waits until the close has told the log's writer thread to stop, and then interrupts that
-     * thread if it is idle. A busy thread is left alone, because an interrupt would close its file.
-     *
-     * <p>Defect: Ratis does not wake the thread, so each close waits up to a second for the
-     * thread's queue poll to time out.
-     *
-     * <p>Remove when {@code SegmentedRaftLogWorker.close} wakes the thread. The patch only saves
-     * time and has no test of its own: compare how long an idle group takes to close.
-     */
-    private void wakeStoppedWriter(RaftLogBase log) {
-        Object writer = read(log, "fileLogWorker");
-        while (LogKVDivision.<Boolean>read(writer, "running")) {
-            if (getInfo().getLifeCycleState() == LifeCycle.State.CLOSED) {
-                return; // the log has failed to close
-            }
-            LockSupport.parkNanos(CLOSE_POLL_NANOS);
-        }
-        Object tasks = read(writer, "queue");
-        ReentrantLock lock = read(tasks, "lock");
-        lock.lock();
-        try {
-            if (lock.hasWaiters(read(tasks, "notEmpty"))) {
-                LogKVDivision.<ExecutorService>read(writer, "workerThreadExecutor").shutdownNow();
-            }
-        } finally {
-            lock.unlock();
-        }
     }
 }
