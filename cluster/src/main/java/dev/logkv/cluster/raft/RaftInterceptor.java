@@ -32,7 +32,8 @@ import org.apache.ratis.util.function.CheckedFunction;
  *       would count as that voter.
  *   <li>Ratis grants a vote, and acknowledges an entry, before {@linkplain VoteFile the term} is
  *       durable.
- *   <li>Ratis acknowledges a resent entry while the first copy still awaits its fsync.
+ *   <li>Ratis acknowledges a resent entry while the first copy still awaits its fsync. Once a write
+ *       has failed, it also acknowledges replacements of earlier entries without writing them.
  *   <li>Ratis reports entries as committed before they are fsynced. This class caps the reported
  *       commit index at the applied index, and {@link Appender} and {@link RaftGroup#othersWith}
  *       rely on that.
@@ -144,10 +145,11 @@ final class RaftInterceptor implements ServerInterceptor {
             voteFile(division).mark(reply.getTerm());
         }
         RaftLog log = division.getRaftLog();
-        long applied = ((RatisStateMachine) division.getStateMachine()).appliedIndex();
+        var machine = (RatisStateMachine) division.getStateMachine();
+        long applied = Math.min(machine.appliedIndex(), log.getLastCommittedIndex());
         return limit(
-                limitCommit(reply, Math.min(applied, log.getLastCommittedIndex())),
-                log.getFlushIndex());
+                limitCommit(reply, applied),
+                machine.hasLogFailed() ? applied : log.getFlushIndex());
     }
 
     private static AppendEntriesReplyProto limitCommit(

@@ -44,6 +44,8 @@ final class RatisStateMachine extends BaseStateMachine {
     /** The failure that stopped entries from being applied, or null. */
     private volatile @Nullable Throwable failure;
 
+    private volatile boolean hasLogFailed;
+
     /** Null until the group starts. */
     private volatile RaftServer.@Nullable Division division;
 
@@ -71,6 +73,11 @@ final class RatisStateMachine extends BaseStateMachine {
 
     long appliedIndex() {
         return state.applied().index();
+    }
+
+    /** Returns whether a write of the log has failed. Its flush index then proves nothing. */
+    boolean hasLogFailed() {
+        return hasLogFailed;
     }
 
     long neededIndex() {
@@ -158,6 +165,7 @@ final class RatisStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
+        hasLogFailed = true;
         state.failed("cannot write the Raft log", cause);
     }
 

@@ -37,6 +37,9 @@
  *       awaits its fsync. Each could let a majority forget a vote or an entry. {@code
  *       RaftInterceptor} refuses the misdirected request, syncs the vote, and withdraws the early
  *       acknowledgement.
+ *   <li>A follower must not vote for a candidate that lacks an entry that it acknowledges. Ratis
+ *       lets a vote pass between the checks of an append and its write, and after a truncation
+ *       takes new entries for fsynced; see {@code LogKVDivision.appendEntriesAsync}.
  *   <li>A full disk must not cost a replica its vote. Ratis replaces the vote's file even if it
  *       could not write the new one. {@code VoteFile} records an upper bound of the term
  *       separately.

@@ -43,9 +43,11 @@ class FollowerAppendTest {
         try (var cluster = new TestCluster(root, 1)) {
             RaftGroup group = settledGroup(cluster);
             long term = group.term() + 1;
-            duringOwnAppend(() -> {
-                throw new IllegalStateException("injected");
-            });
+            duringOwnAppend(
+                    group,
+                    () -> {
+                        throw new IllegalStateException("injected");
+                    });
 
             assertThatThrownBy(() -> append(group, term)).hasMessageContaining("injected");
 
@@ -60,11 +62,14 @@ class FollowerAppendTest {
             RaftGroup group = settledGroup(cluster);
             long term = group.term() + 1;
             var second = new FutureTask<>(() -> append(group, term));
-            duringOwnAppend(() -> {
-                Thread stream = Thread.ofPlatform().start(second);
-                cluster.await(() -> second.isDone() || stream.getState() == Thread.State.BLOCKED);
-                assertThat(second).isNotDone();
-            });
+            duringOwnAppend(
+                    group,
+                    () -> {
+                        Thread stream = Thread.ofPlatform().start(second);
+                        cluster.await(
+                                () -> second.isDone() || stream.getState() == Thread.State.BLOCKED);
+                        assertThat(second).isNotDone();
+                    });
 
             assertThat(append(group, term)).isEqualTo(AppendResult.SUCCESS);
             assertThat(second.get()).isEqualTo(AppendResult.SUCCESS);
@@ -104,12 +109,13 @@ class FollowerAppendTest {
         return group;
     }
 
-    private static void duringOwnAppend(Runnable action) {
+    private static void duringOwnAppend(RaftGroup group, Runnable action) {
         Thread test = Thread.currentThread();
+        long last = group.lastIndex();
         CodeInjectionForTesting.put(
                 APPENDED,
                 (_, _, _) -> {
-                    if (Thread.currentThread() == test) {
+                    if (Thread.currentThread() == test && group.lastIndex() > last) {
                         action.run();
                     }
                     return true;

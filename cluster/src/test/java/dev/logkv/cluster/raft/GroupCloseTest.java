@@ -1,23 +1,21 @@
 package dev.logkv.cluster.raft;
 
+import static dev.logkv.cluster.raft.Waiting.CLOCK;
+import static dev.logkv.cluster.raft.Waiting.TIMEOUT;
+import static dev.logkv.cluster.raft.Waiting.await;
+import static dev.logkv.cluster.raft.Waiting.waitsIn;
 import static org.apache.ratis.server.impl.LogKVDivision.read;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.logkv.cluster.base.NodeClock;
-import dev.logkv.cluster.base.RetryException;
 import dev.logkv.cluster.base.ShardId;
 import dev.logkv.server.spi.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.InstantSource;
-import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.util.LifeCycle;
@@ -28,9 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Closes a group of one member at the moments at which Ratis alone would wait forever. */
 class GroupCloseTest {
-    private static final NodeClock CLOCK = new NodeClock(InstantSource.system(), System::nanoTime);
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
     private RaftDirectory files;
     private RaftHost host;
 
@@ -113,23 +108,5 @@ class GroupCloseTest {
         group.stand();
         await(group::leads);
         return group;
-    }
-
-    private static boolean waitsIn(Thread thread, String method) {
-        return thread.getState() != Thread.State.RUNNABLE
-                && Arrays.stream(thread.getStackTrace())
-                        .anyMatch(frame -> frame.getMethodName().equals(method));
-    }
-
-    private static void await(BooleanSupplier condition) {
-        RetryException.retry(
-                CLOCK,
-                TIMEOUT,
-                () -> {
-                    if (!condition.getAsBoolean()) {
-                        throw new RetryException("the condition does not hold");
-                    }
-                    return true;
-                });
     }
 }

@@ -1,5 +1,6 @@
 package org.apache.ratis.server.impl;
 
+import dev.logkv.cluster.base.DurableFiles;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.Map;
@@ -9,7 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -20,11 +23,13 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.util.IOUtils;
+import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MemoizedSupplier;
 import org.apache.ratis.util.Preconditions;
 import org.apache.ratis.util.TimeDuration;
@@ -49,11 +54,8 @@ public final class LogKVDivision extends RaftServerImpl {
             TimeDuration rpcSlownessTimeout)
             implements DivisionProperties {}
 
-    /**
-     * Serializes appends. The group's monitor cannot be used for this, because an append must not
-     * hold it while making a leader step down. This lock is acquired before that monitor.
-     */
-    private final Object appending = new Object();
+    /** How often the wait for a truncation checks whether it has ended, or the group is closing. */
+    private static final long TRUNCATION_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private volatile DivisionProperties timeouts = super.properties();
 
@@ -155,15 +157,18 @@ public final class LogKVDivision extends RaftServerImpl {
     }
 
     /**
-     * Passes the entries of one request at a time to the log, without waiting for the fsync. Also
-     * applies the patches {@link #restoreConfigurations} and {@link #renewElectionTimer}.
+     * Checks a request and passes its entries to the log in one step, under the group's monitor.
+     * The fsync follows outside the monitor. Also applies the patches {@link #awaitTruncation},
+     * {@link #restoreConfigurations} and {@link #renewElectionTimer}.
      *
-     * <p>Defect: a stream that the leader has abandoned can still deliver requests concurrently
-     * with the leader's new stream, and Ratis's log throws if two threads append at once.
+     * <p>Defect (RATIS-2644): Ratis releases the monitor between the checks and the append. A vote
+     * in between does not see the entries, so the follower can confirm an entry and also elect a
+     * leader that lacks it. An append from a stream that the leader has abandoned can run in
+     * between too, and Ratis's log throws if two threads append at once.
      *
-     * <p>Remove the lock when Ratis serializes appends from different streams. Test: {@code
-     * FollowerAppendTest.append_fromASecondStream_waitsForTheFirst}, which expects the second
-     * append to block on a monitor.
+     * <p>Remove the monitor when Ratis excludes both. Tests: {@code
+     * FollowerRaceTest.vote_betweenTheChecksOfAnAppendAndItsWrite_isRefused} and {@code
+     * FollowerAppendTest.append_fromASecondStream_waitsForTheFirst}.
      */
     @Override
     public CompletableFuture<AppendEntriesReplyProto> appendEntriesAsync(
@@ -172,21 +177,67 @@ public final class LogKVDivision extends RaftServerImpl {
             if (request.getEntriesCount() == 0) {
                 return super.appendEntriesAsync(request);
             }
-            synchronized (appending) {
-                long configured = getRaftConf().getLogEntryIndex();
-                try {
-                    return super.appendEntriesAsync(request);
-                } finally {
-                    if (getRaftConf().getLogEntryIndex() < configured) {
-                        restoreConfigurations(
-                                request.getEntriesList().getLast().getIndex() + 1, configured);
+            while (true) {
+                synchronized (this) {
+                    if (!getInfo().isLeader() && !getInfo().isCandidate()) {
+                        return appendAsFollower(request);
                     }
+                }
+                // Step down on a heartbeat first. That waits for threads that need the monitor.
+                AppendEntriesReplyProto reply =
+                        appendEntries(
+                                request.toBuilder().clearEntries().setLeaderCommit(-1).build());
+                if (reply.getResult() == AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
+                    return CompletableFuture.completedFuture(
+                            reply.toBuilder().setIsHearbeat(false).build());
                 }
             }
         } catch (IOException | RuntimeException | Error failure) {
             renewElectionTimer();
             throw failure;
         }
+    }
+
+    /** Appends a request's entries. The caller holds the monitor. */
+    private CompletableFuture<AppendEntriesReplyProto> appendAsFollower(
+            AppendEntriesRequestProto request) throws IOException {
+        assertLifeCycleState(LifeCycle.States.STARTING_OR_RUNNING);
+        long configured = getRaftConf().getLogEntryIndex();
+        TermIndex last = getRaftLog().getLastEntryTermIndex();
+        try {
+            CompletableFuture<AppendEntriesReplyProto> reply = super.appendEntriesAsync(request);
+            if (last != null
+                    && request.getEntries(0).getIndex() <= last.getIndex()
+                    && !getRaftLog().contains(last)) {
+                awaitTruncation(reply);
+            }
+            return reply;
+        } finally {
+            if (getRaftConf().getLogEntryIndex() < configured) {
+                restoreConfigurations(
+                        request.getEntriesList().getLast().getIndex() + 1, configured);
+            }
+        }
+    }
+
+    /**
+     * Waits until an append that has truncated the log is durable. The caller holds the monitor, so
+     * no other append, vote or election begins meanwhile. A log is truncated at most once a term.
+     *
+     * <p>Defect (RATIS-2906): the log's writer keeps the indexes of the removed entries as fsynced
+     * until it has caught up. Their replacements can then be confirmed before they are written.
+     * Ratis also does not fsync the directory in which it has deleted and renamed segments.
+     *
+     * <p>Remove when a truncation lowers those indexes at once, and is durable. Test: {@code
+     * FollowerRaceTest.append_resentWhileItsTruncationIsQueued_isNotConfirmedBeforeTheFsync}.
+     */
+    private void awaitTruncation(CompletableFuture<?> append) throws IOException {
+        while (!append.isDone()) {
+            // A closed log never completes its pending appends.
+            assertLifeCycleState(LifeCycle.States.STARTING_OR_RUNNING);
+            LockSupport.parkNanos(TRUNCATION_POLL_NANOS);
+        }
+        DurableFiles.sync(getRaftStorage().getStorageDir().getCurrentDir().toPath());
     }
 
     /**
@@ -199,7 +250,7 @@ public final class LogKVDivision extends RaftServerImpl {
      * <p>Remove when Ratis drops a configuration only if it truncates that configuration's entry.
      * Test: {@code FollowerAppendTest.append_lateDuplicate_keepsALaterConfiguration}.
      */
-    private synchronized void restoreConfigurations(long first, long last) throws IOException {
+    private void restoreConfigurations(long first, long last) throws IOException {
         for (long index = first; index <= last; index++) {
             LogEntryProto entry = getRaftLog().get(index); // null if the log was truncated
             if (entry != null && entry.hasConfigurationEntry()) {
@@ -266,8 +317,8 @@ public final class LogKVDivision extends RaftServerImpl {
      * Interrupts the log's cache eviction thread, and clears Ratis's reference to it so that Ratis
      * does not join it.
      *
-     * <p>Defect: {@code SegmentedRaftLog.close} joins that thread while it holds the log's write
-     * lock, and deadlocks if the thread is waiting for the lock.
+     * <p>Defect (RATIS-2719): {@code SegmentedRaftLog.close} joins that thread while it holds the
+     * log's write lock, and deadlocks if the thread is waiting for the lock.
      *
      * <p>Remove when Ratis joins the thread outside the lock. Test: {@code
      * GroupCloseTest.close_whileCacheEvictionWaitsForTheLog_ends}.
