@@ -12,11 +12,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -119,21 +122,62 @@ final class CanonicalForm {
     /** Whether all parts so far are {@link #COMPLETE}. */
     private boolean isComplete = true;
 
-    private CanonicalForm(Codec<Object> serialization) {
+    /** Whether all parts so far have the same form as every object that equals them. */
+    private boolean isExact = true;
+
+    /**
+     * Whether a part so far is an enum constant or a class, whose hash code differs between runs.
+     */
+    private boolean hasIdentityHash;
+
+    /** The parts so far that are not values, arrays or standard collections. */
+    private final List<Object> objects = new ArrayList<>();
+
+    private final byte[] identity;
+
+    private CanonicalForm(Object key, Codec<Object> serialization) {
         this.serialization = serialization;
+        this.identity = encodeKey(key);
     }
 
-    /** Returns the stored form of a key, whose id is the digest of its canonical form. */
-    static StoredKey of(Object key, byte[] bytes, Codec<Object> serialization) {
-        var form = new CanonicalForm(serialization);
+    static CanonicalForm of(Object key, Codec<Object> serialization) {
+        return new CanonicalForm(key, serialization);
+    }
+
+    /** Returns the stored form of the key, whose id is the digest of its canonical form. */
+    StoredKey storedKey(byte[] bytes) {
+        return new StoredKey(StoredKey.hashed(identity, bytes).id(), bytes, isComplete, isExact);
+    }
+
+    /** Whether every equal key is known to have this form. */
+    boolean isExact() {
+        return isExact;
+    }
+
+    /** Whether a deserialized key has cached a hash code that equal keys may not have. */
+    boolean hasOutdatedHash() {
+        return objects.stream()
+                .map(CachedHash::of)
+                .anyMatch(hash ->
+                        hash == CachedHash.LOST
+                                || (hash == CachedHash.SERIALIZED && hasIdentityHash));
+    }
+
+    static @Nullable Object read(Field field, Object owner) {
         try {
-            byte[] identity = form.encode(key, 0);
-            return new StoredKey(StoredKey.hashed(identity, bytes).id(), bytes, form.isComplete);
+            return field.get(owner);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(field + " was made accessible", e);
+        }
+    }
+
+    private byte[] encodeKey(Object key) {
+        try {
+            return encode(key, 0);
         } catch (TooLarge ignored) {
-            return new StoredKey(
-                    StoredKey.hashed(node('X', List.of(serialization.encode(key))), bytes).id(),
-                    bytes,
-                    false);
+            isComplete = false;
+            isExact = false;
+            return node('X', List.of(serialization.encode(key)));
         }
     }
 
@@ -141,25 +185,46 @@ final class CanonicalForm {
         if (depth > DEPTH_MAX || ++nodes > NODES_MAX) {
             throw new TooLarge();
         }
+        hasIdentityHash |= part instanceof Enum || part instanceof Class;
         return switch (part) {
             case null -> node('N', List.of());
             case Enum<?> constant -> value(constant.getDeclaringClass(), constant.name());
             case Object ignored when TEXTUAL.contains(part.getClass()) ->
                     value(part.getClass(), part.toString());
             case Object[] array -> node('A', encodeAll(Arrays.asList(array), depth));
-            case List<?> list when HAS_STANDARD_EQUALS.get(list.getClass()) ->
+            case List<?> list when isStandard(list, () -> new ArrayList<>(list)) ->
                     node('L', encodeAll(list, depth));
-            case Set<?> set when HAS_STANDARD_EQUALS.get(set.getClass()) ->
+            case Set<?> set when isStandard(set, () -> new HashSet<>(set)) ->
                     node('S', sorted(encodeAll(set, depth)));
-            case Map<?, ?> map when HAS_STANDARD_EQUALS.get(map.getClass()) ->
+            case Map<?, ?> map when isStandard(map, () -> new HashMap<>(map)) ->
                     node('M', sorted(encodeAll(pairs(map), depth)));
             default -> {
+                Optional<List<Field>> serialized = FIELDS.get(part.getClass());
+                objects.add(part);
                 isComplete &= COMPLETE.get(part.getClass());
-                yield FIELDS.get(part.getClass())
+                // The serialization stream of an application's object may contain any class.
+                isExact &=
+                        ExactEquals.isKnownOf(part.getClass())
+                                && (serialized.isPresent()
+                                        || Serialization.isOfJdk(part.getClass()));
+                yield serialized
                         .map(fields -> object(part, fields, depth))
                         .orElseGet(() -> node('X', List.of(serialization.encode(part))));
             }
         };
+    }
+
+    /**
+     * Whether a collection compares only its elements. A class with an {@code equals} of its own
+     * does if it equals a JDK collection, with which it must then share an entry.
+     */
+    private boolean isStandard(Object collection, Supplier<Object> jdkCopy) {
+        if (HAS_STANDARD_EQUALS.get(collection.getClass())) {
+            return true;
+        }
+        isComplete &= COMPLETE.get(collection.getClass());
+        isExact = false;
+        return KeyEquality.areEqual(collection, jdkCopy.get());
     }
 
     private List<byte[]> encodeAll(Collection<?> parts, int depth) {
@@ -186,11 +251,7 @@ final class CanonicalForm {
         parts.add(text(object.getClass().getName()));
         for (Field field : fields) {
             parts.add(text(field.getName()));
-            try {
-                parts.add(encode(field.get(object), depth + 1));
-            } catch (IllegalAccessException e) {
-                throw new IllegalStateException(field + " was made accessible", e);
-            }
+            parts.add(encode(read(field, object), depth + 1));
         }
         return node('O', parts);
     }

@@ -13,8 +13,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +69,7 @@ final class Content {
     private final LogKV store;
     private final Bucket bucket;
     private final KeyLocks locks = new KeyLocks();
+    private final KeyClaims claims = new KeyClaims(this);
 
     /**
      * The expiry index. Its keys are the time (8 bytes) and the entry's key. Null until it is
@@ -162,6 +165,10 @@ final class Content {
         return bucket;
     }
 
+    KeyClaims claims() {
+        return claims;
+    }
+
     KeyLocks.Held lock(byte[] key) {
         return locks.lock(key);
     }
@@ -234,11 +241,48 @@ final class Content {
 
     /** Returns the unexpired entries in lazily read pages. */
     Iterable<List<Entry>> pages(LongSupplier nowMillis) {
+        return pages(Range.all(), nowMillis);
+    }
+
+    /** Returns the entries with hashed keys, including expired kept ones, in lazily read pages. */
+    Iterable<List<Entry>> hashedPages() {
+        return pages(StoredKey.hashedIds(), () -> 0);
+    }
+
+    /** Returns the entries whose ids have a tag, including expired kept ones. */
+    List<Entry> tagged(int tag) {
+        List<Entry> entries = new ArrayList<>();
+        scanHashed(
+                StoredKey.idsWith(tag),
+                cursor -> entries.add(new Entry(cursor.key(), cursor.value(), cursor.expiry())));
+        return entries;
+    }
+
+    /** Returns the tags of all entries with hashed keys, including expired kept ones. */
+    int[] sortedTags() {
+        IntStream.Builder tags = IntStream.builder();
+        scanHashed(StoredKey.hashedIds(), cursor -> tags.add(StoredKey.tag(cursor.key())));
+        return tags.build().sorted().toArray();
+    }
+
+    private void scanHashed(Range range, Consumer<Cursor> action) {
+        run(() -> {
+            try (Cursor cursor = bucket.scan(range)) {
+                while (cursor.next()) {
+                    if (StoredKey.isHashed(cursor.key())) {
+                        action.accept(cursor);
+                    }
+                }
+            }
+        });
+    }
+
+    private Iterable<List<Entry>> pages(Range range, LongSupplier nowMillis) {
         return () ->
                 Stream.iterate(
-                                page(Range.all(), nowMillis),
+                                page(range, nowMillis),
                                 page -> !page.isEmpty(),
-                                page -> page(Range.all().after(page.getLast().key()), nowMillis))
+                                page -> page(range.after(page.getLast().key()), nowMillis))
                         .iterator();
     }
 

@@ -24,7 +24,7 @@ record Entries<K, V>(
         InstantSource clock) {
 
     boolean contains(K key) {
-        StoredKey encoded = keys.encode(key);
+        StoredKey encoded = keys.locate(key);
         byte[] value = find(key, encoded);
         return value != null && (!values.isUnreadableMiss() || values.decode(key, value) != null);
     }
@@ -34,7 +34,7 @@ record Entries<K, V>(
      * time.
      */
     @Nullable V get(K key) {
-        StoredKey encoded = keys.encode(key);
+        StoredKey encoded = keys.locate(key);
         byte[] bytes = find(key, encoded);
         V value = bytes == null ? null : values.decode(key, bytes);
         if (value != null) {
@@ -65,7 +65,7 @@ record Entries<K, V>(
     }
 
     Slot<K, V> open(K key, StoredKey encoded) {
-        return new Slot<>(this, key, encoded);
+        return new Slot<>(this, key, keys.claim(key, encoded));
     }
 
     /**

@@ -42,6 +42,11 @@ final class Hibernate {
         return owns(field.getDeclaringClass()) && field.getName().equals("hashCode");
     }
 
+    /** Whether this is the key of an entity, a collection or a natural id, and not of a query. */
+    static boolean isEntityKey(Class<?> type) {
+        return type.getPackageName().equals(PACKAGE + "internal") && type.getName().contains("Key");
+    }
+
     static boolean owns(Class<?> type) {
         return type.getName().startsWith("org.hibernate.");
     }

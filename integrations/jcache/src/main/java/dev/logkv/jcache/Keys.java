@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Maps cache keys to bucket keys, so that equal keys share one entry.
  *
  * <p>A key codec must encode equal keys to equal bytes. A serialized key is identified by its
- * {@link CanonicalForm}.
+ * {@link CanonicalForm}, and if that is not enough, found through the {@link KeyIndex}.
  */
 final class Keys<K> {
 
@@ -40,7 +40,7 @@ final class Keys<K> {
         this.codec = new CheckedCodec<>(cache, "key", type, codec);
         this.content = content;
         this.serialization = codec instanceof Serialization own ? own : null;
-        this.equality = new KeyEquality(content, this::decode);
+        this.equality = new KeyEquality(cache);
     }
 
     void check(K key) {
@@ -58,9 +58,41 @@ final class Keys<K> {
                 && StoredKey.isHashed(encoded.id())
                 && bytes.length <= LogKV.KEY_BYTES_MAX
                 && content.find(bytes) != null) {
-            content.move(bytes, encoded);
+            try (KeyClaims.Claim claim = claim(key, encoded)) {
+                content.move(bytes, claim.encoded());
+                claim.written();
+            }
         }
         return encoded;
+    }
+
+    /** Encodes a key for a read, with the id of an equal key's entry if there is one. */
+    StoredKey locate(K key) {
+        StoredKey encoded = encode(key);
+        if (serialization == null || encoded.isSettled()) {
+            return encoded;
+        }
+        KeyIndex index = content.claims().indexOf(serialization.classLoader());
+        return encoded.at(index.find(key, encoded, serialization));
+    }
+
+    /**
+     * Determines the id under which a key's entry is changed.
+     *
+     * @throws CacheException if equal keys cannot be found, because a filter rejects their class
+     */
+    KeyClaims.Claim claim(K key, StoredKey encoded) {
+        if (serialization == null || encoded.isSettled()) {
+            return () -> encoded;
+        }
+        if (serialization.isFiltered()) {
+            codec.decode(
+                    encoded.bytes(),
+                    () ->
+                            "compare keys of type %s unless it may deserialize them"
+                                    .formatted(key.getClass().getName()));
+        }
+        return content.claims().claim(key, encoded, serialization);
     }
 
     private StoredKey identify(K key) {
@@ -68,9 +100,9 @@ final class Keys<K> {
             return StoredKey.of(bytes(key));
         }
         // Call hashCode before serializing, because it may set a field that caches the hash.
-        int hash = key.hashCode();
+        int _ = key.hashCode();
         byte[] bytes = bytes(key);
-        return equality.unify(key, hash, CanonicalForm.of(key, bytes, serialization));
+        return CanonicalForm.of(key, serialization).storedKey(bytes);
     }
 
     /**

@@ -34,6 +34,11 @@ record Serialization(ClassLoader classLoader, @Nullable ObjectInputFilter filter
         return loader == null || loader.equals(ClassLoader.getPlatformClassLoader());
     }
 
+    /** Whether deserialization may reject a class. */
+    boolean isFiltered() {
+        return filter != null || ObjectInputFilter.Config.getSerialFilter() != null;
+    }
+
     /**
      * Copies an object from bytes that this process has just written, and that therefore need no
      * filter.

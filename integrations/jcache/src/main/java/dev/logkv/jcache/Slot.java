@@ -16,6 +16,7 @@ final class Slot<K, V> implements AutoCloseable {
     private final Entries<K, V> entries;
     private final Content content;
     private final K key;
+    private final KeyClaims.Claim claim;
     private final StoredKey encoded;
     private final KeyLocks.Held lock;
 
@@ -37,11 +38,13 @@ final class Slot<K, V> implements AutoCloseable {
     /** The first failure of a synchronous listener, thrown on close. */
     private @Nullable CacheEntryListenerException failure;
 
-    Slot(Entries<K, V> entries, K key, StoredKey encoded) {
+    /** Locks a key, and takes over its claim. */
+    Slot(Entries<K, V> entries, K key, KeyClaims.Claim claim) {
         this.entries = entries;
         this.content = entries.content();
         this.key = key;
-        this.encoded = encoded;
+        this.claim = claim;
+        this.encoded = claim.encoded();
         this.lock = content.lock(encoded.id());
     }
 
@@ -151,8 +154,13 @@ final class Slot<K, V> implements AutoCloseable {
 
     private Stored write(byte[] value, long expiryMillis) {
         Stored written = new Stored(encoded.wrap(value), expiryMillis);
-        entries.statistics()
-                .countEvictions(content.put(encoded.id(), written.value(), expiryMillis, isKept()));
+        try {
+            entries.statistics()
+                    .countEvictions(
+                            content.put(encoded.id(), written.value(), expiryMillis, isKept()));
+        } finally {
+            claim.written(); // the entry may be stored although an eviction has failed
+        }
         isLookedUp = true;
         isOccupied = false;
         stored = written;
@@ -265,6 +273,7 @@ final class Slot<K, V> implements AutoCloseable {
     @Override
     public void close() {
         lock.close();
+        claim.close();
         if (failure != null) {
             throw failure;
         }

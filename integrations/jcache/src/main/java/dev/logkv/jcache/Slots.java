@@ -13,15 +13,27 @@ final class Slots<K, V> implements AutoCloseable {
     /** A key that is yet to be locked. */
     record Target<K>(K key, StoredKey encoded) {}
 
+    private record Claimed<K>(K key, KeyClaims.Claim claim) {}
+
     private final List<Slot<K, V>> slots = new ArrayList<>();
 
     /** Locks the keys in id order, so that two bulk operations cannot deadlock. */
     Slots(Entries<K, V> entries, Collection<Target<K>> targets) {
-        targets.stream()
-                .sorted(
-                        Comparator.comparing(
-                                target -> target.encoded.id(), Arrays::compareUnsigned))
-                .forEach(target -> slots.add(entries.open(target.key, target.encoded)));
+        List<Claimed<K>> claims = new ArrayList<>();
+        try {
+            for (Target<K> target : targets) {
+                claims.add(
+                        new Claimed<>(
+                                target.key, entries.keys().claim(target.key, target.encoded)));
+            }
+        } catch (RuntimeException | Error failure) {
+            claims.forEach(claimed -> claimed.claim.close());
+            throw failure;
+        }
+        claims.sort(
+                Comparator.comparing(
+                        claimed -> claimed.claim.encoded().id(), Arrays::compareUnsigned));
+        claims.forEach(claimed -> slots.add(new Slot<>(entries, claimed.key, claimed.claim)));
     }
 
     static <K> List<Target<K>> targets(Keys<K> encoder, Collection<? extends K> keys) {

@@ -1,6 +1,7 @@
 package dev.logkv.jcache;
 
 import dev.logkv.LogKV;
+import dev.logkv.Range;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -14,12 +15,14 @@ import javax.cache.CacheException;
  * @param id the key in the bucket
  * @param bytes the output of the key codec
  * @param isComplete false if the key's {@code equals} may depend on more than these bytes
+ * @param isSettled false if an equal key's entry may have another id, which a {@link KeyIndex}
+ *     knows
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record StoredKey(byte[] id, byte[] bytes, boolean isComplete) {
+record StoredKey(byte[] id, byte[] bytes, boolean isComplete, boolean isSettled) {
 
     StoredKey(byte[] id, byte[] bytes) {
-        this(id, bytes, true);
+        this(id, bytes, true, true);
     }
 
     /**
@@ -67,6 +70,33 @@ record StoredKey(byte[] id, byte[] bytes, boolean isComplete) {
     static boolean isHashed(byte[] id) {
         return id.length == MARK.length + DIGEST_BYTES
                 && Arrays.equals(id, 0, MARK.length, MARK, 0, MARK.length);
+    }
+
+    /** Returns the range that contains the ids of all hashed keys. */
+    static Range hashedIds() {
+        return Range.prefix(MARK);
+    }
+
+    /**
+     * Returns the tag of a hashed key's id: the first 31 bits of its digest, followed by a 1. A tag
+     * is enough to find an entry, although a few entries may share it.
+     */
+    static int tag(byte[] id) {
+        return ByteBuffer.wrap(id).getInt(MARK.length) | 1;
+    }
+
+    /** Returns the range that contains the ids with a tag. */
+    static Range idsWith(int tag) {
+        ByteBuffer first = ByteBuffer.allocate(MARK.length + Integer.BYTES).put(MARK);
+        byte[] last = new byte[MARK.length + DIGEST_BYTES];
+        Arrays.fill(last, (byte) 0xff);
+        ByteBuffer.wrap(last).put(MARK).putInt(tag);
+        return Range.from(first.putInt(tag & ~1).array()).through(last);
+    }
+
+    /** Returns this key with the id under which its entry is or will be stored. */
+    StoredKey at(byte[] entryId) {
+        return new StoredKey(entryId, bytes, isComplete, true);
     }
 
     /**

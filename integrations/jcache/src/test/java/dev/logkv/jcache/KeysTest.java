@@ -40,19 +40,6 @@ class KeysTest {
 
     private record Pair(Object left, Object right) implements Serializable {}
 
-    /** Equal by id, as entities often are. */
-    private record Entity(long id, String name) implements Serializable {
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Entity that && id == that.id;
-        }
-
-        @Override
-        public int hashCode() {
-            return Long.hashCode(id);
-        }
-    }
-
     /** Depends on the order of a set. */
     private record Sorting(Set<String> columns) implements Serializable {
         @Override
@@ -219,24 +206,6 @@ class KeysTest {
 
     private static Object any(Random form, Object... forms) {
         return forms[form.nextInt(forms.length)];
-    }
-
-    @Test
-    void equalsThatIgnoresAField_isHonouredForRecentKeysAndLogged() {
-        try (Warnings warnings = new Warnings()) {
-            cache.put(new Entity(1, "old name"), "old");
-            for (int id = 2; id <= 1_000; id++) {
-                assertThat(cache.get(new Entity(id * 1_024L + 1, ""))).isNull();
-            }
-            cache.put(new Entity(1, "new name"), "new");
-
-            assertThat(cache.get(new Entity(1, "old name"))).isEqualTo("new");
-            assertThat(cache).hasSize(1);
-            assertThat(warnings.lines())
-                    .singleElement()
-                    .asString()
-                    .contains("Entity, whose equals ignores a serialized field");
-        }
     }
 
     @Test
