@@ -18,7 +18,6 @@ import java.nio.charset.Charset;
 import java.nio.charset.CodingErrorAction;
 import java.util.Arrays;
 import java.util.Objects;
-import java.util.zip.GZIPInputStream;
 import org.apache.commons.io.ByteOrderMark;
 import org.apache.commons.io.input.BOMInputStream;
 import org.apache.commons.io.input.ReaderInputStream;
@@ -45,7 +44,7 @@ public record TextInput(InputStream utf8, Charset charset, boolean isMarked, boo
         byte[] start = raw.readNBytes(GZIP.length);
         raw.unread(start);
         boolean isCompressed = Arrays.equals(start, GZIP);
-        return decode(isCompressed ? new GZIPInputStream(raw, 16 << 10) : raw, given, isCompressed);
+        return decode(isCompressed ? GzipInput.of(raw) : raw, given, isCompressed);
     }
 
     private static TextInput decode(

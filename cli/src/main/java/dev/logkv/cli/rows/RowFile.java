@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 public final class RowFile implements Closeable {
 
     /** The message for a compressed file that cannot be read to its end. */
-    public static final String CUT_OFF = "the compressed data is corrupt or truncated";
+    public static final String CUT_OFF =
+            "the compressed data is corrupt or truncated, or other data follows it";
 
     private static final Pattern JSON_ITEMS = Pattern.compile("\\s*\\[\\s*[{\\]]");
     private static final Pattern JSON_OBJECT = Pattern.compile("\\s*\\{\\s*[\"}]");

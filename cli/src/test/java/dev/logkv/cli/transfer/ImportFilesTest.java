@@ -188,6 +188,16 @@ class ImportFilesTest {
         assertThat(scan().lines()).hasSizeGreaterThan(4_000);
     }
 
+    @Test
+    void gzipThatOtherDataFollows_fails() throws IOException {
+        byte[] zipped = gzip(numbers());
+
+        Cli.Result result = importBytes(Arrays.copyOf(zipped, zipped.length + 100));
+
+        assertThat(result.exitCode()).isEqualTo(5);
+        assertThat(result.err()).contains("other data follows it", "before it: 9,000");
+    }
+
     /** A program may write more to the pipe only when it has read that these are stored. */
     @Test
     void firstBatch_isStored_beforeMoreIsRead_alsoOfShortLines() {
