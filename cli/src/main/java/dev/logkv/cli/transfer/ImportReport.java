@@ -2,6 +2,7 @@ package dev.logkv.cli.transfer;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.logkv.Entry;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.console.KeyText;
@@ -10,6 +11,7 @@ import dev.logkv.cli.plan.Conversion;
 import dev.logkv.cli.record.BadRecordException;
 import dev.logkv.cli.record.Excerpt;
 import dev.logkv.cli.rows.RowFile;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -17,7 +19,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports on an import: the plan of each file, the records stored and skipped, and the duplicates.
+ * Reports on an import: the plan of each file, the records stored, expired and skipped, and the
+ * duplicates.
  */
 final class ImportReport {
 
@@ -32,6 +35,9 @@ final class ImportReport {
     private final List<String> remarks = new ArrayList<>();
     private long stored;
     private long storedBytes;
+
+    /** The records that had expired when they were written. They do not count as stored. */
+    private long expired;
 
     /** The conversion of the current file, or null until the file has a plan. */
     private @Nullable Conversion conversion;
@@ -59,11 +65,19 @@ final class ImportReport {
     }
 
     /** Counts a batch that the sink has taken, and acknowledges it on request. */
-    void batchEnd(int records, long bytes) {
-        stored += records;
-        storedBytes += bytes;
+    void batchEnd(List<Entry> batch) {
+        Instant now = Instant.now();
+        for (Entry entry : batch) {
+            Instant expiry = entry.expiry();
+            if (expiry == null || expiry.isAfter(now)) {
+                stored++;
+                storedBytes += entry.key().length + entry.value().length;
+            } else {
+                expired++;
+            }
+        }
         if (write.acknowledge) {
-            streams.out().line("ack " + stored);
+            streams.out().line("ack " + (stored + expired));
             streams.out().flush();
         }
     }
@@ -85,7 +99,7 @@ final class ImportReport {
 
     /** Prints pending warnings, and returns the failure for a record that ends the import. */
     CommandFailure failure(RowFile file, BadRecordException problem) {
-        if (stored > 0) {
+        if (stored + expired > 0) {
             sayMapping();
         }
         sayWarnings(file);
@@ -105,7 +119,7 @@ final class ImportReport {
     String stored(String label) {
         return write.bulk || write.isDryRun
                 ? "nothing was imported"
-                : label + ": " + Humanize.count(stored);
+                : label + ": " + Humanize.count(stored) + expiredSuffix();
     }
 
     /**
@@ -115,7 +129,7 @@ final class ImportReport {
      */
     void end(List<String> buckets) {
         if (!write.quiet.isSet()) {
-            streams.out().line(totals());
+            streams.out().line(totals() + expiredSuffix());
             remarks.forEach(remark -> streams.out().line(KeyText.onOneLine(remark)));
             if (!buckets.isEmpty()) {
                 streams.out().line(KeyText.onOneLine("buckets: " + Excerpt.list(buckets)));
@@ -139,6 +153,12 @@ final class ImportReport {
                                 Humanize.time(nanos),
                                 Humanize.rate(stored, nanos),
                                 Humanize.bytes(bytesPerSecond));
+    }
+
+    private String expiredSuffix() {
+        return expired == 0
+                ? ""
+                : "; %s more had already expired".formatted(Humanize.count(expired));
     }
 
     private void sayMapping() {

@@ -217,7 +217,7 @@ final class Importer {
         requireNonNull(conversion).checkTimes();
         sink.store(buckets.current(), batch);
         overwrites.committed();
-        report.batchEnd(batch.size(), batchBytes);
+        report.batchEnd(batch);
         batch.clear();
         batchBytes = 0;
         streams.checkInterrupted();
