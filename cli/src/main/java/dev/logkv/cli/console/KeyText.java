@@ -2,7 +2,9 @@ package dev.logkv.cli.console;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.stream.Collectors;
@@ -92,14 +94,23 @@ public final class KeyText {
     public static @Nullable String utf8(byte[] bytes) {
         // The lenient decoding is much faster, and marks every malformed byte with U+FFFD.
         String text = new String(bytes, StandardCharsets.UTF_8);
-        if (text.indexOf('\ufffd') < 0) {
-            return text;
-        }
-        try {
-            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-        } catch (CharacterCodingException e) {
-            return null;
-        }
+        return text.indexOf('\ufffd') < 0 || indexOfMalformed(bytes, true) < 0 ? text : null;
+    }
+
+    /**
+     * Returns the index of the first byte that is not UTF-8, or -1.
+     *
+     * @param isComplete false if the bytes are a beginning, which may end inside a character
+     */
+    public static int indexOfMalformed(byte[] bytes, boolean isComplete) {
+        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
+        var in = ByteBuffer.wrap(bytes);
+        var discarded = CharBuffer.allocate(256);
+        CoderResult result;
+        do {
+            result = decoder.decode(in, discarded.clear(), isComplete);
+        } while (result.isOverflow());
+        return result.isError() ? in.position() : -1;
     }
 
     /** Returns whether the bytes are valid UTF-8. */

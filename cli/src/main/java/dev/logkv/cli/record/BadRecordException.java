@@ -79,11 +79,17 @@ public final class BadRecordException extends Exception {
                 "");
     }
 
-    /** Returns the failure for all input that is not text in the assumed encoding. */
-    public static BadRecordException notText(String place) {
+    /**
+     * Returns the failure for all input that is not text in the assumed encoding.
+     *
+     * @param bytes the input, from which the message quotes the invalid part
+     */
+    public static BadRecordException notText(String place, byte[] bytes) {
         return new BadRecordException(
                 place,
-                "not valid text. If the file is not UTF-8, convert it, or import it with its --encoding, such as windows-1252 or UTF-16LE. Save a workbook as CSV, and unpack an archive",
+                "not valid text: '"
+                        + Excerpt.ofInvalid(bytes)
+                        + "'. If the file is not UTF-8, convert it, or import it with its --encoding, such as windows-1252 or UTF-16LE. Save a workbook as CSV, and unpack an archive",
                 Kind.NOT_TEXT,
                 "");
     }

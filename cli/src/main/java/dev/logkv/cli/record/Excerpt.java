@@ -1,6 +1,8 @@
 package dev.logkv.cli.record;
 
 import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.console.KeyText;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.stream.Collectors;
 
@@ -24,6 +26,27 @@ public final class Excerpt {
         }
         boolean splitsPair = Character.isHighSurrogate(text.charAt(charsMax - 1));
         return text.substring(0, splitsPair ? charsMax - 1 : charsMax) + "...";
+    }
+
+    /**
+     * Returns the part of a line around the first byte that is not UTF-8, or the beginning if there
+     * is no such byte. Invalid bytes and control characters are escaped.
+     */
+    public static String ofInvalid(byte[] bytes) {
+        int invalid = Math.max(0, KeyText.indexOfMalformed(bytes, true));
+        int from = invalid;
+        while (from > 0 && invalid - from < CHARS_MAX / 2 && !isLineBreak(bytes[from - 1])) {
+            from--;
+        }
+        int to = invalid + 1;
+        while (to < bytes.length && to - invalid < CHARS_MAX / 2 && !isLineBreak(bytes[to])) {
+            to++;
+        }
+        return KeyText.show(Arrays.copyOfRange(bytes, from, to), false);
+    }
+
+    private static boolean isLineBreak(byte b) {
+        return b == '\n' || b == '\r';
     }
 
     /** Lists names like {@link #list}, each in quotes. */

@@ -179,4 +179,13 @@ public final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
         }
         return fields;
     }
+
+    /** Returns the first field that is not UTF-8. The row must have one. */
+    byte[] invalidField() {
+        return raw.stream()
+                .map(field -> field.getBytes(StandardCharsets.ISO_8859_1))
+                .filter(bytes -> !KeyText.isUtf8(bytes))
+                .findFirst()
+                .orElseThrow();
+    }
 }

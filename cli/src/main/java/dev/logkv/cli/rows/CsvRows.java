@@ -170,7 +170,7 @@ public final class CsvRows implements Rows<CsvRow> {
     private List<String> decode(CsvRow row, boolean unprotects) throws BadRecordException {
         List<String> fields = row.fields();
         if (fields == null) {
-            throw BadRecordException.notText(place());
+            throw BadRecordException.notText(place(), row.invalidField());
         }
         if (isMarked && unprotects) {
             fields.replaceAll(SpreadsheetText::unprotect);

@@ -56,7 +56,7 @@ public class JsonLines implements Rows<JsonRow> {
     private Map<String, JsonRow.Member> members(byte[] line) throws BadRecordException {
         String text = KeyText.utf8(line);
         if (text == null) {
-            throw BadRecordException.notText(place());
+            throw BadRecordException.notText(place(), line);
         }
         try (JsonParser json = Json.parser(text)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {

@@ -3,6 +3,7 @@ package dev.logkv.cli.rows;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.CountedInput;
 import dev.logkv.cli.command.InputFile;
+import dev.logkv.cli.console.KeyText;
 import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.record.BadRecordException;
 import dev.logkv.cli.record.RecordFormat;
@@ -11,11 +12,10 @@ import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -164,16 +164,13 @@ public final class RowFile implements Closeable {
     private void checkText(Beginning start) throws BadRecordException {
         String sample = new String(start.bytes(), StandardCharsets.ISO_8859_1);
         if (ZERO_IN_FIRST_LINE.matcher(sample).lookingAt()) {
-            throw BadRecordException.notText("line 1");
+            int lineEnd = Math.max(sample.indexOf('\n'), sample.indexOf(0)) + 1;
+            throw BadRecordException.notText("line 1", Arrays.copyOf(start.bytes(), lineEnd));
         }
-        var bytes = ByteBuffer.wrap(start.bytes());
-        if (!hasDeclaredEncoding()
-                && StandardCharsets.UTF_8
-                        .newDecoder()
-                        .decode(bytes, CharBuffer.allocate(bytes.limit()), start.isComplete())
-                        .isError()) {
+        int invalid = KeyText.indexOfMalformed(start.bytes(), start.isComplete());
+        if (invalid >= 0 && !hasDeclaredEncoding()) {
             throw BadRecordException.notText(
-                    "line " + sample.substring(0, bytes.position() + 1).lines().count());
+                    "line " + sample.substring(0, invalid + 1).lines().count(), start.bytes());
         }
     }
 

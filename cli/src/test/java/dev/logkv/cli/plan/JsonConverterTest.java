@@ -74,7 +74,7 @@ class JsonConverterTest {
 
         assertThat(Readers.drain(Readers.jsonl(bytes, List.of("id"))::next))
                 .containsExactly(
-                        "!" + BadRecordException.notText("line 1").getMessage(),
+                        "!" + BadRecordException.notText("line 1", bytes).getMessage(),
                         "y={\"id\":\"y\"}");
     }
 

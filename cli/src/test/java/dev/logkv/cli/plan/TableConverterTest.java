@@ -58,7 +58,9 @@ class TableConverterTest {
         assertThat(Readers.drain(Readers.csv(bytes, List.of("k"))::next))
                 .containsExactly(
                         "a={\"k\":\"a\",\"v\":\"1\"}",
-                        "!" + BadRecordException.notText("line 3").getMessage(),
+                        "!"
+                                + BadRecordException.notText("line 3", new byte[] {(byte) 0xff})
+                                        .getMessage(),
                         "c={\"k\":\"c\",\"v\":\"3\"}");
     }
 
