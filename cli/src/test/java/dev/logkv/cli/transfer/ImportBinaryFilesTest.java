@@ -14,8 +14,6 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** A binary file is refused before its bytes are taken for a header. */
 class ImportBinaryFilesTest {
@@ -26,20 +24,6 @@ class ImportBinaryFilesTest {
         imports = new Imports(temp);
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "0, 5041523115, Parquet",
-        "0, 53514c69746520666f726d6174203300, SQLite",
-        "0, 4f524311, ORC",
-        "0, 4f626a01, Avro",
-        "0, 28b52ffd, zstd",
-        "0, 425a6835314159265359, bzip2",
-        "0, d0cf11e0, xls",
-        "16, dec0efbe, mdb_dump",
-        "257, 7573746172, tar archive",
-        "992, f7cff485b741e288, SST",
-        "0, 99, binary data"
-    })
     @Test
     void noise_isRefused() {
         byte[] content = new byte[1_000];
