@@ -24,7 +24,6 @@ public final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
     private long line;
 
     private final BitSet quoted = new BitSet();
-    private boolean hasNeedlessQuotes;
 
     /**
      * Creates the row that a parser fills.
@@ -42,7 +41,6 @@ public final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
         copy.raw.addAll(raw);
         copy.line = line;
         copy.quoted.or(quoted);
-        copy.hasNeedlessQuotes = hasNeedlessQuotes;
         return copy;
     }
 
@@ -57,7 +55,6 @@ public final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
         raw.clear();
 
         quoted.clear();
-        hasNeedlessQuotes = false;
     }
 
     @Override
@@ -72,18 +69,6 @@ public final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
         }
         raw.add(new String(buffer, from, to - from));
         quoted.set(index, isQuoted);
-        hasNeedlessQuotes =
-                hasNeedlessQuotes || (isQuoted && from < to && !needsQuotes(buffer, from, to));
-    }
-
-    private boolean needsQuotes(char[] buffer, int from, int to) {
-        for (int i = from; i < to; i++) {
-            char c = buffer[i];
-            if (c == layout.separator() || c == '"' || c == '\n' || c == '\r') {
-                return true;
-            }
-        }
-        return false;
     }
 
     @Override
@@ -112,9 +97,13 @@ public final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
         return quoted.get(index);
     }
 
-    /** Whether some field with text was enclosed in quotes although nothing in it requires them. */
-    boolean hasNeedlessQuotes() {
-        return hasNeedlessQuotes;
+    /** Whether some field in quotes has text, but none of the given characters. */
+    boolean hasQuotedTextWithout(String characters) {
+        return quoted.stream()
+                .filter(index -> index < raw.size())
+                .mapToObj(raw::get)
+                .anyMatch(text ->
+                        !text.isEmpty() && text.chars().allMatch(c -> characters.indexOf(c) < 0));
     }
 
     /**

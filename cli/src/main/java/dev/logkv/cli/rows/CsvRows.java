@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a CSV file with any separator. Title lines above the header are skipped. */
@@ -228,6 +229,6 @@ public final class CsvRows implements Rows<CsvRow> {
 
     @Override
     public List<String> warnings() {
-        return List.copyOf(warnings);
+        return Stream.concat(warnings.stream(), quotes.warnings().stream()).toList();
     }
 }

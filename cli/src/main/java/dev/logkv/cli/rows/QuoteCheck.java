@@ -1,6 +1,7 @@
 package dev.logkv.cli.rows;
 
 import dev.logkv.cli.record.BadRecordException;
+import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
@@ -11,12 +12,21 @@ import java.util.function.Supplier;
  */
 final class QuoteCheck {
 
+    /** The separators of CSV. Spreadsheets quote a cell that has one, even in a file with tabs. */
+    private static final String CSV_SEPARATORS = ",;";
+
     private final boolean hasShortRows;
+
+    /** The characters that a field can have only in quotes. */
+    private final String special;
+
     private boolean isInDoubt;
+    private List<String> warnings = List.of();
 
     /** Creates the check. A byte order mark shows that a spreadsheet has written the file. */
     QuoteCheck(ReadOptions options, char separator, boolean isMarked) {
         hasShortRows = options.hasShortRows;
+        special = separator + "\"\r\n";
         isInDoubt =
                 !isMarked
                         && !options.hasQuotes
@@ -50,11 +60,21 @@ final class QuoteCheck {
                     "a quote joins several lines that could each be a row; use --no-quotes if"
                             + " quotes are ordinary text, or --quotes if they enclose fields");
         }
-        if (row.hasNeedlessQuotes()) {
+        if (row.hasQuotedTextWithout(special + CSV_SEPARATORS)) {
             throw BadRecordException.finalAt(
                     place.get(),
                     "a field is in quotes that it does not need; use --no-quotes if quotes are ordinary text, or --quotes if they enclose fields");
         }
+        if (warnings.isEmpty() && row.hasQuotedTextWithout(special)) {
+            warnings =
+                    List.of(
+                            "the quotes around fields were removed, first in %s; --no-quotes keeps them, and --quotes removes them without this warning"
+                                    .formatted(place.get()));
+        }
+    }
+
+    List<String> warnings() {
+        return warnings;
     }
 
     boolean isInDoubt() {
