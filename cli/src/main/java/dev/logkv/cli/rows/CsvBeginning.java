@@ -12,19 +12,21 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects the layout of a CSV file from its first bytes: separator, title lines and padding. The
- * right separator is the one that yields a header with the key columns.
+ * Detects the layout of a CSV file from its first bytes: separator, dialect, title lines and
+ * padding. The right separator is the one that yields a header with the key columns.
  */
 final class CsvBeginning {
 
     private static final int ROWS_MAX = 100;
     private static final List<Character> SEPARATORS = List.of(',', ';', '\t', '|');
 
+    private static final Pattern LINE_BREAK = Pattern.compile("\r\n|\r|\n");
     private static final Pattern OUTER_QUOTES = Pattern.compile("^\"|\"$");
 
     /** Excel's {@code sep=} directive, which some programs write as the first line. */
@@ -36,7 +38,7 @@ final class CsvBeginning {
      *
      * @param header index of the header row, or -1
      */
-    private record Reading(char separator, List<CsvRecord> rows, int header) {
+    private record Reading(char separator, CsvDialect dialect, List<CsvRecord> rows, int header) {
 
         /** Returns the header row, or the most likely one. */
         CsvRecord top() {
@@ -67,24 +69,39 @@ final class CsvBeginning {
         int width() {
             return top().getFieldCount();
         }
+
+        /**
+         * Returns the layout of a table that begins with the given row. A database pads no field.
+         */
+        CsvLayout layout(int linesBefore, CsvRecord first) {
+            return new CsvLayout(
+                    separator, linesBefore, !dialect.hasEscapes() && isPadded(first), dialect);
+        }
     }
 
     private final String text;
     private final boolean isComplete;
+    private final boolean isMarked;
     private final ReadOptions options;
     private final List<String> key;
     private final @Nullable Character told;
     private final int linesToSkip;
+
+    /** The index in the text after the skipped lines. */
+    private final int tableStart;
+
     private List<String> warnings = List.of();
 
     /**
      * Prepares the detection.
      *
      * @param start the first bytes of the file
+     * @param isMarked whether the file has had a byte order mark
      * @param key the key columns, which the header must contain; empty if the rows have their own
      *     keys
      */
-    CsvBeginning(Beginning start, ReadOptions options, List<String> key) {
+    CsvBeginning(Beginning start, boolean isMarked, ReadOptions options, List<String> key) {
+        this.isMarked = isMarked;
         this.options = options;
         this.key = key;
         text = new String(start.bytes(), StandardCharsets.ISO_8859_1);
@@ -94,6 +111,14 @@ final class CsvBeginning {
         Character separator = options.separator();
         told = separator == null && isTold ? Character.valueOf(line.group(1).charAt(0)) : separator;
         linesToSkip = isTold ? 1 : options.linesToSkip;
+        tableStart =
+                LINE_BREAK
+                        .matcher(text)
+                        .results()
+                        .limit(linesToSkip)
+                        .mapToInt(MatchResult::end)
+                        .max()
+                        .orElse(0);
     }
 
     /**
@@ -104,25 +129,26 @@ final class CsvBeginning {
     @Nullable CsvLayout layout() throws BadRecordException {
         var readings = new ArrayList<Reading>();
         for (char separator : told == null ? SEPARATORS : List.of(told)) {
-            List<CsvRecord> rows = rows(separator);
+            CsvDialect dialect = dialect(separator);
+            List<CsvRecord> rows = rows(separator, dialect);
             if (rows.isEmpty()) {
                 continue; // the quoting is invalid with this separator
             }
-            var reading = new Reading(separator, rows, header(rows));
+            var reading = new Reading(separator, dialect, rows, header(rows));
             readings.add(reading);
             if (!options.hasNoHeader && reading.header() == 0 && reading.width() > 1) {
                 break; // the names matched exactly, so no other separator can find them
             }
         }
         if (readings.isEmpty()) {
+            char separator = told == null ? ',' : told;
             return text.isBlank()
                     ? null
-                    : new CsvLayout(told == null ? ',' : told, linesToSkip, false);
+                    : new CsvLayout(separator, linesToSkip, false, dialect(separator));
         }
         if (options.hasNoHeader) {
             Reading reading = unnamed(readings);
-            return new CsvLayout(
-                    reading.separator(), linesToSkip, isPadded(reading.rows().getFirst()));
+            return reading.layout(linesToSkip, reading.rows().getFirst());
         }
         if (readings.stream().allMatch(reading -> reading.header() < 0)) {
             checkLaterNames(readings);
@@ -131,7 +157,7 @@ final class CsvBeginning {
         CsvRecord top = reading.top();
         boolean hasTitle = reading.header() > 0 || reading.isBelowTitle();
         int linesBefore = hasTitle ? (int) top.getStartingLineNumber() - 1 : linesToSkip;
-        return new CsvLayout(reading.separator(), linesBefore, isPadded(top));
+        return reading.layout(linesBefore, top);
     }
 
     /** Returns warnings about uncertain guesses that {@link #layout} has made. */
@@ -160,17 +186,23 @@ final class CsvBeginning {
         }
     }
 
-    private List<CsvRecord> rows(char separator) {
+    private CsvDialect dialect(char separator) {
+        return CsvDialect.of(text.substring(tableStart), separator, isMarked, options);
+    }
+
+    private List<CsvRecord> rows(char separator, CsvDialect dialect) {
+        char[] masked = text.toCharArray();
+        new EscapeMask(dialect).hide(masked, tableStart, masked.length);
         var rows = new ArrayList<CsvRecord>();
         try (CsvReader<CsvRecord> csv =
                 CsvReader.builder()
                         .fieldSeparator(separator)
-                        .quoteCharacter(options.quote())
+                        .quoteCharacter(dialect.quote())
                         .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
                         .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
                         .build(
                                 CsvRecordHandler.of(limits -> limits.maxFields(text.length() + 1)),
-                                text)) {
+                                String.valueOf(masked))) {
             csv.skipLines(linesToSkip);
             for (CsvRecord row : csv) {
                 if (rows.size() == ROWS_MAX) {

@@ -11,7 +11,7 @@ import java.util.Locale;
  * @param linesBefore the number of lines to skip before the table
  * @param isPadded whether each separator is followed by a space that is not part of the field
  */
-record CsvLayout(char separator, int linesBefore, boolean isPadded) {
+record CsvLayout(char separator, int linesBefore, boolean isPadded, CsvDialect dialect) {
 
     /** Returns the name of a separator. */
     static String name(char separator) {

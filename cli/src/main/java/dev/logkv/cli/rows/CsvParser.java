@@ -18,7 +18,6 @@ final class CsvParser {
     private final CsvText text;
     private final CsvLayout layout;
     private final CsvRow row;
-    private final char quote;
     private final QuoteCheck quotes;
 
     /**
@@ -33,10 +32,9 @@ final class CsvParser {
     private long lineBefore;
 
     /** Creates an iterator that starts at the table's first line, after any title lines. */
-    CsvParser(CsvText text, CsvLayout layout, char quote, QuoteCheck quotes) {
+    CsvParser(CsvText text, CsvLayout layout, QuoteCheck quotes) {
         this.text = text;
         this.layout = layout;
-        this.quote = quote;
         this.quotes = quotes;
         row = new CsvRow(text, layout);
         lineBefore = layout.linesBefore();
@@ -45,7 +43,7 @@ final class CsvParser {
     private CloseableIterator<CsvRow> parse() {
         return CsvReader.builder()
                 .fieldSeparator(layout.separator())
-                .quoteCharacter(quote)
+                .quoteCharacter(layout.dialect().quote())
                 .trimWhitespacesAroundQuotes(layout.isPadded())
                 .maxBufferSize(text.fieldBytesMax())
                 .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
@@ -76,6 +74,7 @@ final class CsvParser {
         }
         if (rows == null) {
             text.resumeAfter(lineBefore);
+            row.restart();
             rows = parse();
         }
         try {

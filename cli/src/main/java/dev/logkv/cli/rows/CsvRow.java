@@ -23,6 +23,11 @@ public final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
     private final List<String> raw = new ArrayList<>();
     private long line;
 
+    /**
+     * The line feeds that {@link EscapeMask} has hidden, so that the parser has not counted them.
+     */
+    private long hiddenLines;
+
     private final BitSet quoted = new BitSet();
 
     /**
@@ -33,6 +38,11 @@ public final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
     CsvRow(CsvText text, CsvLayout layout) {
         this.text = text;
         this.layout = layout;
+    }
+
+    /** Prepares for a new parser, which counts its lines from 1. */
+    void restart() {
+        hiddenLines = 0;
     }
 
     /** Returns a copy that the parser does not reuse. */
@@ -51,7 +61,7 @@ public final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
 
     @Override
     protected void handleBegin(long startingLineNumber) {
-        line = startingLineNumber;
+        line = startingLineNumber + hiddenLines;
         raw.clear();
 
         quoted.clear();
@@ -61,6 +71,9 @@ public final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
     protected void handleField(int index, char[] buffer, int offset, int length, boolean isQuoted) {
         int from = offset;
         int to = offset + length;
+        if (layout.dialect().hasEscapes()) {
+            hiddenLines += EscapeMask.reveal(buffer, from, to);
+        }
         while (layout.isPadded() && from < to && buffer[from] == ' ') {
             from++;
         }

@@ -50,12 +50,12 @@ public final class CsvRows implements Rows<CsvRow> {
         // A database writes no byte order mark.
         areBackslashesInDoubt = !isMarked && !options.hasEscapes && !options.hasNoEscapes;
         Beginning start = Beginning.of(in);
-        var beginning = new CsvBeginning(start, options, key);
+        var beginning = new CsvBeginning(start, isMarked, options, key);
         layout = notEmpty(beginning.layout());
         warnings.addAll(beginning.warnings());
-        quotes = new QuoteCheck(options, layout.separator(), isMarked);
-        var text = new CsvText(start.all(), RecordLimits.TEXT_RECORD_BYTES_MAX);
-        var parser = new CsvParser(text, layout, options.quote(), quotes);
+        quotes = new QuoteCheck(layout, options.hasShortRows);
+        var text = new CsvText(start.all(), RecordLimits.TEXT_RECORD_BYTES_MAX, layout.dialect());
+        var parser = new CsvParser(text, layout, quotes);
         ahead = new ReadAhead(parser);
 
         boolean hasHeader = !options.hasNoHeader;
@@ -112,9 +112,6 @@ public final class CsvRows implements Rows<CsvRow> {
         quotes.check(row, this::place, header);
         checkWidth(row, takesUnnamed);
         current = decode(row, unprotects);
-        if (options.hasEscapes) {
-            current.replaceAll(Escapes::decode);
-        }
         return current;
     }
 
@@ -160,7 +157,7 @@ public final class CsvRows implements Rows<CsvRow> {
         String problem =
                 "%s columns, but %s names %s".formatted(row.size(), table.headerPlace(), columns);
         boolean isShort = row.size() < columns;
-        if (row.hasQuotes() && quotes.isInDoubt()) {
+        if (row.hasQuotes() && quotes.mayBeText()) {
             throw quotes.bad(place(), isShort ? problem + " (--short-rows accepts that)" : problem);
         }
         throw isShort
@@ -175,6 +172,9 @@ public final class CsvRows implements Rows<CsvRow> {
         }
         if (isMarked && unprotects) {
             fields.replaceAll(SpreadsheetText::unprotect);
+        }
+        if (options.hasEscapes) {
+            fields.replaceAll(field -> Escapes.decode(field, layout.separator()));
         }
         return fields;
     }

@@ -22,6 +22,7 @@ final class CsvText extends Reader {
 
     private final InputStream in;
     private final int fieldBytesMax;
+    private final EscapeMask mask;
     private byte[] recent = new byte[2 * CHUNK_BYTES];
 
     /**
@@ -47,9 +48,10 @@ final class CsvText extends Reader {
     private boolean isRowDone;
     private boolean isAtEnd;
 
-    CsvText(InputStream in, int fieldBytesMax) {
+    CsvText(InputStream in, int fieldBytesMax, CsvDialect dialect) {
         this.in = in;
         this.fieldBytesMax = fieldBytesMax;
+        mask = new EscapeMask(dialect);
     }
 
     int fieldBytesMax() {
@@ -105,6 +107,7 @@ final class CsvText extends Reader {
         for (int i = 0; i < count; i++) {
             target[offset + i] = (char) (recent[served + i] & 0xff);
         }
+        mask.hide(target, offset, offset + count);
         served += count;
         return count;
     }
@@ -174,6 +177,7 @@ final class CsvText extends Reader {
         line = current;
         isRowDone = false;
         isAtEnd = false;
+        mask.reset();
     }
 
     @Override

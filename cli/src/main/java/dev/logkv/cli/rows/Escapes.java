@@ -17,9 +17,9 @@ final class Escapes {
     private static final Pattern OF_TEXT_FORMATS = Pattern.compile("\\\\[\\\\\n\tbfnrtv]");
 
     /** The characters that can follow a backslash, and what each pair stands for. */
-    private static final String WRITTEN = "bfnrtv0\\\n\t\",;|";
+    private static final String WRITTEN = "bfnrtv0\\\n\r\t\",;|";
 
-    private static final String MEANT = "\b\f\n\r\t\013\0\\\n\t\",;|";
+    private static final String MEANT = "\b\f\n\r\t\013\0\\\n\r\t\",;|";
 
     private Escapes() {}
 
@@ -48,19 +48,20 @@ final class Escapes {
      *
      * @throws IllegalArgumentException if a backslash begins no escape
      */
-    static String decode(String cell) {
+    static String decode(String cell, char separator) {
         if (cell.indexOf('\\') < 0 || cell.equals(Columns.ABSENT)) {
             return cell;
         }
         var text = new StringBuilder();
         int from = 0;
         for (int at = cell.indexOf('\\'); at >= 0; at = cell.indexOf('\\', from)) {
-            int known = at + 1 < cell.length() ? WRITTEN.indexOf(cell.charAt(at + 1)) : -1;
-            if (known < 0) {
+            int next = at + 1 < cell.length() ? cell.charAt(at + 1) : -1;
+            int known = WRITTEN.indexOf(next);
+            if (known < 0 && next != separator) {
                 throw new AmbiguousValue(
-                        "a backslash begins no escape, or escapes a separator or a line break; use --no-escapes, or export the table as CSV without escapes");
+                        "a backslash begins no escape; use --no-escapes, or export the table as CSV without escapes");
             }
-            text.append(cell, from, at).append(MEANT.charAt(known));
+            text.append(cell, from, at).append(known < 0 ? separator : MEANT.charAt(known));
             from = at + 2;
         }
         String decoded = text.append(cell, from, cell.length()).toString();

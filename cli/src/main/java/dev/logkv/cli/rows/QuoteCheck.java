@@ -1,6 +1,7 @@
 package dev.logkv.cli.rows;
 
 import dev.logkv.cli.record.BadRecordException;
+import dev.logkv.cli.rows.CsvDialect.Quoting;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
@@ -17,22 +18,23 @@ final class QuoteCheck {
 
     private final boolean hasShortRows;
 
-    /** The characters that a field can have only in quotes. */
+    /** The characters that a field can have only in quotes. With escapes, there are none. */
     private final String special;
 
+    /** The characters for which a spreadsheet quotes a field. */
+    private final String quotedBySpreadsheets;
+
+    private final boolean isProbable;
     private boolean isInDoubt;
     private List<String> warnings = List.of();
 
-    /** Creates the check. A byte order mark shows that a spreadsheet has written the file. */
-    QuoteCheck(ReadOptions options, char separator, boolean isMarked) {
-        hasShortRows = options.hasShortRows;
-        special = separator + "\"\r\n";
-        isInDoubt =
-                !isMarked
-                        && !options.hasQuotes
-                        && !options.hasNoQuotes
-                        && separator != ','
-                        && separator != ';';
+    QuoteCheck(CsvLayout layout, boolean hasShortRows) {
+        this.hasShortRows = hasShortRows;
+        CsvDialect dialect = layout.dialect();
+        special = dialect.hasEscapes() ? "" : layout.separator() + "\"\r\n";
+        quotedBySpreadsheets = dialect.hasEscapes() ? "" : special + CSV_SEPARATORS;
+        isInDoubt = dialect.quoting() == Quoting.IN_DOUBT;
+        isProbable = dialect.quoting() == Quoting.PROBABLE;
     }
 
     /** Inspects the header. A quoted field in it proves that the file uses quoting. */
@@ -46,9 +48,22 @@ final class QuoteCheck {
      * @throws BadRecordException if its quotes could be text
      */
     void check(CsvRow row, Supplier<String> place, CsvHeader header) throws BadRecordException {
-        if (!isInDoubt || !row.hasQuotes()) {
+        if (!mayBeText() || !row.hasQuotes()) {
             return;
         }
+        if (isInDoubt) {
+            refuseText(row, place, header);
+        }
+        if (warnings.isEmpty() && row.hasQuotedTextWithout(special)) {
+            warnings =
+                    List.of(
+                            "the quotes around fields were removed, first in %s; --no-quotes keeps them, and --quotes removes them without this warning"
+                                    .formatted(place.get()));
+        }
+    }
+
+    private void refuseText(CsvRow row, Supplier<String> place, CsvHeader header)
+            throws BadRecordException {
         IntPredicate fits =
                 fields ->
                         fields == header.required()
@@ -60,16 +75,10 @@ final class QuoteCheck {
                     "a quote joins several lines that could each be a row; use --no-quotes if"
                             + " quotes are ordinary text, or --quotes if they enclose fields");
         }
-        if (row.hasQuotedTextWithout(special + CSV_SEPARATORS)) {
+        if (row.hasQuotedTextWithout(quotedBySpreadsheets)) {
             throw BadRecordException.finalAt(
                     place.get(),
                     "a field is in quotes that it does not need; use --no-quotes if quotes are ordinary text, or --quotes if they enclose fields");
-        }
-        if (warnings.isEmpty() && row.hasQuotedTextWithout(special)) {
-            warnings =
-                    List.of(
-                            "the quotes around fields were removed, first in %s; --no-quotes keeps them, and --quotes removes them without this warning"
-                                    .formatted(place.get()));
         }
     }
 
@@ -77,15 +86,15 @@ final class QuoteCheck {
         return warnings;
     }
 
-    boolean isInDoubt() {
-        return isInDoubt;
+    boolean mayBeText() {
+        return isInDoubt || isProbable;
     }
 
     /**
      * Returns the failure for a bad row, and suggests --no-quotes if quotes may be ordinary text.
      */
     BadRecordException bad(String place, String problem) {
-        return isInDoubt
+        return mayBeText()
                 ? BadRecordException.withoutAdvice(
                         place, problem + "; use --no-quotes if quotes are ordinary text")
                 : BadRecordException.at(place, problem);

@@ -70,7 +70,7 @@ public final class ReadOptions {
     @Option(
             names = "--escapes",
             description =
-                    "Decode escapes such as \\\\ and \\n, as PostgreSQL's COPY and MySQL write them. Default: a table that may have them is refused.")
+                    "Decode escapes such as \\\\ and \\n, as PostgreSQL's COPY and MySQL's INTO OUTFILE write them. Default: a table that may have them is refused.")
     boolean hasEscapes;
 
     @Option(names = "--no-escapes", description = "Backslashes are ordinary characters.")
@@ -162,14 +162,6 @@ public final class ReadOptions {
         return separator == null && format == RecordFormat.TSV
                 ? Character.valueOf('\t')
                 : separator;
-    }
-
-    /**
-     * Returns the parser's quote character. To disable quoting, returns a character that never
-     * occurs, since the parser sees only characters below 256.
-     */
-    char quote() {
-        return hasNoQuotes ? Character.MAX_VALUE : '"';
     }
 
     /** Returns whether any option is set that applies only to tables. */

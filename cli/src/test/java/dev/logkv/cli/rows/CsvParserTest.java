@@ -50,7 +50,9 @@ class CsvParserTest {
                         return super.read(target, offset, Math.min(size, 1_000));
                     }
                 };
-        var quotes = new QuoteCheck(new ReadOptions(), ',', false);
-        return new CsvParser(new CsvText(in, LIMIT), new CsvLayout(',', 0, false), '"', quotes);
+        var layout =
+                new CsvLayout(',', 0, false, CsvDialect.of(text, ',', false, new ReadOptions()));
+        return new CsvParser(
+                new CsvText(in, LIMIT, layout.dialect()), layout, new QuoteCheck(layout, false));
     }
 }
