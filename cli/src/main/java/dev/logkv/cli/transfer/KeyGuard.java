@@ -42,8 +42,11 @@ final class KeyGuard implements AutoCloseable {
     /** Whether different records with one key stop the import, because no rule was given. */
     private final boolean refusesDifferent;
 
+    /** Whether each value is a whole record as a JSON object. */
+    private final boolean hasObjects;
+
     private @Nullable Bucket bucket;
-    private SeenKeys seen = new SeenKeys();
+    private SeenKeys seen;
 
     /** The next suffix for each duplicated key. */
     private final Map<String, Long> numbers = new HashMap<>();
@@ -61,6 +64,8 @@ final class KeyGuard implements AutoCloseable {
         separator = options.separator();
         refusesDifferent = !options.hasDuplicateRule();
         refusesPartial = write.bulk && write.merges(rule) && text.hasRecords();
+        hasObjects = !options.keyColumns().isEmpty() && !text.isTyped();
+        seen = new SeenKeys(hasObjects);
     }
 
     /**
@@ -71,7 +76,7 @@ final class KeyGuard implements AutoCloseable {
     void moveTo(@Nullable Bucket next) {
         bucket = write.loads() ? null : next; // a load overwrites without a lookup
         seen.close();
-        seen = new SeenKeys();
+        seen = new SeenKeys(hasObjects);
         numbers.clear();
         Entry first = bucket == null ? null : bucket.first();
         Entry last = bucket == null || first == null ? null : bucket.last();

@@ -44,6 +44,7 @@ final class SeenKeys implements AutoCloseable {
     private static final int VALUE_BITS = 40;
     private static final int SLOT_BYTES = 2 * Long.BYTES;
 
+    private final boolean hasObjects;
     private final long memoryBytesMax;
     private Arena arena = Arena.ofConfined();
 
@@ -57,12 +58,19 @@ final class SeenKeys implements AutoCloseable {
     private boolean isInOrder = true;
     private byte[] greatest = {};
 
-    SeenKeys() {
-        this(Runtime.getRuntime().maxMemory() / 4);
+    /**
+     * Creates an empty set.
+     *
+     * @param hasObjects whether the values are JSON objects, which are equal whatever their spacing
+     *     and the order of their members
+     */
+    SeenKeys(boolean hasObjects) {
+        this(hasObjects, Runtime.getRuntime().maxMemory() / 4);
     }
 
     /** Creates a set that moves to a file when it exceeds a size. */
-    SeenKeys(long memoryBytesMax) {
+    SeenKeys(boolean hasObjects, long memoryBytesMax) {
+        this.hasObjects = hasObjects;
         this.memoryBytesMax = memoryBytesMax;
     }
 
@@ -70,9 +78,8 @@ final class SeenKeys implements AutoCloseable {
         byte[] key = entry.key();
         long expiry = entry.expiry() == null ? 0 : entry.expiry().toEpochMilli();
         long hash = hash(key, 0);
-        long tag =
-                (hash(key, 1) << VALUE_BITS)
-                        | (hash(entry.value(), expiry) >>> (Long.SIZE - VALUE_BITS));
+        long value = hasObjects ? hashMembers(entry.value(), expiry) : hash(entry.value(), expiry);
+        long tag = (hash(key, 1) << VALUE_BITS) | (value >>> (Long.SIZE - VALUE_BITS));
         if (isInOrder && used > 0 && Arrays.compareUnsigned(key, greatest) <= 0) {
             isInOrder = false;
             resize(capacity());
@@ -159,6 +166,31 @@ final class SeenKeys implements AutoCloseable {
             rest = (rest << Byte.SIZE) | (bytes[i] & 0xff);
         }
         return mix(hash ^ rest);
+    }
+
+    /** Sums the hashes of an object's members, without the white space outside strings. */
+    private static long hashMembers(byte[] json, long seed) {
+        long sum = seed;
+        long member = 0;
+        int depth = 0;
+        boolean isInString = false;
+        boolean isEscaped = false;
+        for (byte b : json) {
+            if (isInString) {
+                isInString = isEscaped || b != '"';
+                isEscaped = !isEscaped && b == '\\';
+            } else if (b <= ' ' || ((b == '{' || b == '[') && ++depth == 1)) {
+                continue;
+            } else if ((b == ',' && depth == 1) || ((b == '}' || b == ']') && --depth == 0)) {
+                sum += mix(member);
+                member = 0;
+                continue;
+            } else {
+                isInString = b == '"';
+            }
+            member = (member ^ b) * FACTOR;
+        }
+        return mix(sum + member);
     }
 
     private static long mix(long bits) {

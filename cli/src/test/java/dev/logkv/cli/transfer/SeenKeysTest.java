@@ -16,7 +16,7 @@ class SeenKeysTest {
     @ParameterizedTest
     @CsvSource({"0, 1000000", "10000, 1000000", "0, 0", "10000, 0"})
     void add_sortedOrNot_inMemoryOrAFile_findsEachRepeat(int first, long memoryBytes) {
-        try (var seen = new SeenKeys(memoryBytes)) {
+        try (var seen = new SeenKeys(false, memoryBytes)) {
             assertThat(addAll(seen, first, "a")).containsOnly(Match.NEW);
             assertThat(addAll(seen, first, "b")).containsOnly(Match.DIFFERENT);
             assertThat(addAll(seen, first, "a")).containsOnly(Match.EQUAL);
@@ -24,6 +24,28 @@ class SeenKeysTest {
             assertThat(seen.add(new Entry(new byte[1], new byte[0], null))).isEqualTo(Match.NEW);
             assertThat(seen.add(new Entry(new byte[0], new byte[0], Instant.ofEpochSecond(1))))
                     .isEqualTo(Match.DIFFERENT);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    {"a":1,"b":[2,3]}     | { "b": [2, 3], "a": 1 } | EQUAL
+                    {"a":"\\\\","b":"\\""} | {"b":"\\"","a":"\\\\"}  | EQUAL
+                    {"a":1,"b":2}         | {"a":2,"b":1}           | DIFFERENT
+                    {"a":[1,2,3,4]}       | {"a":[1,3,2,4]}         | DIFFERENT
+                    {"a":"1,2,3,4"}       | {"a":"1,3,2,4"}         | DIFFERENT
+                    {"a":"\\" b"}         | {"a":"\\"b"}            | DIFFERENT
+                    {"a":{"b":1},"c":2}   | {"a":{"b":1,"c":2}}     | DIFFERENT
+                    """)
+    void add_ofObjects_ignoresOnlySpacingAndMemberOrder(String first, String second, Match match) {
+        try (var seen = new SeenKeys(true)) {
+            seen.add(new Entry(new byte[1], first.getBytes(UTF_8), null));
+
+            assertThat(seen.add(new Entry(new byte[1], second.getBytes(UTF_8), null)))
+                    .isEqualTo(match);
         }
     }
 
