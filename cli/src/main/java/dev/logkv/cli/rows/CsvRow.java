@@ -30,6 +30,9 @@ public final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
 
     private final BitSet quoted = new BitSet();
 
+    /** The bitwise OR of the row's bytes, which shows whether it is ASCII and needs no decoding. */
+    private int allBits;
+
     /**
      * Creates the row that a parser fills.
      *
@@ -50,6 +53,7 @@ public final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
         var copy = new CsvRow(text, layout);
         copy.raw.addAll(raw);
         copy.line = line;
+        copy.allBits = allBits;
         copy.quoted.or(quoted);
         return copy;
     }
@@ -65,6 +69,7 @@ public final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
         raw.clear();
 
         quoted.clear();
+        allBits = 0;
     }
 
     @Override
@@ -79,6 +84,9 @@ public final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
         }
         while (layout.isPadded() && from < to && buffer[to - 1] == ' ') {
             to--;
+        }
+        for (int i = from; i < to; i++) {
+            allBits |= buffer[i];
         }
         raw.add(new String(buffer, from, to - from));
         quoted.set(index, isQuoted);
@@ -171,6 +179,9 @@ public final class CsvRow extends AbstractBaseCsvCallbackHandler<CsvRow> {
 
     /** Returns all fields, or null when one is not UTF-8. */
     @Nullable List<String> fields() {
+        if (allBits < 0x80) {
+            return new ArrayList<>(raw);
+        }
         var fields = new ArrayList<String>(raw.size());
         for (String bytes : raw) {
             String field = KeyText.utf8(bytes.getBytes(StandardCharsets.ISO_8859_1));
