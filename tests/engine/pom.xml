@@ -173,8 +173,8 @@
                                 <param>dev.logkv.engine.${mutations.package}.*Test</param>
                             </targetTests>
                             <excludedTestClasses>
-                                <param>dev.logkv.engine.version.ManifestCrashTest</param>
-                                <param>dev.logkv.engine.version.ManifestFaultTest</param>
+                                <param>dev.logkv.engine.tree.version.ManifestCrashTest</param>
+                                <param>dev.logkv.engine.tree.version.ManifestFaultTest</param>
                             </excludedTestClasses>
                             <jvmArgs>
                                 <value>--enable-native-access=ALL-UNNAMED</value>

@@ -15,29 +15,29 @@ module dev.logkv {
     uses dev.logkv.BlockCompressor;
 
     exports dev.logkv;
-    exports dev.logkv.engine.admin to
+    exports dev.logkv.engine.store.admin to
             dev.logkv.testkit;
     exports dev.logkv.engine.backup to
             dev.logkv.testkit;
-    exports dev.logkv.engine.cache to
+    exports dev.logkv.engine.base.cache to
             dev.logkv.testkit;
-    exports dev.logkv.engine.codec to
+    exports dev.logkv.engine.base.encoding to
             dev.logkv.testkit;
-    exports dev.logkv.engine.compaction to
+    exports dev.logkv.engine.tree.compaction to
             dev.logkv.testkit;
-    exports dev.logkv.engine.entry to
+    exports dev.logkv.engine.base.entry to
             dev.logkv.testkit;
-    exports dev.logkv.engine.feed to
+    exports dev.logkv.engine.store.feed to
             dev.logkv.testkit;
-    exports dev.logkv.engine.fs to
+    exports dev.logkv.engine.base.fs to
             dev.logkv.testkit;
     exports dev.logkv.engine.log to
             dev.logkv.testkit;
-    exports dev.logkv.engine.measure to
+    exports dev.logkv.engine.base.measure to
             dev.logkv.testkit;
     exports dev.logkv.engine.memtable to
             dev.logkv.testkit;
-    exports dev.logkv.engine.read to
+    exports dev.logkv.engine.store.read to
             dev.logkv.testkit;
     exports dev.logkv.engine.serving to
             dev.logkv.cli,
@@ -47,15 +47,15 @@ module dev.logkv {
             dev.logkv.testkit;
     exports dev.logkv.engine.table to
             dev.logkv.testkit;
-    exports dev.logkv.engine.task to
+    exports dev.logkv.engine.base.task to
             dev.logkv.testkit;
     exports dev.logkv.engine.tool to
             dev.logkv.cli,
             dev.logkv.server;
-    exports dev.logkv.engine.tree to
+    exports dev.logkv.engine.store.background to
             dev.logkv.testkit;
-    exports dev.logkv.engine.version to
+    exports dev.logkv.engine.tree.version to
             dev.logkv.testkit;
-    exports dev.logkv.engine.write to
+    exports dev.logkv.engine.store.write to
             dev.logkv.testkit;
 }

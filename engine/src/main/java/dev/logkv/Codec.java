@@ -1,12 +1,12 @@
 package dev.logkv;
 
-import dev.logkv.engine.typed.CollectionCodec;
-import dev.logkv.engine.typed.FunctionCodec;
-import dev.logkv.engine.typed.ListCodec;
-import dev.logkv.engine.typed.NamedRecordCodec;
-import dev.logkv.engine.typed.RecordCodec;
-import dev.logkv.engine.typed.Scalars;
-import dev.logkv.engine.typed.SealedCodec;
+import dev.logkv.engine.typed.codec.CollectionCodec;
+import dev.logkv.engine.typed.codec.FunctionCodec;
+import dev.logkv.engine.typed.codec.ListCodec;
+import dev.logkv.engine.typed.codec.NamedRecordCodec;
+import dev.logkv.engine.typed.codec.RecordCodec;
+import dev.logkv.engine.typed.codec.Scalars;
+import dev.logkv.engine.typed.codec.SealedCodec;
 import java.lang.invoke.MethodHandles;
 import java.util.EnumSet;
 import java.util.List;

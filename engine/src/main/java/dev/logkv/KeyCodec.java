@@ -1,12 +1,12 @@
 package dev.logkv;
 
-import dev.logkv.engine.typed.KeyTuple;
-import dev.logkv.engine.typed.MappedCodec;
-import dev.logkv.engine.typed.NullableCodec;
-import dev.logkv.engine.typed.ReversedCodec;
-import dev.logkv.engine.typed.Scalars;
-import dev.logkv.engine.typed.TextCodec;
-import dev.logkv.engine.typed.Times;
+import dev.logkv.engine.typed.codec.KeyTuple;
+import dev.logkv.engine.typed.codec.MappedCodec;
+import dev.logkv.engine.typed.codec.NullableCodec;
+import dev.logkv.engine.typed.codec.ReversedCodec;
+import dev.logkv.engine.typed.codec.Scalars;
+import dev.logkv.engine.typed.codec.TextCodec;
+import dev.logkv.engine.typed.codec.Times;
 import java.lang.invoke.MethodHandles;
 import java.math.BigDecimal;
 import java.math.BigInteger;

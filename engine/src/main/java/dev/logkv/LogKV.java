@@ -1,7 +1,7 @@
 package dev.logkv;
 
-import dev.logkv.engine.admin.StoreAdmin;
-import dev.logkv.engine.fs.SystemFiles;
+import dev.logkv.engine.store.admin.StoreAdmin;
+import dev.logkv.engine.base.fs.SystemFiles;
 import dev.logkv.engine.store.StoreOpener;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.logkv;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.logkv.engine.index.MigrationStep;
+import dev.logkv.engine.typed.bucket.MigrationStep;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;

@@ -3,9 +3,9 @@ package dev.logkv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.logkv.engine.typed.Schema;
-import dev.logkv.engine.typed.SchemaCodec;
-import dev.logkv.engine.typed.Schemas;
+import dev.logkv.engine.typed.codec.Schema;
+import dev.logkv.engine.typed.codec.SchemaCodec;
+import dev.logkv.engine.typed.codec.Schemas;
 import java.lang.invoke.MethodHandles;
 import java.math.BigDecimal;
 import java.math.BigInteger;

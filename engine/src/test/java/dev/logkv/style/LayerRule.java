@@ -55,16 +55,16 @@ final class LayerRule {
                     "dev.logkv.LogKV",
                     Set.of(
                             "dev.logkv.engine.store.StoreOpener",
-                            "dev.logkv.engine.admin.StoreAdmin",
-                            "dev.logkv.engine.fs.SystemFiles"),
+                            "dev.logkv.engine.store.admin.StoreAdmin",
+                            "dev.logkv.engine.base.fs.SystemFiles"),
                     "dev.logkv.Backup",
                     Set.of("dev.logkv.engine.backup"),
                     "dev.logkv.Codec",
-                    Set.of("dev.logkv.engine.typed"),
+                    Set.of("dev.logkv.engine.typed.codec"),
                     "dev.logkv.KeyCodec",
-                    Set.of("dev.logkv.engine.typed"),
+                    Set.of("dev.logkv.engine.typed.codec"),
                     "dev.logkv.Migration",
-                    Set.of("dev.logkv.engine.index.MigrationStep"),
+                    Set.of("dev.logkv.engine.typed.bucket.MigrationStep"),
                     "dev.logkv.Resources",
                     Set.of("dev.logkv.engine.store.StoreResources"));
 

@@ -30,7 +30,7 @@ class LayerRuleTest {
         var uses = new HashMap<String, Set<String>>();
         for (JavaSource source :
                 JavaSource.below(
-                        root, root.resolve("engine/src/main/java/dev/logkv/engine/index"))) {
+                        root, root.resolve("engine/src/main/java/dev/logkv/engine/typed/bucket"))) {
             String name = source.path().replaceAll(".*\\W(\\w+)\\.java", "$1");
             var words = new HashSet<>(List.of(source.code().split("\\W+")));
             words.remove(name);
@@ -48,14 +48,14 @@ class LayerRuleTest {
 
     @ParameterizedTest
     @CsvSource({
-        "dev.logkv.engine.store,      dev.logkv.engine.admin.Backup",
-        "dev.logkv.engine.store,      dev.logkv.engine.fs.FileSystem",
-        "dev.logkv.engine.log,        dev.logkv.engine.entry.Entry",
+        "dev.logkv.engine.store,      dev.logkv.engine.store.admin.Backup",
+        "dev.logkv.engine.store,      dev.logkv.engine.base.fs.FileSystem",
+        "dev.logkv.engine.log,        dev.logkv.engine.base.entry.Entry",
         "dev.logkv.engine.log,        dev.logkv.engine.log.Segment",
         "dev.logkv.engine.log,        dev.logkv.engine.log.record.Framing",
         "dev.logkv.engine.log.record, dev.logkv.engine.log.Segment",
-        "dev.logkv.engine.fs,         dev.logkv.Options",
-        "dev.logkv.engine.fs,         java.nio.file.Files",
+        "dev.logkv.engine.base.fs,         dev.logkv.Options",
+        "dev.logkv.engine.base.fs,         java.nio.file.Files",
         "dev.logkv.engine.store,      java.nio.file.Path",
         "dev.logkv,                   java.nio.file.Path",
         "dev.logkv,                   dev.logkv.Options",
@@ -66,14 +66,14 @@ class LayerRuleTest {
 
     @ParameterizedTest
     @CsvSource({
-        "dev.logkv,                   dev.logkv.engine.fs.FileSystem",
-        "dev.logkv.engine.fs,         dev.logkv.engine.log.Segment",
-        "dev.logkv.engine.fs,         dev.logkv.engine.codec.Varint",
+        "dev.logkv,                   dev.logkv.engine.base.fs.FileSystem",
+        "dev.logkv.engine.base.fs,         dev.logkv.engine.log.Segment",
+        "dev.logkv.engine.base.fs,         dev.logkv.engine.base.encoding.Varint",
         "dev.logkv.engine.log,        dev.logkv.engine.memtable.Memtable",
         "dev.logkv.engine.log,        dev.logkv.engine.memtable.*",
         "dev.logkv.engine.log,        dev.logkv.engine.log.recovery.LogRecovery",
         "dev.logkv.engine.table.block, dev.logkv.engine.log.Segment",
-        "dev.logkv.engine.admin,      dev.logkv.engine.store.Store",
+        "dev.logkv.engine.store.admin,      dev.logkv.engine.store.Store",
         "dev.logkv.engine.store,      dev.logkv.engine.unheard.Of",
         "dev.logkv.engine.log,        java.nio.file.Path",
         "dev.logkv.engine.store,      java.nio.file.Files",

@@ -22,8 +22,8 @@ final class CountingLoader extends ClassLoader {
     /** By class, the names of the counted methods. All overloads count. */
     private static final Map<String, Set<String>> COUNTED =
             Map.of(
-                    "dev.logkv.engine.entry.Operation", Set.of("at", "isOn"),
-                    "dev.logkv.engine.entry.BucketKey", Set.of("compareTo"),
+                    "dev.logkv.engine.base.entry.Operation", Set.of("at", "isOn"),
+                    "dev.logkv.engine.base.entry.BucketKey", Set.of("compareTo"),
                     "dev.logkv.engine.memtable.MemtableLayout", Set.of("get"));
 
     /** The types through which a test talks to the copy. */

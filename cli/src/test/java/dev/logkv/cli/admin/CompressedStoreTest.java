@@ -8,7 +8,7 @@ import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.Repair;
 import dev.logkv.cli.Cli;
-import dev.logkv.engine.codec.Envelope;
+import dev.logkv.engine.base.encoding.Envelope;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;

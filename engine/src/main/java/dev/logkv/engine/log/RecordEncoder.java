@@ -1,7 +1,7 @@
 package dev.logkv.engine.log;
 
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.entry.Operation;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;

@@ -1,10 +1,10 @@
 package dev.logkv.engine.log;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.SegmentId;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.encoding.MappedReads;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.SegmentId;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

@@ -1,13 +1,13 @@
 package dev.logkv.engine.log;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Bytes;
-import dev.logkv.engine.codec.Fingerprint;
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.codec.StoredChecksum;
-import dev.logkv.engine.entry.LogVerifier;
-import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.base.encoding.Bytes;
+import dev.logkv.engine.base.encoding.Fingerprint;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.encoding.MappedReads;
+import dev.logkv.engine.base.encoding.StoredChecksum;
+import dev.logkv.engine.base.entry.LogVerifier;
+import dev.logkv.engine.base.entry.Operation;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.ref.SoftReference;

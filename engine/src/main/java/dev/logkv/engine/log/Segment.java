@@ -1,13 +1,13 @@
 package dev.logkv.engine.log;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.entry.LogVerifier;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.StoreFile;
-import dev.logkv.engine.fs.UninterruptibleOutput;
-import dev.logkv.engine.task.OutOfMemory;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.encoding.MappedReads;
+import dev.logkv.engine.base.entry.LogVerifier;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.StoreFile;
+import dev.logkv.engine.base.fs.UninterruptibleOutput;
+import dev.logkv.engine.base.task.OutOfMemory;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

@@ -1,6 +1,6 @@
 package dev.logkv.engine.log;
 
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.fs.StoreFile;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

@@ -1,11 +1,11 @@
 package dev.logkv.engine.log;
 
-import dev.logkv.engine.codec.Envelope;
-import dev.logkv.engine.entry.DumpText;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.OperationText;
-import dev.logkv.engine.entry.SegmentId;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.encoding.Envelope;
+import dev.logkv.engine.base.entry.DumpText;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.OperationText;
+import dev.logkv.engine.base.entry.SegmentId;
+import dev.logkv.engine.base.fs.StoreFile;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

@@ -1,10 +1,10 @@
 package dev.logkv.engine.log;
 
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.NumberedName;
-import dev.logkv.engine.entry.SegmentId;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.encoding.NumberedName;
+import dev.logkv.engine.base.entry.SegmentId;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.StoreFile;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.List;

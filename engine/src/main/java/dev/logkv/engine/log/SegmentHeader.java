@@ -1,9 +1,9 @@
 package dev.logkv.engine.log;
 
-import dev.logkv.engine.codec.Envelope;
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.encoding.Envelope;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.encoding.MappedReads;
+import dev.logkv.engine.base.fs.StoreFile;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.UUID;

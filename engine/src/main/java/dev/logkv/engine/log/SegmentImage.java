@@ -1,10 +1,10 @@
 package dev.logkv.engine.log;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Envelope;
-import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.encoding.Envelope;
+import dev.logkv.engine.base.encoding.MappedReads;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.StoreFile;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

@@ -1,7 +1,7 @@
 package dev.logkv.engine.log;
 
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.MappedReads;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.encoding.MappedReads;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 

@@ -1,6 +1,6 @@
 package dev.logkv.engine.memtable;
 
-import dev.logkv.engine.codec.MappedReads;
+import dev.logkv.engine.base.encoding.MappedReads;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,8 +1,8 @@
 package dev.logkv.engine.memtable;
 
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.entry.Keys;
-import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.entry.Keys;
+import dev.logkv.engine.base.entry.Operation;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 

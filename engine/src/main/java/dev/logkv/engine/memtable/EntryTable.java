@@ -1,10 +1,10 @@
 package dev.logkv.engine.memtable;
 
-import dev.logkv.engine.codec.Bytes;
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.ReadSink;
-import dev.logkv.engine.entry.LogVerifier;
-import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.base.encoding.Bytes;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.encoding.ReadSink;
+import dev.logkv.engine.base.entry.LogVerifier;
+import dev.logkv.engine.base.entry.Operation;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package dev.logkv.engine.memtable;
 
-import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.entry.EntryCursor;
-import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.base.encoding.MappedReads;
+import dev.logkv.engine.base.entry.EntryCursor;
+import dev.logkv.engine.base.entry.Operation;
 import java.lang.ref.SoftReference;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package dev.logkv.engine.memtable;
 
-import dev.logkv.engine.entry.OperationKind;
+import dev.logkv.engine.base.entry.OperationKind;
 import org.jspecify.annotations.Nullable;
 
 /** Estimates the entries of a key range from samples of a memtable's tree. */

@@ -1,9 +1,9 @@
 package dev.logkv.engine.memtable;
 
-import dev.logkv.engine.codec.Bytes;
-import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.entry.Keys;
-import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.base.encoding.Bytes;
+import dev.logkv.engine.base.encoding.MappedReads;
+import dev.logkv.engine.base.entry.Keys;
+import dev.logkv.engine.base.entry.Operation;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.Objects;

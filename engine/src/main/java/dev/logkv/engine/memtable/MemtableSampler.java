@@ -1,8 +1,8 @@
 package dev.logkv.engine.memtable;
 
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.SampledEntry;
-import dev.logkv.engine.entry.Strata;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.SampledEntry;
+import dev.logkv.engine.base.entry.Strata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

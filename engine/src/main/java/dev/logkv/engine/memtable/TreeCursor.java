@@ -1,10 +1,10 @@
 package dev.logkv.engine.memtable;
 
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.KeyRange;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.SkippingCursor;
-import dev.logkv.engine.entry.Stretch;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.KeyRange;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.SkippingCursor;
+import dev.logkv.engine.base.entry.Stretch;
 import org.jspecify.annotations.Nullable;
 
 /**

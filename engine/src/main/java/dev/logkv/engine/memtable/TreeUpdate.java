@@ -1,6 +1,6 @@
 package dev.logkv.engine.memtable;
 
-import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.base.entry.Operation;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.IntUnaryOperator;

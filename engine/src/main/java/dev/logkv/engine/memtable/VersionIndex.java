@@ -1,7 +1,7 @@
 package dev.logkv.engine.memtable;
 
-import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.entry.BucketKey;
+import dev.logkv.engine.base.encoding.MappedReads;
+import dev.logkv.engine.base.entry.BucketKey;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -3,7 +3,7 @@ package dev.logkv.engine.store;
 import dev.logkv.Expiry;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
-import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.base.entry.Operation;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;

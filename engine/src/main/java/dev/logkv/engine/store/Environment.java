@@ -1,13 +1,13 @@
 package dev.logkv.engine.store;
 
 import dev.logkv.Options;
-import dev.logkv.engine.cache.ReadResources;
-import dev.logkv.engine.fs.Entropy;
-import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.base.cache.ReadResources;
+import dev.logkv.engine.base.fs.Entropy;
+import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.engine.log.Log;
 import dev.logkv.engine.memtable.MemoryAllocator;
-import dev.logkv.engine.task.Scheduler;
-import dev.logkv.engine.task.ThreadScheduler;
+import dev.logkv.engine.base.task.Scheduler;
+import dev.logkv.engine.base.task.ThreadScheduler;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.random.RandomGenerator;

@@ -1,9 +1,9 @@
 package dev.logkv.engine.store;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.task.OutOfMemory;
-import dev.logkv.engine.task.Scheduler;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.task.OutOfMemory;
+import dev.logkv.engine.base.task.Scheduler;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package dev.logkv.engine.store;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.fs.Cleanup;
-import dev.logkv.engine.fs.FullDevice;
-import dev.logkv.engine.fs.MemoryFileSystem;
+import dev.logkv.engine.base.fs.Cleanup;
+import dev.logkv.engine.base.fs.FullDevice;
+import dev.logkv.engine.base.fs.MemoryFileSystem;
 import dev.logkv.engine.log.retention.SegmentTrimmer;
-import dev.logkv.engine.write.Faults;
+import dev.logkv.engine.store.write.Faults;
 import java.io.IOException;
 
 /**

@@ -1,14 +1,14 @@
 package dev.logkv.engine.store;
 
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.FileStamp;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.FileStamp;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.table.TableFiles;
-import dev.logkv.engine.version.Run;
-import dev.logkv.engine.version.SegmentMeta;
-import dev.logkv.engine.version.StoredManifest;
-import dev.logkv.engine.version.TableMeta;
-import dev.logkv.engine.version.Version;
+import dev.logkv.engine.tree.version.Run;
+import dev.logkv.engine.tree.version.SegmentMeta;
+import dev.logkv.engine.tree.version.StoredManifest;
+import dev.logkv.engine.tree.version.TableMeta;
+import dev.logkv.engine.tree.version.Version;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,15 +1,15 @@
 package dev.logkv.engine.store;
 
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.JoinedRanges;
-import dev.logkv.engine.entry.KeySpan;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.OperationKind;
-import dev.logkv.engine.entry.PersistentMap;
-import dev.logkv.engine.read.Gap;
-import dev.logkv.engine.read.Gaps;
-import dev.logkv.engine.read.Overlay;
-import dev.logkv.engine.write.WrittenKeys;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.JoinedRanges;
+import dev.logkv.engine.base.entry.KeySpan;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.OperationKind;
+import dev.logkv.engine.base.entry.PersistentMap;
+import dev.logkv.engine.store.read.Gap;
+import dev.logkv.engine.store.read.Gaps;
+import dev.logkv.engine.store.read.Overlay;
+import dev.logkv.engine.store.write.WrittenKeys;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

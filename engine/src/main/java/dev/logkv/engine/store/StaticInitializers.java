@@ -13,16 +13,16 @@ final class StaticInitializers {
     private static final List<String> CLASSES =
             List.of(
                     "dev.logkv.ProgressListener",
-                    "dev.logkv.engine.entry.RangeDeletions",
-                    "dev.logkv.engine.fs.DirectReader",
-                    "dev.logkv.engine.fs.DiskReader",
+                    "dev.logkv.engine.base.entry.RangeDeletions",
+                    "dev.logkv.engine.base.fs.DirectReader",
+                    "dev.logkv.engine.base.fs.DiskReader",
                     "dev.logkv.engine.log.MappedStores",
                     "dev.logkv.engine.log.recovery.LogSink",
                     "dev.logkv.engine.table.DeletionsSection",
                     "dev.logkv.engine.table.ScratchArrays",
-                    "dev.logkv.engine.version.NumberedFile",
-                    "dev.logkv.engine.version.Run",
-                    "dev.logkv.engine.version.VersionBuilder");
+                    "dev.logkv.engine.tree.version.NumberedFile",
+                    "dev.logkv.engine.tree.version.Run",
+                    "dev.logkv.engine.tree.version.VersionBuilder");
 
     private StaticInitializers() {}
 
@@ -35,7 +35,7 @@ final class StaticInitializers {
     static void run(boolean needsIndexRows) {
         CLASSES.forEach(StaticInitializers::initialize);
         if (needsIndexRows) {
-            initialize("dev.logkv.engine.index.Rows");
+            initialize("dev.logkv.engine.typed.bucket.Rows");
         }
     }
 

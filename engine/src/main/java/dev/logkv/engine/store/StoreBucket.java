@@ -14,22 +14,22 @@ import dev.logkv.Load;
 import dev.logkv.LogKV;
 import dev.logkv.ProgressListener;
 import dev.logkv.Range;
-import dev.logkv.engine.entry.CatalogLayout;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.OperationKind;
-import dev.logkv.engine.index.KeyObserver;
-import dev.logkv.engine.load.Loads;
-import dev.logkv.engine.read.ReadPath;
+import dev.logkv.engine.base.entry.CatalogLayout;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.OperationKind;
+import dev.logkv.engine.typed.bucket.KeyObserver;
+import dev.logkv.engine.store.load.Loads;
+import dev.logkv.engine.store.read.ReadPath;
 import dev.logkv.engine.serving.Peek;
 import dev.logkv.engine.serving.ServingBucket;
-import dev.logkv.engine.typed.BucketMap;
-import dev.logkv.engine.write.GroupCommit;
-import dev.logkv.engine.write.Mutation;
-import dev.logkv.engine.write.StarvationGuard;
-import dev.logkv.engine.write.Take;
-import dev.logkv.engine.write.Throttle;
-import dev.logkv.engine.write.Update;
-import dev.logkv.engine.write.WritePath;
+import dev.logkv.engine.typed.codec.BucketMap;
+import dev.logkv.engine.store.write.GroupCommit;
+import dev.logkv.engine.store.write.Mutation;
+import dev.logkv.engine.store.write.StarvationGuard;
+import dev.logkv.engine.store.write.Take;
+import dev.logkv.engine.store.write.Throttle;
+import dev.logkv.engine.store.write.Update;
+import dev.logkv.engine.store.write.WritePath;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -194,7 +194,7 @@ class StoreBucket implements ServingBucket {
 
     /**
      * Returns a second handle to this bucket, whose writes are neither refused nor reported. See
-     * {@link dev.logkv.engine.index.Host#unguarded}.
+     * {@link dev.logkv.engine.typed.bucket.Host#unguarded}.
      */
     StoreBucket unguarded(StoreParts parts) {
         synchronized (guard) {
@@ -209,7 +209,7 @@ class StoreBucket implements ServingBucket {
 
     /**
      * Makes this handle refuse writes, or accept them again. See {@link
-     * dev.logkv.engine.index.Host#refuseWrites}.
+     * dev.logkv.engine.typed.bucket.Host#refuseWrites}.
      */
     void refuseWrites(boolean refuses) {
         synchronized (guard) {
@@ -376,7 +376,7 @@ class StoreBucket implements ServingBucket {
 
     /**
      * Puts a value, or deletes the key if {@code next} is null. The precondition runs under the
-     * write lock, and throws to prevent the write. See {@link dev.logkv.engine.index.Host#writeIf}.
+     * write lock, and throws to prevent the write. See {@link dev.logkv.engine.typed.bucket.Host#writeIf}.
      */
     void writeIf(
             Runnable precondition,
@@ -430,7 +430,7 @@ class StoreBucket implements ServingBucket {
 
     /**
      * Runs a bulk load, and lets {@code finisher} run the steps that follow the end of the source.
-     * See {@link dev.logkv.engine.index.Host#load}.
+     * See {@link dev.logkv.engine.typed.bucket.Host#load}.
      */
     <X extends Exception> long load(
             Load.Source<X> source, ProgressListener progress, ToLongFunction<LongSupplier> finisher)
@@ -541,7 +541,7 @@ class StoreBucket implements ServingBucket {
 
     /**
      * Adds to a counter, and returns the sum. The precondition runs under the write lock, and
-     * throws to prevent the write. See {@link dev.logkv.engine.index.Host#addIf}.
+     * throws to prevent the write. See {@link dev.logkv.engine.typed.bucket.Host#addIf}.
      */
     long addIf(
             Runnable precondition, byte[] key, long delta, Expiry expiry, Durability durability) {

@@ -1,17 +1,17 @@
 package dev.logkv.engine.store;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.fs.Cleanup;
-import dev.logkv.engine.fs.FullDevice;
+import dev.logkv.engine.base.fs.Cleanup;
+import dev.logkv.engine.base.fs.FullDevice;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.memtable.Memtable;
-import dev.logkv.engine.read.Health;
-import dev.logkv.engine.read.PointReads;
-import dev.logkv.engine.read.View;
-import dev.logkv.engine.task.OutOfMemory;
-import dev.logkv.engine.task.Scheduler;
-import dev.logkv.engine.write.Faults;
-import dev.logkv.engine.write.SegmentSupply;
+import dev.logkv.engine.store.read.Health;
+import dev.logkv.engine.store.read.PointReads;
+import dev.logkv.engine.store.read.View;
+import dev.logkv.engine.base.task.OutOfMemory;
+import dev.logkv.engine.base.task.Scheduler;
+import dev.logkv.engine.store.write.Faults;
+import dev.logkv.engine.store.write.SegmentSupply;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;

@@ -1,8 +1,8 @@
 package dev.logkv.engine.store;
 
 import dev.logkv.Load;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.load.LoadInput;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.store.load.LoadInput;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 

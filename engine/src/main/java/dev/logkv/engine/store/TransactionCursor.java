@@ -1,13 +1,13 @@
 package dev.logkv.engine.store;
 
-import dev.logkv.engine.entry.KeyRange;
-import dev.logkv.engine.entry.PersistentMap;
-import dev.logkv.engine.read.Move;
-import dev.logkv.engine.read.Navigator;
-import dev.logkv.engine.read.SeekableCursor;
-import dev.logkv.engine.read.StoreCursor;
+import dev.logkv.engine.base.entry.KeyRange;
+import dev.logkv.engine.base.entry.PersistentMap;
+import dev.logkv.engine.store.read.Move;
+import dev.logkv.engine.store.read.Navigator;
+import dev.logkv.engine.store.read.SeekableCursor;
+import dev.logkv.engine.store.read.StoreCursor;
 import dev.logkv.engine.store.OwnWrites.Write;
-import dev.logkv.engine.task.OverlapGuard;
+import dev.logkv.engine.base.task.OverlapGuard;
 import java.lang.foreign.MemorySegment;
 import java.time.Instant;
 import java.util.function.Consumer;

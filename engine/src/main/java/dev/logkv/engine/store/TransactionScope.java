@@ -2,7 +2,7 @@ package dev.logkv.engine.store;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.logkv.engine.codec.ThreadStripes;
+import dev.logkv.engine.base.encoding.ThreadStripes;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.jspecify.annotations.Nullable;
 

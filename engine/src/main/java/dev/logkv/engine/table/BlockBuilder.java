@@ -2,12 +2,12 @@ package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
 import dev.logkv.DictionaryCompressor;
-import dev.logkv.engine.codec.Bytes;
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.Varint;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.ValuePointer;
-import dev.logkv.engine.fs.FileOutput;
+import dev.logkv.engine.base.encoding.Bytes;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.encoding.Varint;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.ValuePointer;
+import dev.logkv.engine.base.fs.FileOutput;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;

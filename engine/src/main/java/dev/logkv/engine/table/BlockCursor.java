@@ -1,7 +1,7 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.Operation;
 
 /**
  * Iterates over the entries of one data block at a time, in either direction. An entry stays

@@ -3,8 +3,8 @@ package dev.logkv.engine.table;
 import dev.logkv.BlockCompressor;
 import dev.logkv.DictionaryCompressor;
 import dev.logkv.LogKVException;
-import dev.logkv.engine.cache.CachedFile;
-import dev.logkv.engine.cache.SharedDictionary;
+import dev.logkv.engine.base.cache.CachedFile;
+import dev.logkv.engine.base.cache.SharedDictionary;
 
 /**
  * Opens the packed blocks of one table, each with the dictionary that it names. A block's checksum

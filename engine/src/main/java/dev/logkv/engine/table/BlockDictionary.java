@@ -1,6 +1,6 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.cache.SharedDictionary;
+import dev.logkv.engine.base.cache.SharedDictionary;
 
 /**
  * A dictionary with which a table's writer compresses blocks.

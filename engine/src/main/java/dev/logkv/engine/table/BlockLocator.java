@@ -1,9 +1,9 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.cache.CachedFile;
-import dev.logkv.engine.cache.Preloader;
-import dev.logkv.engine.cache.SideArray;
-import dev.logkv.engine.codec.Fingerprint;
+import dev.logkv.engine.base.cache.CachedFile;
+import dev.logkv.engine.base.cache.Preloader;
+import dev.logkv.engine.base.cache.SideArray;
+import dev.logkv.engine.base.encoding.Fingerprint;
 import java.util.Arrays;
 
 /**

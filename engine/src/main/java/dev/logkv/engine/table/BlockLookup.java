@@ -1,8 +1,8 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.Operation;
 
 /**
  * Searches data blocks for a key, when a {@link PointLookup} cannot read just one piece. Works in

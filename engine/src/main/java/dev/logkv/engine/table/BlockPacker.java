@@ -1,8 +1,8 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
-import dev.logkv.engine.cache.SharedDictionary;
-import dev.logkv.engine.codec.Varint;
+import dev.logkv.engine.base.cache.SharedDictionary;
+import dev.logkv.engine.base.encoding.Varint;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Bytes;
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.entry.BucketKey;
+import dev.logkv.engine.base.encoding.Bytes;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.entry.BucketKey;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Locale;

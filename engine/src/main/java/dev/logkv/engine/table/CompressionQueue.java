@@ -1,6 +1,6 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.fs.FileOutput;
+import dev.logkv.engine.base.fs.FileOutput;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Objects;

@@ -1,9 +1,9 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.Varint;
-import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.encoding.Varint;
+import dev.logkv.engine.base.entry.Operation;
 import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
 

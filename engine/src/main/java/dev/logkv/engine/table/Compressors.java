@@ -3,7 +3,7 @@ package dev.logkv.engine.table;
 import dev.logkv.BlockCompressor;
 import dev.logkv.Compression;
 import dev.logkv.DictionaryCompressor;
-import dev.logkv.engine.cache.CompressorMemory;
+import dev.logkv.engine.base.cache.CompressorMemory;
 import dev.logkv.engine.table.lz4.Lz4;
 import java.util.HashMap;
 import java.util.Locale;

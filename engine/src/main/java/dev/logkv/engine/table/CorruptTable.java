@@ -1,13 +1,13 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.EntryCursor;
-import dev.logkv.engine.entry.KeySpan;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.RangeDeletion;
-import dev.logkv.engine.entry.RangeDeletions;
+import dev.logkv.engine.base.encoding.MappedReads;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.EntryCursor;
+import dev.logkv.engine.base.entry.KeySpan;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.RangeDeletion;
+import dev.logkv.engine.base.entry.RangeDeletions;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.ValuePointer;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.ValuePointer;
 
 /**
  * A placeholder that a {@linkplain Table#scan scan} returns instead of a large value that is

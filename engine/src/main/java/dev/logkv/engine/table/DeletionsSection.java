@@ -1,12 +1,12 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Bytes;
-import dev.logkv.engine.codec.FlippedBit;
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.Segments;
-import dev.logkv.engine.codec.StoredChecksum;
-import dev.logkv.engine.entry.RangeDeletion;
+import dev.logkv.engine.base.encoding.Bytes;
+import dev.logkv.engine.base.encoding.FlippedBit;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.encoding.Segments;
+import dev.logkv.engine.base.encoding.StoredChecksum;
+import dev.logkv.engine.base.entry.RangeDeletion;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.fs.FileOutput;
+import dev.logkv.engine.base.fs.FileOutput;
 import dev.logkv.engine.table.lz4.Lz4;
 import dev.logkv.engine.table.lz4.Lz4Encoder;
 import java.io.IOException;

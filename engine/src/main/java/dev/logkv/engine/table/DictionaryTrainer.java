@@ -1,8 +1,8 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.DictionaryCompressor;
-import dev.logkv.engine.cache.SharedDictionary;
-import dev.logkv.engine.fs.FileOutput;
+import dev.logkv.engine.base.cache.SharedDictionary;
+import dev.logkv.engine.base.fs.FileOutput;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

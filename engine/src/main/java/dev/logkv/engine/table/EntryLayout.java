@@ -1,9 +1,9 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Segments;
-import dev.logkv.engine.codec.Varint;
-import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.base.encoding.Segments;
+import dev.logkv.engine.base.encoding.Varint;
+import dev.logkv.engine.base.entry.Operation;
 import java.lang.foreign.MemorySegment;
 
 /**

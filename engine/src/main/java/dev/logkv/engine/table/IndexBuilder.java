@@ -1,7 +1,7 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.entry.Keys;
-import dev.logkv.engine.fs.FileOutput;
+import dev.logkv.engine.base.entry.Keys;
+import dev.logkv.engine.base.fs.FileOutput;
 import java.io.IOException;
 
 /**

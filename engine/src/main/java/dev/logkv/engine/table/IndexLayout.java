@@ -1,6 +1,6 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.base.encoding.Layouts;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 

@@ -1,10 +1,10 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.codec.Varint;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.OperationKind;
-import dev.logkv.engine.entry.ValuePointer;
+import dev.logkv.engine.base.encoding.MappedReads;
+import dev.logkv.engine.base.encoding.Varint;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.OperationKind;
+import dev.logkv.engine.base.entry.ValuePointer;
 import java.lang.ref.SoftReference;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;

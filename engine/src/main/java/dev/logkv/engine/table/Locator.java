@@ -1,12 +1,12 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.cache.CachedFile;
-import dev.logkv.engine.cache.Preloader;
-import dev.logkv.engine.cache.WarmPages;
-import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.codec.StoredChecksum;
-import dev.logkv.engine.codec.Touches;
+import dev.logkv.engine.base.cache.CachedFile;
+import dev.logkv.engine.base.cache.Preloader;
+import dev.logkv.engine.base.cache.WarmPages;
+import dev.logkv.engine.base.encoding.MappedReads;
+import dev.logkv.engine.base.encoding.StoredChecksum;
+import dev.logkv.engine.base.encoding.Touches;
 import java.lang.foreign.MemorySegment;
 import java.util.stream.LongStream;
 

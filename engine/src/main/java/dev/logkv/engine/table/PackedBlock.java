@@ -1,9 +1,9 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
-import dev.logkv.engine.codec.Varint;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.OperationKind;
+import dev.logkv.engine.base.encoding.Varint;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.OperationKind;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.function.IntUnaryOperator;

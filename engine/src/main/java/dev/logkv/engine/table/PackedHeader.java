@@ -2,7 +2,7 @@ package dev.logkv.engine.table;
 
 import static dev.logkv.engine.table.PackedBlock.require;
 
-import dev.logkv.engine.codec.Varint;
+import dev.logkv.engine.base.encoding.Varint;
 
 /**
  * The numbers that precede the compressed data of a {@link PackedBlock}.

@@ -1,7 +1,7 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.Varint;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.encoding.Varint;
 import java.util.zip.CRC32C;
 
 /**

@@ -1,9 +1,9 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Bytes;
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.base.encoding.Bytes;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.Operation;
 import dev.logkv.engine.table.lz4.Lz4;
 import dev.logkv.engine.table.lz4.Lz4Decoder;
 import java.lang.foreign.MemorySegment;

@@ -1,6 +1,6 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.engine.table.lz4.Lz4;
 import dev.logkv.engine.table.lz4.Lz4Decoder;
 import dev.logkv.engine.table.lz4.Lz4Encoder;

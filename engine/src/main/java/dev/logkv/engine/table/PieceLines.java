@@ -1,8 +1,8 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.codec.KeyHash;
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.Segments;
+import dev.logkv.engine.base.encoding.KeyHash;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.encoding.Segments;
 import java.lang.foreign.MemorySegment;
 
 /**

@@ -1,7 +1,7 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.cache.CachedFile;
-import dev.logkv.engine.cache.Preloader;
+import dev.logkv.engine.base.cache.CachedFile;
+import dev.logkv.engine.base.cache.Preloader;
 import java.util.stream.IntStream;
 
 /**

@@ -1,6 +1,6 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.engine.table.lz4.Lz4Encoder;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Touches;
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.base.encoding.Touches;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.Operation;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,10 +1,10 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.OperationKind;
-import dev.logkv.engine.entry.RangeDeletion;
-import dev.logkv.engine.entry.ReferenceTally;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.OperationKind;
+import dev.logkv.engine.base.entry.RangeDeletion;
+import dev.logkv.engine.base.entry.ReferenceTally;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

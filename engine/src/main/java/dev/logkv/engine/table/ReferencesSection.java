@@ -1,8 +1,8 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.entry.ValueReference;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.entry.ValueReference;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;

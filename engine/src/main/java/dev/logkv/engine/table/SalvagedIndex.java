@@ -1,11 +1,11 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.cache.CachedFile;
-import dev.logkv.engine.codec.FlippedBit;
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.Segments;
-import dev.logkv.engine.entry.Loss;
+import dev.logkv.engine.base.cache.CachedFile;
+import dev.logkv.engine.base.encoding.FlippedBit;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.encoding.Segments;
+import dev.logkv.engine.base.entry.Loss;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.UUID;

@@ -1,9 +1,9 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.Compression;
-import dev.logkv.engine.codec.Envelope;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.encoding.Envelope;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.StoreFile;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;

@@ -2,17 +2,17 @@ package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
 import dev.logkv.LogKVException;
-import dev.logkv.engine.cache.CachedFile;
-import dev.logkv.engine.cache.Residency;
-import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.KeySpan;
-import dev.logkv.engine.entry.Loss;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.RangeDeletions;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.FileSweep;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.cache.CachedFile;
+import dev.logkv.engine.base.cache.Residency;
+import dev.logkv.engine.base.encoding.MappedReads;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.KeySpan;
+import dev.logkv.engine.base.entry.Loss;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.RangeDeletions;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.FileSweep;
+import dev.logkv.engine.base.fs.StoreFile;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -211,7 +211,7 @@ public final class Table {
     }
 
     /**
-     * Returns the seed of {@link dev.logkv.engine.codec.KeyHash} for the hashes that {@link #find}
+     * Returns the seed of {@link dev.logkv.engine.base.encoding.KeyHash} for the hashes that {@link #find}
      * takes.
      */
     public long hashSeed() {

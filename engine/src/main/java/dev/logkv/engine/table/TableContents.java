@@ -1,9 +1,9 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
-import dev.logkv.engine.cache.CachedFile;
-import dev.logkv.engine.cache.ColdPages;
-import dev.logkv.engine.cache.Preloader;
+import dev.logkv.engine.base.cache.CachedFile;
+import dev.logkv.engine.base.cache.ColdPages;
+import dev.logkv.engine.base.cache.Preloader;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,10 +1,10 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.cache.ColdPages;
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.EntryCursor;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.Stretch;
+import dev.logkv.engine.base.cache.ColdPages;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.EntryCursor;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.Stretch;
 import org.jspecify.annotations.Nullable;
 
 /**

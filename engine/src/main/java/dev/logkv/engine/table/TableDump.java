@@ -1,13 +1,13 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.codec.Envelope;
-import dev.logkv.engine.entry.DumpText;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.OperationText;
-import dev.logkv.engine.entry.RangeDeletion;
-import dev.logkv.engine.entry.SegmentId;
-import dev.logkv.engine.entry.ValueReference;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.encoding.Envelope;
+import dev.logkv.engine.base.entry.DumpText;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.OperationText;
+import dev.logkv.engine.base.entry.RangeDeletion;
+import dev.logkv.engine.base.entry.SegmentId;
+import dev.logkv.engine.base.entry.ValueReference;
+import dev.logkv.engine.base.fs.StoreFile;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

@@ -1,6 +1,6 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.codec.NumberedName;
+import dev.logkv.engine.base.encoding.NumberedName;
 import java.util.OptionalLong;
 
 /**

@@ -1,14 +1,14 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Envelope;
-import dev.logkv.engine.codec.FlippedBit;
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.StoredChecksum;
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.Loss;
-import dev.logkv.engine.entry.ValueReference;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.encoding.Envelope;
+import dev.logkv.engine.base.encoding.FlippedBit;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.encoding.StoredChecksum;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.Loss;
+import dev.logkv.engine.base.entry.ValueReference;
+import dev.logkv.engine.base.fs.StoreFile;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param version the table's format version
  * @param properties the table's properties
- * @param hashSeed the locator's seed for {@link dev.logkv.engine.codec.KeyHash}
+ * @param hashSeed the locator's seed for {@link dev.logkv.engine.base.encoding.KeyHash}
  * @param keys the number of distinct keys
  * @param blocks the number of data blocks
  * @param compression id of the compressor, or 0; in version 1 also 0 if no block is compressed

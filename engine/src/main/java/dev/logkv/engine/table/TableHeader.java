@@ -1,7 +1,7 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.codec.Envelope;
-import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.base.encoding.Envelope;
+import dev.logkv.engine.base.encoding.Layouts;
 import java.lang.foreign.MemorySegment;
 import java.util.UUID;
 

@@ -1,12 +1,12 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.KeyHash;
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.Loss;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.RangeDeletion;
-import dev.logkv.engine.entry.ValuePointer;
+import dev.logkv.engine.base.encoding.KeyHash;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.Loss;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.RangeDeletion;
+import dev.logkv.engine.base.entry.ValuePointer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;

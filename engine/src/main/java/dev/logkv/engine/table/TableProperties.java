@@ -1,7 +1,7 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.ValueReference;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.ValueReference;
 import java.util.List;
 
 /**

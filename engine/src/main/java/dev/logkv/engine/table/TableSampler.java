@@ -1,10 +1,10 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.SampledEntry;
-import dev.logkv.engine.entry.Strata;
-import dev.logkv.engine.entry.ValueReference;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.SampledEntry;
+import dev.logkv.engine.base.entry.Strata;
+import dev.logkv.engine.base.entry.ValueReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -1,9 +1,9 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.KeyHash;
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.KeySpan;
+import dev.logkv.engine.base.encoding.KeyHash;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.KeySpan;
 
 /** The key ranges that a table or its blocks may cover, whether or not they are corrupt. */
 final class TableSpans {

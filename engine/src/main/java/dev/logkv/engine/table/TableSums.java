@@ -1,7 +1,7 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.base.encoding.Layouts;
 import java.lang.foreign.MemorySegment;
 import java.util.function.Consumer;
 

@@ -1,9 +1,9 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.fs.FileChecksums;
-import dev.logkv.engine.fs.FileSweep;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.encoding.MappedReads;
+import dev.logkv.engine.base.fs.FileChecksums;
+import dev.logkv.engine.base.fs.FileSweep;
+import dev.logkv.engine.base.fs.StoreFile;
 import java.io.IOException;
 
 /**

@@ -1,10 +1,10 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.codec.StoredChecksum;
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.RangeDeletion;
-import dev.logkv.engine.entry.ValueReference;
-import dev.logkv.engine.fs.FileOutput;
+import dev.logkv.engine.base.encoding.StoredChecksum;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.RangeDeletion;
+import dev.logkv.engine.base.entry.ValueReference;
+import dev.logkv.engine.base.fs.FileOutput;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

@@ -1,15 +1,15 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.codec.Varint;
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.LastKey;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.OperationKind;
-import dev.logkv.engine.entry.RangeDeletion;
-import dev.logkv.engine.entry.ValuePointer;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.FileOutput;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.encoding.Varint;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.LastKey;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.OperationKind;
+import dev.logkv.engine.base.entry.RangeDeletion;
+import dev.logkv.engine.base.entry.ValuePointer;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.FileOutput;
+import dev.logkv.engine.base.fs.StoreFile;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
@@ -137,7 +137,7 @@ public final class TableWriter implements AutoCloseable {
     /**
      * Adds a put with a pointer to its value in a value segment.
      *
-     * @param segment see {@link dev.logkv.engine.entry.SegmentId}
+     * @param segment see {@link dev.logkv.engine.base.entry.SegmentId}
      * @param offset the offset of the value in the segment
      * @param checksum CRC32C of the value
      */

@@ -1,11 +1,11 @@
 package dev.logkv.engine.tool;
 
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.DiskFileSystem;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.DiskFileSystem;
 import dev.logkv.engine.log.LogFiles;
 import dev.logkv.engine.log.retention.Hold;
 import dev.logkv.engine.log.retention.Holds;
-import dev.logkv.engine.version.LiveManifest;
+import dev.logkv.engine.tree.version.LiveManifest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

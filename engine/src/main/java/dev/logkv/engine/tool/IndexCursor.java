@@ -6,7 +6,7 @@ import dev.logkv.BucketReader;
 import dev.logkv.Cursor;
 import dev.logkv.Entry;
 import dev.logkv.Range;
-import dev.logkv.engine.index.StoredIndex;
+import dev.logkv.engine.typed.bucket.StoredIndex;
 import java.lang.foreign.MemorySegment;
 import java.time.Instant;
 import java.util.function.Predicate;

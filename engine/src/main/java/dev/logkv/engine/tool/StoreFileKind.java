@@ -1,16 +1,16 @@
 package dev.logkv.engine.tool;
 
 import dev.logkv.engine.backup.format.BackupDump;
-import dev.logkv.engine.codec.Envelope;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.encoding.Envelope;
+import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.engine.log.SegmentDump;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.retention.HoldDump;
 import dev.logkv.engine.log.retention.Holds;
 import dev.logkv.engine.table.TableDump;
 import dev.logkv.engine.table.TableFiles;
-import dev.logkv.engine.version.ManifestDump;
-import dev.logkv.engine.version.ManifestFiles;
+import dev.logkv.engine.tree.version.ManifestDump;
+import dev.logkv.engine.tree.version.ManifestFiles;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

@@ -2,12 +2,12 @@ package dev.logkv.engine.tool;
 
 import dev.logkv.Bucket;
 import dev.logkv.LogKV;
-import dev.logkv.engine.index.History;
-import dev.logkv.engine.index.Rows;
-import dev.logkv.engine.typed.KeyOrder;
-import dev.logkv.engine.typed.Schema;
-import dev.logkv.engine.typed.SchemaCodec;
-import dev.logkv.engine.typed.SchemaEncoder;
+import dev.logkv.engine.typed.bucket.History;
+import dev.logkv.engine.typed.bucket.Rows;
+import dev.logkv.engine.typed.codec.KeyOrder;
+import dev.logkv.engine.typed.codec.Schema;
+import dev.logkv.engine.typed.codec.SchemaCodec;
+import dev.logkv.engine.typed.codec.SchemaEncoder;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

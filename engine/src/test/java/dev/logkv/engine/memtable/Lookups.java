@@ -1,6 +1,6 @@
 package dev.logkv.engine.memtable;
 
-import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.base.entry.Operation;
 
 /** Reads a memtable as a get does. */
 final class Lookups {

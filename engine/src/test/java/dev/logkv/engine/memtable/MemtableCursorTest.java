@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.build.Effort;
-import dev.logkv.engine.entry.EntryCursor;
-import dev.logkv.engine.entry.KeyRange;
-import dev.logkv.engine.entry.Keys;
-import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.base.entry.EntryCursor;
+import dev.logkv.engine.base.entry.KeyRange;
+import dev.logkv.engine.base.entry.Keys;
+import dev.logkv.engine.base.entry.Operation;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;

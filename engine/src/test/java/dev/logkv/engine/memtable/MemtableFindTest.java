@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
-import dev.logkv.engine.codec.KeyHash;
-import dev.logkv.engine.entry.KeyRange;
+import dev.logkv.engine.base.encoding.KeyHash;
+import dev.logkv.engine.base.entry.KeyRange;
 import java.lang.foreign.MemorySegment;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;

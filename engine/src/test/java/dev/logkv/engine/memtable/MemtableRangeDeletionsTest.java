@@ -3,12 +3,12 @@ package dev.logkv.engine.memtable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import dev.logkv.engine.codec.KeyHash;
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.EntryCursor;
-import dev.logkv.engine.entry.KeyRange;
-import dev.logkv.engine.entry.RangeDeletion;
-import dev.logkv.engine.entry.RangeDeletions;
+import dev.logkv.engine.base.encoding.KeyHash;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.EntryCursor;
+import dev.logkv.engine.base.entry.KeyRange;
+import dev.logkv.engine.base.entry.RangeDeletion;
+import dev.logkv.engine.base.entry.RangeDeletions;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Comparator;

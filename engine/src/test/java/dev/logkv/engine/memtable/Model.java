@@ -2,11 +2,11 @@ package dev.logkv.engine.memtable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.engine.codec.KeyHash;
-import dev.logkv.engine.entry.EntryCursor;
-import dev.logkv.engine.entry.KeyRange;
-import dev.logkv.engine.entry.Keys;
-import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.base.encoding.KeyHash;
+import dev.logkv.engine.base.entry.EntryCursor;
+import dev.logkv.engine.base.entry.KeyRange;
+import dev.logkv.engine.base.entry.Keys;
+import dev.logkv.engine.base.entry.Operation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

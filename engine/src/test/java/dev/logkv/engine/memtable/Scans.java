@@ -1,10 +1,10 @@
 package dev.logkv.engine.memtable;
 
-import dev.logkv.engine.entry.EntryCursor;
-import dev.logkv.engine.entry.KeyRange;
-import dev.logkv.engine.entry.MergingCursor;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.SkippingCursor;
+import dev.logkv.engine.base.entry.EntryCursor;
+import dev.logkv.engine.base.entry.KeyRange;
+import dev.logkv.engine.base.entry.MergingCursor;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.SkippingCursor;
 
 /** Reads a memtable as a scan of the store does. */
 final class Scans {

@@ -1,7 +1,7 @@
 package dev.logkv.engine.memtable;
 
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.OperationKind;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.OperationKind;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 

@@ -2,11 +2,11 @@ package dev.logkv.engine.memtable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.KeyRange;
-import dev.logkv.engine.entry.LogVerifier;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.SkippingCursor;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.KeyRange;
+import dev.logkv.engine.base.entry.LogVerifier;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.SkippingCursor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

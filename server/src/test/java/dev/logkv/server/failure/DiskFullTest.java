@@ -3,9 +3,9 @@ package dev.logkv.server.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.build.Effort;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.DiskFileSystem;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.DiskFileSystem;
+import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.server.resp.Text;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,10 +2,10 @@ package dev.logkv.server.failure;
 
 import dev.logkv.LogKV;
 import dev.logkv.Options;
-import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreOpener;
-import dev.logkv.engine.task.ThreadScheduler;
+import dev.logkv.engine.base.task.ThreadScheduler;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.testkit.RespClient;

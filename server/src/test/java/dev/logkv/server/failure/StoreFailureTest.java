@@ -2,8 +2,8 @@ package dev.logkv.server.failure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.testkit.Faults;
 import dev.logkv.testkit.FileOperation;
 import dev.logkv.testkit.RespClient;

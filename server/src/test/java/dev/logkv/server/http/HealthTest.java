@@ -9,7 +9,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreOpener;
-import dev.logkv.engine.task.ThreadScheduler;
+import dev.logkv.engine.base.task.ThreadScheduler;
 import dev.logkv.server.measure.BusyThreads;
 import dev.logkv.testkit.Faults;
 import dev.logkv.testkit.FileOperation;

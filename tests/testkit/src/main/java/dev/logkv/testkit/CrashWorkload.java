@@ -1,7 +1,7 @@
 package dev.logkv.testkit;
 
 import dev.logkv.Options;
-import dev.logkv.engine.compaction.TreeShape;
+import dev.logkv.engine.tree.compaction.TreeShape;
 import java.util.List;
 
 /**

@@ -1,6 +1,6 @@
 package dev.logkv.testkit;
 
-import dev.logkv.engine.fs.LocalLocks;
+import dev.logkv.engine.base.fs.LocalLocks;
 import dev.logkv.testkit.PendingOperation.Create;
 import dev.logkv.testkit.PendingOperation.OfDirectory;
 import dev.logkv.testkit.PendingOperation.Rename;

@@ -1,8 +1,8 @@
 package dev.logkv.testkit;
 
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.DiskFileSystem;
-import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.DiskFileSystem;
+import dev.logkv.engine.base.fs.FileSystem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

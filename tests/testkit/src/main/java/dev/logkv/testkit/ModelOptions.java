@@ -3,7 +3,7 @@ package dev.logkv.testkit;
 import dev.logkv.Compression;
 import dev.logkv.Durability;
 import dev.logkv.Options;
-import dev.logkv.engine.compaction.TreeShape;
+import dev.logkv.engine.tree.compaction.TreeShape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -2,9 +2,9 @@ package dev.logkv.testkit;
 
 import dev.logkv.ProgressListener;
 import dev.logkv.Verification;
-import dev.logkv.engine.admin.StoreAdmin;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.store.admin.StoreAdmin;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.FileSystem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

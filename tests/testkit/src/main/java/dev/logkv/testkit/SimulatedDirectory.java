@@ -1,12 +1,12 @@
 package dev.logkv.testkit;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.FileStamp;
-import dev.logkv.engine.fs.NamedLock;
-import dev.logkv.engine.fs.PositionalReader;
-import dev.logkv.engine.fs.StoreFile;
-import dev.logkv.engine.fs.UninterruptibleOutput;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.FileStamp;
+import dev.logkv.engine.base.fs.NamedLock;
+import dev.logkv.engine.base.fs.PositionalReader;
+import dev.logkv.engine.base.fs.StoreFile;
+import dev.logkv.engine.base.fs.UninterruptibleOutput;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

@@ -3,7 +3,7 @@ package dev.logkv.testkit;
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
-import dev.logkv.engine.compaction.TreeShape;
+import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreOpener;
 import java.lang.foreign.Arena;

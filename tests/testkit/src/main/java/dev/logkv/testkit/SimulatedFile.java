@@ -1,6 +1,6 @@
 package dev.logkv.testkit;
 
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.testkit.PendingOperation.Write;
 import java.io.IOException;
 import java.lang.foreign.Arena;

@@ -1,7 +1,7 @@
 package dev.logkv.testkit;
 
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.testkit.PendingOperation.Write;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * leave.
  *
  * <p>For each file and directory it keeps the durable state, the current state, and the ordered
- * list of pending operations between the two. {@link dev.logkv.engine.fs.StoreFile#fsync} makes one
+ * list of pending operations between the two. {@link dev.logkv.engine.base.fs.StoreFile#fsync} makes one
  * file's content durable, and {@link Directory#sync} one directory's entries. Neither implies the
  * other.
  *

@@ -1,6 +1,6 @@
 package dev.logkv.testkit;
 
-import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.base.fs.FileSystem;
 import java.nio.file.Path;
 
 /** A {@link StoreLocation} on a simulated file system. */

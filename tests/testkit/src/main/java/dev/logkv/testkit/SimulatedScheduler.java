@@ -1,6 +1,6 @@
 package dev.logkv.testkit;
 
-import dev.logkv.engine.task.Scheduler;
+import dev.logkv.engine.base.task.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

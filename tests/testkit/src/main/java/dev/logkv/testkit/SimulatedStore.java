@@ -2,8 +2,8 @@ package dev.logkv.testkit;
 
 import dev.logkv.LogKV;
 import dev.logkv.Options;
-import dev.logkv.engine.compaction.TreeShape;
-import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.tree.compaction.TreeShape;
+import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.engine.memtable.MemoryAllocator;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreOpener;

@@ -2,9 +2,9 @@ package dev.logkv.testkit;
 
 import dev.logkv.LogKV;
 import dev.logkv.Options;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.FileSystem;
-import dev.logkv.engine.fs.PositionalReader;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.FileSystem;
+import dev.logkv.engine.base.fs.PositionalReader;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreOpener;
 import java.lang.reflect.InvocationTargetException;

@@ -7,7 +7,7 @@ import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.Range;
-import dev.logkv.engine.compaction.TreeShape;
+import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.engine.memtable.MemoryAllocator;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,15 +1,15 @@
 package dev.logkv.testkit;
 
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.table.TableFiles;
-import dev.logkv.engine.version.Manifest;
-import dev.logkv.engine.version.ManifestFiles;
-import dev.logkv.engine.version.Run;
-import dev.logkv.engine.version.SegmentMeta;
-import dev.logkv.engine.version.TableMeta;
-import dev.logkv.engine.version.Version;
+import dev.logkv.engine.tree.version.Manifest;
+import dev.logkv.engine.tree.version.ManifestFiles;
+import dev.logkv.engine.tree.version.Run;
+import dev.logkv.engine.tree.version.SegmentMeta;
+import dev.logkv.engine.tree.version.TableMeta;
+import dev.logkv.engine.tree.version.Version;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

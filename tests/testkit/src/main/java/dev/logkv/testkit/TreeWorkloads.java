@@ -4,7 +4,7 @@ import static dev.logkv.Durability.BUFFERED;
 import static dev.logkv.Durability.SYNC;
 
 import dev.logkv.Compression;
-import dev.logkv.engine.compaction.TreeShape;
+import dev.logkv.engine.tree.compaction.TreeShape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;

@@ -1,6 +1,6 @@
 package dev.logkv.testkit;
 
-import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.base.fs.Directory;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 

@@ -5,7 +5,7 @@ import static dev.logkv.Durability.SYNC;
 
 import dev.logkv.Durability;
 import dev.logkv.Options;
-import dev.logkv.engine.compaction.TreeShape;
+import dev.logkv.engine.tree.compaction.TreeShape;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,8 +4,8 @@ import static dev.logkv.build.Utf8.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.StoreFile;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

@@ -1,6 +1,6 @@
 package dev.logkv.testkit;
 
-import dev.logkv.engine.task.Scheduler;
+import dev.logkv.engine.base.task.Scheduler;
 
 /** Tests the simulated scheduler against the contract of all schedulers. */
 final class SimulatedSchedulerContractTest extends SchedulerContract {

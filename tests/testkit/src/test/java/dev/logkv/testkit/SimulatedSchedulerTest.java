@@ -3,7 +3,7 @@ package dev.logkv.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.logkv.engine.task.Scheduler;
+import dev.logkv.engine.base.task.Scheduler;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.logkv.testkit;
 
-import dev.logkv.engine.task.Scheduler;
-import dev.logkv.engine.task.ThreadScheduler;
+import dev.logkv.engine.base.task.Scheduler;
+import dev.logkv.engine.base.task.ThreadScheduler;
 import org.junit.jupiter.api.Timeout;
 
 /**

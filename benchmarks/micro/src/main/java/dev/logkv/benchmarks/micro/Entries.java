@@ -1,7 +1,7 @@
 package dev.logkv.benchmarks.micro;
 
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.OperationKind;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.OperationKind;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;

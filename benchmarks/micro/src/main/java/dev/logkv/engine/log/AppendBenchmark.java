@@ -1,8 +1,8 @@
 package dev.logkv.engine.log;
 
 import dev.logkv.benchmarks.micro.Entries;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.OperationKind;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.OperationKind;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

@@ -2,7 +2,7 @@ package dev.logkv.engine.memtable;
 
 import dev.logkv.benchmarks.micro.Entries;
 import dev.logkv.benchmarks.micro.Misses;
-import dev.logkv.engine.codec.KeyHash;
+import dev.logkv.engine.base.encoding.KeyHash;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;

@@ -2,12 +2,12 @@ package dev.logkv.engine.table;
 
 import dev.logkv.benchmarks.micro.Entries;
 import dev.logkv.benchmarks.micro.Misses;
-import dev.logkv.engine.codec.KeyHash;
-import dev.logkv.engine.codec.StoredChecksum;
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.DiskFileSystem;
+import dev.logkv.engine.base.encoding.KeyHash;
+import dev.logkv.engine.base.encoding.StoredChecksum;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.DiskFileSystem;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

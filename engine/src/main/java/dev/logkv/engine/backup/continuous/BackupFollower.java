@@ -30,7 +30,7 @@ import dev.logkv.engine.backup.writer.LogTail;
 import dev.logkv.engine.backup.writer.RetentionRule;
 import dev.logkv.engine.backup.writer.Sweep;
 import dev.logkv.engine.backup.writer.UnchangedFiles;
-import dev.logkv.engine.fs.Cleanup;
+import dev.logkv.engine.base.fs.Cleanup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

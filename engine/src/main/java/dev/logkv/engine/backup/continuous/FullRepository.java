@@ -7,7 +7,7 @@ import dev.logkv.engine.backup.repository.Repository;
 import dev.logkv.engine.backup.repository.RepositoryPaths;
 import dev.logkv.engine.backup.writer.RetentionRule;
 import dev.logkv.engine.backup.writer.Sweep;
-import dev.logkv.engine.copy.StoredState;
+import dev.logkv.engine.store.checkpoint.StoredState;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.table.TableFiles;
 import java.io.IOException;

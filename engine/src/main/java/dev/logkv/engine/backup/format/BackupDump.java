@@ -1,8 +1,8 @@
 package dev.logkv.engine.backup.format;
 
-import dev.logkv.engine.codec.Envelope;
-import dev.logkv.engine.entry.DumpText;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.encoding.Envelope;
+import dev.logkv.engine.base.entry.DumpText;
+import dev.logkv.engine.base.fs.StoreFile;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.time.Instant;

@@ -1,13 +1,13 @@
 package dev.logkv.engine.backup.format;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Envelope;
-import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.base.encoding.Envelope;
+import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.SegmentHeader;
 import dev.logkv.engine.log.retention.LostFeeds;
-import dev.logkv.engine.version.Version;
-import dev.logkv.engine.version.VersionFormat;
+import dev.logkv.engine.tree.version.Version;
+import dev.logkv.engine.tree.version.VersionFormat;
 import java.lang.foreign.MemorySegment;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package dev.logkv.engine.backup.format;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.fs.StoreFile;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.Locale;

@@ -1,11 +1,11 @@
 package dev.logkv.engine.backup.format;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Envelope;
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.NumberedName;
+import dev.logkv.engine.base.encoding.Envelope;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.encoding.NumberedName;
 import dev.logkv.engine.serving.Leader;
-import dev.logkv.engine.version.StoreIds;
+import dev.logkv.engine.tree.version.StoreIds;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.BufferUnderflowException;

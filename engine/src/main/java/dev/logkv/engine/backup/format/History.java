@@ -1,7 +1,7 @@
 package dev.logkv.engine.backup.format;
 
 import dev.logkv.engine.log.LogAnchor;
-import dev.logkv.engine.version.Version;
+import dev.logkv.engine.tree.version.Version;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package dev.logkv.engine.backup.format;
 
-import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.base.fs.FileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
 

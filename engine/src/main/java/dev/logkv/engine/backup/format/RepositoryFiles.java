@@ -1,6 +1,6 @@
 package dev.logkv.engine.backup.format;
 
-import dev.logkv.engine.codec.NumberedName;
+import dev.logkv.engine.base.encoding.NumberedName;
 import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;

@@ -1,9 +1,9 @@
 package dev.logkv.engine.backup.format;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.version.Run;
-import dev.logkv.engine.version.StoreIds;
-import dev.logkv.engine.version.TableMeta;
+import dev.logkv.engine.tree.version.Run;
+import dev.logkv.engine.tree.version.StoreIds;
+import dev.logkv.engine.tree.version.TableMeta;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.logkv.engine.backup.format;
 
-import dev.logkv.engine.copy.StoredState;
+import dev.logkv.engine.store.checkpoint.StoredState;
 import dev.logkv.engine.log.LogPosition;
-import dev.logkv.engine.version.Run;
-import dev.logkv.engine.version.StoreIds;
-import dev.logkv.engine.version.Version;
+import dev.logkv.engine.tree.version.Run;
+import dev.logkv.engine.tree.version.StoreIds;
+import dev.logkv.engine.tree.version.Version;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

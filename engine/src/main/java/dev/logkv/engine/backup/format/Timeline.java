@@ -1,6 +1,6 @@
 package dev.logkv.engine.backup.format;
 
-import dev.logkv.engine.version.StoreIds;
+import dev.logkv.engine.tree.version.StoreIds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

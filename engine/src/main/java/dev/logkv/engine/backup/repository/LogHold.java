@@ -2,13 +2,13 @@ package dev.logkv.engine.backup.repository;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.StoredBackup;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.engine.log.LogPosition;
 import dev.logkv.engine.log.retention.Hold;
 import dev.logkv.engine.log.retention.Holds;
-import dev.logkv.engine.version.LiveManifest;
-import dev.logkv.engine.version.StoredManifest;
+import dev.logkv.engine.tree.version.LiveManifest;
+import dev.logkv.engine.tree.version.StoredManifest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

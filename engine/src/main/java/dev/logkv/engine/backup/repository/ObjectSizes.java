@@ -1,6 +1,6 @@
 package dev.logkv.engine.backup.repository;
 
-import dev.logkv.engine.codec.KeyHash;
+import dev.logkv.engine.base.encoding.KeyHash;
 import java.nio.charset.StandardCharsets;
 
 /**

@@ -9,7 +9,7 @@ import dev.logkv.engine.backup.format.Series;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.Timeline;
 import dev.logkv.engine.serving.Leader;
-import dev.logkv.engine.version.StoreIds;
+import dev.logkv.engine.tree.version.StoreIds;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

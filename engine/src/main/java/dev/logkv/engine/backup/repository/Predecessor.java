@@ -1,7 +1,7 @@
 package dev.logkv.engine.backup.repository;
 
 import dev.logkv.engine.backup.format.Head;
-import dev.logkv.engine.task.Scheduler;
+import dev.logkv.engine.base.task.Scheduler;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import dev.logkv.engine.backup.format.Head;
 import dev.logkv.engine.backup.format.RepositoryListing;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredFile;
-import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.base.fs.Directory;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package dev.logkv.engine.backup.repository;
 
 import dev.logkv.BackupStorage;
-import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.base.fs.FileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

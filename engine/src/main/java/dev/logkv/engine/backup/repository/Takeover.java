@@ -6,7 +6,7 @@ import dev.logkv.engine.backup.format.Location;
 import dev.logkv.engine.backup.format.RepositoryListing;
 import dev.logkv.engine.backup.format.Series;
 import dev.logkv.engine.backup.format.StoredBackup;
-import dev.logkv.engine.copy.StoredState;
+import dev.logkv.engine.store.checkpoint.StoredState;
 import dev.logkv.engine.serving.Leader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package dev.logkv.engine.backup.repository;
 
 import dev.logkv.BackupStorage;
-import dev.logkv.engine.task.Scheduler;
+import dev.logkv.engine.base.task.Scheduler;
 import java.io.IOException;
 
 /**

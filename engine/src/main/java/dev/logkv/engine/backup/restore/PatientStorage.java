@@ -2,8 +2,8 @@ package dev.logkv.engine.backup.restore;
 
 import dev.logkv.BackupStorage;
 import dev.logkv.engine.backup.repository.ForwardingStorage;
-import dev.logkv.engine.task.Scheduler;
-import dev.logkv.engine.task.SystemLog;
+import dev.logkv.engine.base.task.Scheduler;
+import dev.logkv.engine.base.task.SystemLog;
 import java.io.IOException;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;

@@ -7,7 +7,7 @@ import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredFile;
 import dev.logkv.engine.backup.format.StoredPart;
 import dev.logkv.engine.backup.repository.Repository;
-import dev.logkv.engine.version.Version;
+import dev.logkv.engine.tree.version.Version;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

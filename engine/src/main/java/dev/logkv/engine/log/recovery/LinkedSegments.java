@@ -1,8 +1,8 @@
 package dev.logkv.engine.log.recovery;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.engine.log.SegmentFiles;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;

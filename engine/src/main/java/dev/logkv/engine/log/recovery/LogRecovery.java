@@ -1,8 +1,8 @@
 package dev.logkv.engine.log.recovery;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.fs.Cleanup;
-import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.base.fs.Cleanup;
+import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.RecoveredLog;
 import dev.logkv.engine.log.Segment;

@@ -1,7 +1,7 @@
 package dev.logkv.engine.log.recovery;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.entry.Loss;
+import dev.logkv.engine.base.entry.Loss;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.RecordFormat;
 import dev.logkv.engine.log.RecordScanner;

@@ -2,9 +2,9 @@ package dev.logkv.engine.log.recovery;
 
 import dev.logkv.Event;
 import dev.logkv.LogKVException;
-import dev.logkv.engine.entry.Loss;
-import dev.logkv.engine.fs.Cleanup;
-import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.base.entry.Loss;
+import dev.logkv.engine.base.fs.Cleanup;
+import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.SegmentImage;

@@ -1,8 +1,8 @@
 package dev.logkv.engine.log.recovery;
 
 import dev.logkv.Event;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.FullDevice;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.FullDevice;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.RecordFormat;
 import dev.logkv.engine.log.RecordScanner;

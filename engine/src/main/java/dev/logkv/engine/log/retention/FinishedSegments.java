@@ -1,13 +1,13 @@
 package dev.logkv.engine.log.retention;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.fs.Cleanup;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.fs.Cleanup;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.engine.log.LogFiles;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.SegmentHeader;
-import dev.logkv.engine.task.Signal;
+import dev.logkv.engine.base.task.Signal;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.logkv.engine.log.retention;
 
-import dev.logkv.engine.entry.DumpText;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.entry.DumpText;
+import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.engine.log.LogPosition;
 import dev.logkv.engine.log.SegmentFiles;
 import java.io.IOException;

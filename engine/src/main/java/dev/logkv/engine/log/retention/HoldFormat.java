@@ -1,8 +1,8 @@
 package dev.logkv.engine.log.retention;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Envelope;
-import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.base.encoding.Envelope;
+import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.engine.log.LogPosition;
 import java.lang.foreign.MemorySegment;
 import java.util.UUID;

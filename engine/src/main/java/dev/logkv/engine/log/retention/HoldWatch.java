@@ -1,9 +1,9 @@
 package dev.logkv.engine.log.retention;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.log.LogPosition;
-import dev.logkv.engine.task.Signal;
+import dev.logkv.engine.base.task.Signal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package dev.logkv.engine.log.retention;
 
-import dev.logkv.engine.codec.NumberedName;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.base.encoding.NumberedName;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.FileSystem;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.logkv.engine.log.retention;
 
-import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.base.fs.Directory;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;

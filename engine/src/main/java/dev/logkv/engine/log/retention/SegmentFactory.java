@@ -1,10 +1,10 @@
 package dev.logkv.engine.log.retention;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.fs.Cleanup;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.FullDevice;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.fs.Cleanup;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.FullDevice;
+import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.engine.log.BlankSegment;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.RecordFormat;

@@ -1,8 +1,8 @@
 package dev.logkv.engine.log.retention;
 
-import dev.logkv.engine.fs.Cleanup;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.fs.Cleanup;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.engine.log.LogFiles;
 import dev.logkv.engine.log.RecordFormat;
 import dev.logkv.engine.log.SegmentFiles;

@@ -1,9 +1,9 @@
 package dev.logkv.engine.log.tailing;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.fs.Cleanup;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.FileFailure;
+import dev.logkv.engine.base.fs.Cleanup;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.FileFailure;
 import dev.logkv.engine.log.LogFiles;
 import dev.logkv.engine.log.LogPosition;
 import dev.logkv.engine.log.RecordFormat;
@@ -334,7 +334,7 @@ public final class BatchReader implements AutoCloseable {
 
     /**
      * Returns the bytes that contain the operations, for {@link
-     * dev.logkv.engine.entry.Operation#at}. Valid until the next call of {@link #next}.
+     * dev.logkv.engine.base.entry.Operation#at}. Valid until the next call of {@link #next}.
      */
     public MemorySegment bytes() {
         return batches.bytes();

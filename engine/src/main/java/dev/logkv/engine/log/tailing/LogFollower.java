@@ -1,10 +1,10 @@
 package dev.logkv.engine.log.tailing;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.fs.Cleanup;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.FileFailure;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.fs.Cleanup;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.FileFailure;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.RecordFormat;
 import dev.logkv.engine.log.RecordScanner;

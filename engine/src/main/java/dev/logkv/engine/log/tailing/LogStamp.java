@@ -1,7 +1,7 @@
 package dev.logkv.engine.log.tailing;
 
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.MappedReads;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.encoding.MappedReads;
 import dev.logkv.engine.log.LogPosition;
 import dev.logkv.engine.log.RecordFormat;
 import dev.logkv.engine.log.RecordScanner;

@@ -1,6 +1,6 @@
 package dev.logkv.engine.log.tailing;
 
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.LogPosition;
 import dev.logkv.engine.log.RecordScanner;

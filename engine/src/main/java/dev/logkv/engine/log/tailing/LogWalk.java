@@ -3,9 +3,9 @@ package dev.logkv.engine.log.tailing;
 import static java.util.Objects.requireNonNull;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Bytes;
-import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.fs.Cleanup;
+import dev.logkv.engine.base.encoding.Bytes;
+import dev.logkv.engine.base.encoding.MappedReads;
+import dev.logkv.engine.base.fs.Cleanup;
 import dev.logkv.engine.log.LogFiles;
 import dev.logkv.engine.log.LogPosition;
 import dev.logkv.engine.log.RecordScanner;

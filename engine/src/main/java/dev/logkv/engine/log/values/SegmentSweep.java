@@ -1,9 +1,9 @@
 package dev.logkv.engine.log.values;
 
-import dev.logkv.engine.entry.SegmentId;
-import dev.logkv.engine.fs.FileChecksums;
-import dev.logkv.engine.fs.FileSweep;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.entry.SegmentId;
+import dev.logkv.engine.base.fs.FileChecksums;
+import dev.logkv.engine.base.fs.FileSweep;
+import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.engine.log.RecordEncoder;
 import dev.logkv.engine.log.RecordFormat;
 import dev.logkv.engine.log.SegmentHeader;

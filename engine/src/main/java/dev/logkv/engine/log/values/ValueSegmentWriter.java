@@ -1,12 +1,12 @@
 package dev.logkv.engine.log.values;
 
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.OperationKind;
-import dev.logkv.engine.entry.SegmentId;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.FileOutput;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.OperationKind;
+import dev.logkv.engine.base.entry.SegmentId;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.FileOutput;
+import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.engine.log.RecordEncoder;
 import dev.logkv.engine.log.RecordFormat;
 import dev.logkv.engine.log.SegmentFiles;

@@ -1,10 +1,10 @@
 package dev.logkv.engine.log.values;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.MappedReads;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.SegmentId;
-import dev.logkv.engine.entry.ValuePointer;
+import dev.logkv.engine.base.encoding.MappedReads;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.SegmentId;
+import dev.logkv.engine.base.entry.ValuePointer;
 import dev.logkv.engine.log.RecycleGuard;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.log.SegmentFiles;

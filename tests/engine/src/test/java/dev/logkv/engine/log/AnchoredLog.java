@@ -1,15 +1,15 @@
 package dev.logkv.engine.log;
 
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.OperationKind;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.OperationKind;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.engine.log.recovery.LogRecovery;
 import dev.logkv.engine.log.recovery.LogSink;
 import dev.logkv.engine.log.retention.FinishedSegments;
 import dev.logkv.engine.log.retention.LoadedFiles;
 import dev.logkv.engine.log.retention.SegmentFactory;
-import dev.logkv.engine.task.Signal;
+import dev.logkv.engine.base.task.Signal;
 import dev.logkv.testkit.CrashOptions;
 import dev.logkv.testkit.SimulatedFileSystem;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package dev.logkv.engine.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKV;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.DiskFileSystem;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.DiskFileSystem;
 import dev.logkv.testkit.WatchedLoads;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.logkv.Event;
 import dev.logkv.LogKVException;
-import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.testkit.CrashImage;
 import dev.logkv.testkit.CrashOptions;
 import dev.logkv.testkit.SimulatedFileSystem;

@@ -1,6 +1,6 @@
 package dev.logkv.engine.log;
 
-import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.base.encoding.Layouts;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package dev.logkv.engine.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.DiskFileSystem;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.DiskFileSystem;
+import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.testkit.SimulatedFileSystem;
 import java.io.IOException;
 import java.lang.foreign.Arena;

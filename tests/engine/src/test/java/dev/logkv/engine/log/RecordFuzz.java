@@ -2,13 +2,13 @@ package dev.logkv.engine.log;
 
 import static dev.logkv.testkit.fuzz.FuzzOracle.require;
 
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.Segments;
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.OperationKind;
-import dev.logkv.engine.entry.OperationText;
-import dev.logkv.engine.entry.RangeDeletion;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.encoding.Segments;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.OperationKind;
+import dev.logkv.engine.base.entry.OperationText;
+import dev.logkv.engine.base.entry.RangeDeletion;
 import dev.logkv.testkit.fuzz.FuzzOracle;
 import dev.logkv.testkit.fuzz.FuzzTarget;
 import java.io.ByteArrayOutputStream;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.testkit.CrashOptions;
 import dev.logkv.testkit.Faults;
 import dev.logkv.testkit.FileOperation;

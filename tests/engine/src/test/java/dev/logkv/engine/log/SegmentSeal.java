@@ -1,8 +1,8 @@
 package dev.logkv.engine.log;
 
-import dev.logkv.engine.codec.EnvelopeFuzz;
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.Segments;
+import dev.logkv.engine.base.encoding.EnvelopeFuzz;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.encoding.Segments;
 import dev.logkv.testkit.fuzz.FuzzOracle;
 import java.io.IOException;
 import java.lang.foreign.Arena;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.LogKVException.Corruption;
-import dev.logkv.engine.cache.ReadResources;
-import dev.logkv.engine.cache.Residency;
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.cache.ReadResources;
+import dev.logkv.engine.base.cache.Residency;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.testkit.WatchedLoads;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;

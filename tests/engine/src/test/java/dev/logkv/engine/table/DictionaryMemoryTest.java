@@ -2,11 +2,11 @@ package dev.logkv.engine.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.engine.cache.CompressorMemory;
-import dev.logkv.engine.cache.ReadResources;
-import dev.logkv.engine.cache.Residency;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.DiskFileSystem;
+import dev.logkv.engine.base.cache.CompressorMemory;
+import dev.logkv.engine.base.cache.ReadResources;
+import dev.logkv.engine.base.cache.Residency;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.DiskFileSystem;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

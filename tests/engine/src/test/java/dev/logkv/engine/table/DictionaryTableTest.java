@@ -7,7 +7,7 @@ import dev.logkv.BlockCompressor;
 import dev.logkv.Compression;
 import dev.logkv.DictionaryCompressor;
 import dev.logkv.LogKVException.Corruption;
-import dev.logkv.engine.cache.CompressorMemory;
+import dev.logkv.engine.base.cache.CompressorMemory;
 import dev.logkv.testkit.Change;
 import dev.logkv.testkit.Compressed;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package dev.logkv.engine.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.fs.StoreFile;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

@@ -4,9 +4,9 @@ import static dev.logkv.build.Utf8.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKV;
-import dev.logkv.engine.codec.KeyHash;
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.RangeDeletion;
+import dev.logkv.engine.base.encoding.KeyHash;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.RangeDeletion;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.LogKVException.Corruption;
 import dev.logkv.build.Effort;
-import dev.logkv.engine.codec.KeyHash;
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.Loss;
+import dev.logkv.engine.base.encoding.KeyHash;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.Loss;
 import dev.logkv.engine.table.lz4.Lz4;
 import dev.logkv.testkit.Change;
 import dev.logkv.testkit.fuzz.FuzzFiles;

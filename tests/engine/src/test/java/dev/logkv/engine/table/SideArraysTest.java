@@ -3,9 +3,9 @@ package dev.logkv.engine.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.cache.ReadResources;
-import dev.logkv.engine.cache.Residency;
-import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.base.cache.ReadResources;
+import dev.logkv.engine.base.cache.Residency;
+import dev.logkv.engine.base.encoding.Layouts;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;

@@ -2,8 +2,8 @@ package dev.logkv.engine.table;
 
 import static dev.logkv.build.Utf8.bytes;
 
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.RangeDeletion;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.RangeDeletion;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,15 +1,15 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.BlockCompressor;
-import dev.logkv.engine.cache.ReadResources;
-import dev.logkv.engine.cache.Residency;
-import dev.logkv.engine.codec.KeyHash;
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.EntryCursor;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.RangeDeletion;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.cache.ReadResources;
+import dev.logkv.engine.base.cache.Residency;
+import dev.logkv.engine.base.encoding.KeyHash;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.EntryCursor;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.RangeDeletion;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.testkit.SimulatedFileSystem;
 import java.io.IOException;
 import java.lang.foreign.Arena;

@@ -3,11 +3,11 @@ package dev.logkv.engine.table;
 import static dev.logkv.build.Utf8.bytes;
 import static dev.logkv.testkit.fuzz.FuzzOracle.require;
 
-import dev.logkv.engine.codec.KeyHash;
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.Loss;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.encoding.KeyHash;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.Loss;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.testkit.fuzz.FuzzFiles;
 import dev.logkv.testkit.fuzz.FuzzOracle;
 import dev.logkv.testkit.fuzz.FuzzTarget;

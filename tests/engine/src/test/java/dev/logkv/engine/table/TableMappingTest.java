@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.LogKVException.Corruption;
 import dev.logkv.build.Needs;
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.DiskFileSystem;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.DiskFileSystem;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

@@ -1,9 +1,9 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.engine.codec.Envelope;
-import dev.logkv.engine.codec.EnvelopeFuzz;
-import dev.logkv.engine.codec.Layouts;
-import dev.logkv.engine.codec.StoredChecksum;
+import dev.logkv.engine.base.encoding.Envelope;
+import dev.logkv.engine.base.encoding.EnvelopeFuzz;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.encoding.StoredChecksum;
 import java.lang.foreign.MemorySegment;
 
 /**

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.LogKV;
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.RangeDeletion;
-import dev.logkv.engine.fs.FileOutput;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.RangeDeletion;
+import dev.logkv.engine.base.fs.FileOutput;
 import dev.logkv.testkit.Faults;
 import dev.logkv.testkit.FileOperation;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.logkv.tests.api;
 
-import dev.logkv.engine.task.Scheduler;
+import dev.logkv.engine.base.task.Scheduler;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
-import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.tests.corruption.DamagedStore;
 import java.io.IOException;
 import java.nio.file.Path;

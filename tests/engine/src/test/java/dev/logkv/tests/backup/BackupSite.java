@@ -13,7 +13,7 @@ import dev.logkv.build.LeadingReplica;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.continuous.BackgroundBackup;
 import dev.logkv.engine.backup.restore.RestorePoint;
-import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.engine.serving.Leader;
 import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.SimulatedFileSystem;

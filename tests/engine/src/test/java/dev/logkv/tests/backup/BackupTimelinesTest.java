@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.logkv.Backup;
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.backup.restore.RestorePoint;
-import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.testkit.Change;
 import dev.logkv.testkit.History;
 import dev.logkv.testkit.SimulatedAdmin;

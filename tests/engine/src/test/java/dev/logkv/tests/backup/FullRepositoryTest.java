@@ -14,7 +14,7 @@ import dev.logkv.Range;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.continuous.BackgroundBackup;
 import dev.logkv.engine.backup.restore.RestorePoint;
-import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.tests.support.QuietLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;

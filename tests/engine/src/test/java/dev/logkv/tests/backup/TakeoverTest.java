@@ -14,7 +14,7 @@ import dev.logkv.LogKV;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.continuous.BackgroundBackup;
 import dev.logkv.engine.backup.restore.RestorePoint;
-import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.engine.serving.Leader;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.tests.backup.MemoryBucket.Fault;

@@ -9,7 +9,7 @@ import dev.logkv.Durability;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.build.Budget;
-import dev.logkv.engine.codec.Envelope;
+import dev.logkv.engine.base.encoding.Envelope;
 import dev.logkv.engine.log.LogLayout;
 import dev.logkv.testkit.Change;
 import dev.logkv.testkit.StoreAction;

@@ -3,7 +3,7 @@ package dev.logkv.tests.corruption;
 import dev.logkv.Event;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
-import dev.logkv.engine.compaction.TreeShape;
+import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;

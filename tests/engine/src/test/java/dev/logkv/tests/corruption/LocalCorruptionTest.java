@@ -14,7 +14,7 @@ import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.Stats;
 import dev.logkv.Transaction;
-import dev.logkv.engine.compaction.TreeShape;
+import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.testkit.Change;
 import java.io.IOException;
 import java.nio.ByteBuffer;

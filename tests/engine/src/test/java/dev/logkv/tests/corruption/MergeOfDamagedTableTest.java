@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
-import dev.logkv.engine.compaction.TreeShape;
+import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.engine.table.TableFiles;
 import dev.logkv.engine.table.TableSeal;
 import dev.logkv.testkit.Change;

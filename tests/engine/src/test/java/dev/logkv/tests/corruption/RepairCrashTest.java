@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
 import dev.logkv.Repair;
-import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.table.TableFiles;
 import dev.logkv.testkit.CrashImage;
 import dev.logkv.testkit.CrashOptions;

@@ -3,9 +3,9 @@ package dev.logkv.tests.corruption;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Repair;
-import dev.logkv.engine.entry.BucketKey;
-import dev.logkv.engine.entry.Loss;
-import dev.logkv.engine.version.ManifestFiles;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.Loss;
+import dev.logkv.engine.tree.version.ManifestFiles;
 import dev.logkv.testkit.Change;
 import dev.logkv.tests.corruption.DamagedStore.Repaired;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import static dev.logkv.Durability.SYNC;
 
 import dev.logkv.Compression;
 import dev.logkv.Options;
-import dev.logkv.engine.compaction.TreeShape;
+import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.testkit.Change;
 import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.StoreAction;

@@ -11,7 +11,7 @@ import dev.logkv.build.Effort;
 import dev.logkv.engine.log.LogLayout;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.table.TableFiles;
-import dev.logkv.engine.version.ManifestFiles;
+import dev.logkv.engine.tree.version.ManifestFiles;
 import dev.logkv.testkit.Faults;
 import dev.logkv.testkit.FileOperation;
 import dev.logkv.testkit.SimulatedAdmin;

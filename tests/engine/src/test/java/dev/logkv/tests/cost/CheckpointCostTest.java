@@ -9,7 +9,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.build.Costs;
-import dev.logkv.engine.compaction.TreeShape;
+import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;

@@ -2,11 +2,11 @@ package dev.logkv.tests.cost;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.FileStamp;
-import dev.logkv.engine.fs.FileSystem;
-import dev.logkv.engine.fs.StoreFile;
-import dev.logkv.engine.fs.UninterruptibleOutput;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.FileStamp;
+import dev.logkv.engine.base.fs.FileSystem;
+import dev.logkv.engine.base.fs.StoreFile;
+import dev.logkv.engine.base.fs.UninterruptibleOutput;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.tests.support.Interception;
 import java.io.IOException;

@@ -1,13 +1,13 @@
 package dev.logkv.tests.cost;
 
-import static dev.logkv.engine.fs.StoreFile.FOLIO_BYTES;
+import static dev.logkv.engine.base.fs.StoreFile.FOLIO_BYTES;
 import static dev.logkv.tests.cost.DirtyPages.PAGE_BYTES;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.StoreFile;
-import dev.logkv.engine.fs.UninterruptibleOutput;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.StoreFile;
+import dev.logkv.engine.base.fs.UninterruptibleOutput;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
 import dev.logkv.tests.cost.MeteredDisk.Work;

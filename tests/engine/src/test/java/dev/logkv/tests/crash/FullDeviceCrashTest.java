@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.Durability;
 import dev.logkv.LogKVException;
 import dev.logkv.build.Budget;
-import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.store.StoreAccess;
 import dev.logkv.testkit.CrashImage;
 import dev.logkv.testkit.CrashOracle;

@@ -1,7 +1,7 @@
 package dev.logkv.tests.crash;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.fs.LocalDisks;
+import dev.logkv.engine.base.fs.LocalDisks;
 import dev.logkv.engine.store.StoreAccess;
 import dev.logkv.testkit.CrashWorkload;
 import dev.logkv.testkit.CrashWorkloads;

@@ -10,7 +10,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
-import dev.logkv.engine.compaction.TreeShape;
+import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.engine.store.StoreAccess;
 import dev.logkv.testkit.Change;
 import dev.logkv.testkit.Faults;

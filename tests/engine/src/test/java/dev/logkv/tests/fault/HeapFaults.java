@@ -146,7 +146,7 @@ public final class HeapFaults {
             case "java/util/Arrays" -> method.startsWith("copyOf");
             case "java/lang/String" -> method.startsWith("format");
             // These may have to start a thread.
-            case "dev/logkv/engine/task/Scheduler" ->
+            case "dev/logkv/engine/base/task/Scheduler" ->
                     Set.of("call", "detach", "start", "startConfined", "standBy").contains(method);
             default -> owner.startsWith("java/util/stream/") || owner.startsWith("[");
         };

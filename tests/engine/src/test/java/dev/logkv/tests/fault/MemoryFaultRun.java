@@ -6,7 +6,7 @@ import dev.logkv.Durability;
 import dev.logkv.Event;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
-import dev.logkv.engine.compaction.TreeShape;
+import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.engine.store.StoreAccess;
 import dev.logkv.testkit.Change;
 import dev.logkv.testkit.History;

@@ -9,7 +9,7 @@ import dev.logkv.Durability;
 import dev.logkv.FeedStart;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
-import dev.logkv.engine.task.OutOfMemory;
+import dev.logkv.engine.base.task.OutOfMemory;
 import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

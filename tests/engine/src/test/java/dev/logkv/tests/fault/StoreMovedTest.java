@@ -8,7 +8,7 @@ import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.build.Needs;
-import dev.logkv.engine.fs.DiskFileSystem;
+import dev.logkv.engine.base.fs.DiskFileSystem;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreOpener;
 import dev.logkv.testkit.SimulatedScheduler;

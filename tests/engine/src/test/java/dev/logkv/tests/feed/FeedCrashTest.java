@@ -7,7 +7,7 @@ import dev.logkv.Durability;
 import dev.logkv.FeedStart;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
-import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.log.retention.Holds;
 import dev.logkv.testkit.CrashImage;
 import dev.logkv.testkit.CrashOptions;

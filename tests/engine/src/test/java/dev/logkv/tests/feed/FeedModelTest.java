@@ -12,7 +12,7 @@ import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.build.Budget;
-import dev.logkv.engine.compaction.TreeShape;
+import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.testkit.CrashOptions;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;

@@ -6,7 +6,7 @@ import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.ProgressListener;
 import dev.logkv.Verification;
-import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.log.retention.Holds;
 import dev.logkv.engine.store.StoreAccess;
 import dev.logkv.testkit.SimulatedAdmin;

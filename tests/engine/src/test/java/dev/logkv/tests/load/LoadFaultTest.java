@@ -9,7 +9,7 @@ import dev.logkv.Load;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
-import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.testkit.Faults;
 import dev.logkv.testkit.FileOperation;
 import dev.logkv.testkit.SimulatedFileSystem;

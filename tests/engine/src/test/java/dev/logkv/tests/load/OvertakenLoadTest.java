@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKV;
 import dev.logkv.Options;
-import dev.logkv.engine.fs.DiskFileSystem;
+import dev.logkv.engine.base.fs.DiskFileSystem;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreOpener;
-import dev.logkv.engine.task.ThreadScheduler;
+import dev.logkv.engine.base.task.ThreadScheduler;
 import dev.logkv.tests.support.SlowFileSystem;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;

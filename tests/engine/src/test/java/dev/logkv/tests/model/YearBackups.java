@@ -12,7 +12,7 @@ import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.restore.RestorePoint;
-import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.testkit.SimulatedScheduler;
 import java.io.IOException;
 import java.nio.file.Path;

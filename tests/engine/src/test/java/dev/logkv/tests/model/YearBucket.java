@@ -8,7 +8,7 @@ import dev.logkv.BackupStorage;
 import dev.logkv.LogKVException;
 import dev.logkv.encryption.TinkCipher;
 import dev.logkv.engine.backup.BackupRepository;
-import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.testkit.SimulatedScheduler;
 import dev.logkv.tests.backup.MemoryBucket;
 import dev.logkv.tests.backup.MemoryBucket.Fault;

@@ -1,7 +1,7 @@
 package dev.logkv.tests.platform;
 
-import dev.logkv.engine.fs.DiskFileSystem;
-import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.base.fs.DiskFileSystem;
+import dev.logkv.engine.base.fs.FileSystem;
 
 /** Runs the file system contract tests on the real disk. */
 class DiskFileSystemContractTest extends FileSystemContract {

@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.logkv.LogKVException;
 import dev.logkv.build.Needs;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.FileSystem;
-import dev.logkv.engine.fs.NamedLock;
-import dev.logkv.engine.fs.NamedLock.Mode;
-import dev.logkv.engine.fs.StoreFile;
-import dev.logkv.engine.fs.UninterruptibleOutput;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.FileSystem;
+import dev.logkv.engine.base.fs.NamedLock;
+import dev.logkv.engine.base.fs.NamedLock.Mode;
+import dev.logkv.engine.base.fs.StoreFile;
+import dev.logkv.engine.base.fs.UninterruptibleOutput;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

@@ -1,6 +1,6 @@
 package dev.logkv.tests.platform;
 
-import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.testkit.CrashOptions;
 import dev.logkv.testkit.SimulatedFileSystem;
 import org.junit.jupiter.api.Nested;

@@ -7,7 +7,7 @@ import dev.logkv.Backup;
 import dev.logkv.LogKV;
 import dev.logkv.ProgressListener;
 import dev.logkv.build.Litter;
-import dev.logkv.engine.fs.DiskFileSystem;
+import dev.logkv.engine.base.fs.DiskFileSystem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,7 +10,7 @@ import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.build.Needs;
-import dev.logkv.engine.fs.LocalDisks;
+import dev.logkv.engine.base.fs.LocalDisks;
 import dev.logkv.tests.support.QuietLog;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -15,7 +15,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
 import dev.logkv.Snapshot;
 import dev.logkv.build.Needs;
-import dev.logkv.engine.version.StoredManifest;
+import dev.logkv.engine.tree.version.StoredManifest;
 import dev.logkv.tests.support.FlatDirectories;
 import java.io.IOException;
 import java.io.UncheckedIOException;

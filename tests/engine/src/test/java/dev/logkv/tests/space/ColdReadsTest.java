@@ -12,7 +12,7 @@ import dev.logkv.Resources;
 import dev.logkv.Snapshot;
 import dev.logkv.Stats;
 import dev.logkv.Transaction;
-import dev.logkv.engine.fs.DiskFileSystem;
+import dev.logkv.engine.base.fs.DiskFileSystem;
 import dev.logkv.engine.serving.CacheMiss;
 import dev.logkv.engine.serving.CacheOnly;
 import dev.logkv.engine.serving.Peek;

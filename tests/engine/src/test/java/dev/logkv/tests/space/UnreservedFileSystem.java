@@ -1,9 +1,9 @@
 package dev.logkv.tests.space;
 
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.DiskFileSystem;
-import dev.logkv.engine.fs.FileSystem;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.DiskFileSystem;
+import dev.logkv.engine.base.fs.FileSystem;
+import dev.logkv.engine.base.fs.StoreFile;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;

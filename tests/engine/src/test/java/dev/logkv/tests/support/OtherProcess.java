@@ -1,7 +1,7 @@
 package dev.logkv.tests.support;
 
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.FileSystem;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.FileSystem;
 
 /**
  * Simulates a concurrent process deterministically: runs an action just before the nth call to a

@@ -1,8 +1,8 @@
 package dev.logkv.tests.support;
 
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.FileSystem;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.FileSystem;
+import dev.logkv.engine.base.fs.StoreFile;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 

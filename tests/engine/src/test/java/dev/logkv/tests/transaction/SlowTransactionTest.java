@@ -15,7 +15,7 @@ import dev.logkv.Transaction;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreAccess;
 import dev.logkv.engine.store.StoreOpener;
-import dev.logkv.engine.task.Scheduler;
+import dev.logkv.engine.base.task.Scheduler;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import java.lang.foreign.Arena;

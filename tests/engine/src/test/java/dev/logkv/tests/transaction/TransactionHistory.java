@@ -11,7 +11,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Transaction;
-import dev.logkv.engine.compaction.TreeShape;
+import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.engine.store.StoreAccess;
 import dev.logkv.testkit.QueuedWrite;
 import dev.logkv.testkit.SimulatedFileSystem;

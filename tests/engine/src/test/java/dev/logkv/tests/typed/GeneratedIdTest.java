@@ -15,7 +15,7 @@ import dev.logkv.Snapshot;
 import dev.logkv.Transaction;
 import dev.logkv.TypedBucket;
 import dev.logkv.TypedEntry;
-import dev.logkv.engine.compaction.TreeShape;
+import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.testkit.SimulatedEnvironment;
 import java.lang.invoke.MethodHandles;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.logkv.testkit.fuzz;
 
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.StoreFile;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.testkit.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package dev.logkv.engine.backup.format;
 
 import static dev.logkv.testkit.fuzz.FuzzOracle.require;
 
-import dev.logkv.engine.codec.Envelope;
-import dev.logkv.engine.codec.EnvelopeFuzz;
-import dev.logkv.engine.codec.Layouts;
+import dev.logkv.engine.base.encoding.Envelope;
+import dev.logkv.engine.base.encoding.EnvelopeFuzz;
+import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.testkit.fuzz.FuzzOracle;
 import dev.logkv.testkit.fuzz.FuzzTarget;
 import java.lang.foreign.MemorySegment;

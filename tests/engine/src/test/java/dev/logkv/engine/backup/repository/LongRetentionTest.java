@@ -12,7 +12,7 @@ import dev.logkv.engine.backup.format.Chunk;
 import dev.logkv.engine.backup.format.RepositoryFiles;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredFile;
-import dev.logkv.engine.task.ThreadScheduler;
+import dev.logkv.engine.base.task.ThreadScheduler;
 import dev.logkv.tests.backup.MemoryBucket;
 import dev.logkv.tests.support.Interception;
 import java.io.IOException;

@@ -13,7 +13,7 @@ import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredFile;
 import dev.logkv.engine.backup.format.StoredPart;
 import dev.logkv.engine.backup.repository.DirectoryStorage;
-import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.tests.backup.BackupSite;
 import dev.logkv.tests.corruption.DamagedStore;
 import java.io.IOException;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.entry.Loss;
-import dev.logkv.engine.fs.Directory;
-import dev.logkv.engine.fs.DiskFileSystem;
+import dev.logkv.engine.base.entry.Loss;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.base.fs.DiskFileSystem;
 import dev.logkv.engine.log.AnchoredLog;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.SegmentFiles;

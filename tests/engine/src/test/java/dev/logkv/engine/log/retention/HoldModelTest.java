@@ -3,7 +3,7 @@ package dev.logkv.engine.log.retention;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Options;
-import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.log.LogFiles;
 import dev.logkv.engine.log.LogPosition;
 import dev.logkv.engine.log.SegmentHeader;

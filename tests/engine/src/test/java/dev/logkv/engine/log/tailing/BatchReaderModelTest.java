@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Durability;
 import dev.logkv.Options;
-import dev.logkv.engine.entry.OperationKind;
-import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.base.entry.OperationKind;
+import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.log.LogFiles;
 import dev.logkv.engine.log.retention.Hold;
 import dev.logkv.engine.log.retention.Holds;

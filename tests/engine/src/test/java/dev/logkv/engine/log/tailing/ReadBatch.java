@@ -1,6 +1,6 @@
 package dev.logkv.engine.log.tailing;
 
-import dev.logkv.engine.entry.Operation;
+import dev.logkv.engine.base.entry.Operation;
 import java.io.IOException;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;

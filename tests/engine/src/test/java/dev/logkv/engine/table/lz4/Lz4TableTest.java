@@ -3,10 +3,10 @@ package dev.logkv.engine.table.lz4;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Compression;
-import dev.logkv.engine.codec.KeyHash;
-import dev.logkv.engine.entry.Operation;
-import dev.logkv.engine.entry.OperationKind;
-import dev.logkv.engine.fs.Directory;
+import dev.logkv.engine.base.encoding.KeyHash;
+import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.OperationKind;
+import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.table.Compressors;
 import dev.logkv.engine.table.Table;
 import dev.logkv.engine.table.TableCursor;

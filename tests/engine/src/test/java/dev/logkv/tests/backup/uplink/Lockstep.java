@@ -1,6 +1,6 @@
 package dev.logkv.tests.backup.uplink;
 
-import dev.logkv.engine.task.Scheduler;
+import dev.logkv.engine.base.task.Scheduler;
 import dev.logkv.testkit.VirtualClock;
 import java.util.ArrayList;
 import java.util.List;

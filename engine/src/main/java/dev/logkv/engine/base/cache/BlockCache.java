@@ -1,0 +1,436 @@
+package dev.logkv.engine.base.cache;
+
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.BitSet;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A bounded cache of immutable byte strings, by file and offset. Thread-safe; a hit takes no lock.
+ *
+ * <p>Entries are appended to a ring of large arrays, the <i>chunks</i>, which are reused oldest
+ * first. There is no object per entry, so a high turnover leaves nothing to the garbage collector.
+ * A hash table maps a key to its entry's <i>position</i> in the ring. A reader copies the entry,
+ * and then checks that the ring has not wrapped over that position. A large entry is a chain of
+ * pieces in several chunks.
+ *
+ * <p>A <i>shared</i> entry is read in place. Its chunk is therefore never reused, but left to the
+ * garbage collector after its eviction.
+ *
+ * <p>Each writer appends to the chunk of its {@link Lane}, and takes the cache's monitor only to
+ * get the next chunk.
+ */
+final class BlockCache {
+    private static final int CHUNK_BITS = 17;
+
+    /**
+     * The size of a chunk, which is one array of the ring. It is just below a power of two, so that
+     * the arrays pack into heap regions together with their object headers.
+     */
+    private static final int CHUNK_BYTES = (1 << CHUNK_BITS) - 64;
+
+    /** An entry of this size is stored even in the smallest cache. */
+    static final int SMALL_ENTRY_BYTES_MAX = 60 << 10;
+
+    /** A larger entry may take 1/8 of the cache. */
+    private static final int ENTRY_PART = 8;
+
+    /** There is one lane for this many chunks, which limits the space that lanes leave unused. */
+    private static final int LANE_CHUNKS = 16;
+
+    private static final int LANES_MAX = 2 * Runtime.getRuntime().availableProcessors();
+
+    // A piece: file i64, offset i64, position of the next piece i64, length of this and all
+    // following pieces i32, own length i32, bytes.
+    private static final int OFFSET_AT = 8;
+    private static final int NEXT_AT = 16;
+    private static final int REST_AT = 24;
+    private static final int LENGTH_AT = 28;
+    private static final int HEADER_BYTES = 32;
+
+    // A slot: the position divided by the alignment, the bit PREFETCHED, and 7 bits of the hash.
+    private static final int ALIGNMENT = 16;
+    private static final int POSITION_SHIFT = 8;
+    private static final long PREFETCHED = 0x80;
+    private static final long TAG_MASK = 0x7f;
+
+    /** The number of hash table slots that a key may use. Together they fill one cache line. */
+    private static final int WAYS = 8;
+
+    private static final int BYTES_PER_SLOT = 1024;
+
+    /** The {@link MissHistory} has a slot for each 4 KiB of the cache, up to this many. */
+    private static final int HISTORY_SLOTS_MAX = 1 << 16;
+
+    private static final int HISTORY_SLOTS_PER_CHUNK = 32;
+
+    private static final VarHandle I64 =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
+    private static final VarHandle I32 =
+            MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
+
+    /** The chunk to which some threads append. Its fields are guarded by itself. */
+    private static final class Lane {
+        byte @Nullable [] chunk;
+
+        /** The position of the next piece. */
+        long position;
+
+        /** Whether the chunk has a shared entry. */
+        boolean isShared;
+
+        @SuppressWarnings("UnusedVariable") // padding, so that two lanes share no cache line
+        long p0, p1, p2, p3, p4, p5, p6, p7, p8, p9, p10, p11, p12, p13, p14, p15;
+    }
+
+    private final LongAdder hits;
+    private final byte[] @Nullable [] chunks;
+
+    /**
+     * The chunks whose arrays an eviction must not reuse, by index: those to which a lane may still
+     * append, and those with a shared entry. Guarded by this.
+     */
+    private final BitSet inUse = new BitSet();
+
+    private final AtomicReferenceArray<@Nullable Lane> lanes =
+            new AtomicReferenceArray<>(LANES_MAX);
+
+    /** Created at the first miss that is counted. */
+    private volatile @Nullable MissHistory history;
+
+    /** The hash table; null until the first entry is stored. */
+    private volatile @Nullable AtomicLongArray slots;
+
+    /** The first valid position. It starts above 0, because 0 marks an empty slot. */
+    private volatile long tail = 1L << CHUNK_BITS;
+
+    /** The position of the next chunk. Written under the monitor. */
+    private volatile long head = tail;
+
+    private volatile int chunksMax;
+
+    /**
+     * Creates a cache that stores nothing until it has a {@link #limit}.
+     *
+     * @param bytesMax the highest limit
+     * @param hits counts the hits
+     */
+    BlockCache(long bytesMax, LongAdder hits) {
+        this.hits = hits;
+        chunks = new byte[Math.clamp(bytesMax >> CHUNK_BITS, 1, 1 << 19)][];
+    }
+
+    /** Sets the capacity, and frees the oldest entries above it. */
+    synchronized void limit(long bytes) {
+        chunksMax = (int) Math.min(bytes >> CHUNK_BITS, chunks.length);
+        while (chunkCount() > chunksMax) {
+            var ignored = evictChunk();
+        }
+    }
+
+    long capacityBytes() {
+        return (long) chunksMax << CHUNK_BITS;
+    }
+
+    long bytes() {
+        return Math.max(0, head - tail);
+    }
+
+    /** Returns the size of the largest entry that {@link #put} stores. */
+    long entryBytesMax() {
+        return chunksMax == 0 ? 0 : Math.max(SMALL_ENTRY_BYTES_MAX, capacityBytes() / ENTRY_PART);
+    }
+
+    /** Returns whether another entry might evict others. */
+    boolean isFull() {
+        return chunkCount() >= chunksMax;
+    }
+
+    /** Counts a miss, and returns whether the entry is read often enough to be admitted. */
+    boolean isHot(long file, long offset, int bytes) {
+        return isHot(file, offset, bytes, capacityBytes() / 2);
+    }
+
+    /**
+     * Like {@link #isHot}. But until the cache is full, an admission evicts nothing, so the misses
+     * of an entry then count however far apart they are.
+     */
+    boolean isHotOrFits(long file, long offset, int bytes) {
+        return isHot(file, offset, bytes, isFull() ? capacityBytes() / 2 : Long.MAX_VALUE);
+    }
+
+    private boolean isHot(long file, long offset, int bytes, long intervalBytes) {
+        MissHistory known = history;
+        if (known == null) {
+            known =
+                    new MissHistory(
+                            Math.min(chunks.length * HISTORY_SLOTS_PER_CHUNK, HISTORY_SLOTS_MAX));
+            history = known;
+        }
+        return known.isHot(hash(file, offset), bytes, intervalBytes);
+    }
+
+    /**
+     * Returns a copy of an entry, or null.
+     *
+     * @param scratch a buffer that is filled and returned if the entry fits into it
+     */
+    byte @Nullable [] get(long file, long offset, byte[] scratch) {
+        AtomicLongArray table = slots;
+        if (table == null) {
+            return null;
+        }
+        long hash = hash(file, offset);
+        int first = firstWay(table, hash);
+        for (int i = first; i < first + WAYS; i++) {
+            long slot = table.getAcquire(i);
+            byte[] copy =
+                    ((slot ^ hash) & TAG_MASK) == 0
+                            ? copy(positionOf(slot), file, offset, scratch)
+                            : null;
+            if (copy != null) {
+                if ((slot & PREFETCHED) == 0 || !table.compareAndSet(i, slot, slot & ~PREFETCHED)) {
+                    hits.increment();
+                }
+                return copy;
+            }
+        }
+        return null;
+    }
+
+    private byte @Nullable [] copy(long first, long file, long offset, byte[] scratch) {
+        byte[] copy = null;
+        long position = first;
+        for (int done = 0; ; ) {
+            byte[] chunk = chunkWith(position, file, offset);
+            if (chunk == null) {
+                return null;
+            }
+            int at = offsetOf(position);
+            long next = (long) I64.get(chunk, at + NEXT_AT);
+            int rest = (int) I32.get(chunk, at + REST_AT);
+            int length = (int) I32.get(chunk, at + LENGTH_AT);
+            if (isOverwritten(position)) {
+                return null; // the header may be garbage
+            }
+            if (copy == null) {
+                copy = rest <= scratch.length ? scratch : new byte[rest];
+            }
+            System.arraycopy(chunk, at + HEADER_BYTES, copy, done, length);
+            if (isOverwritten(position)) {
+                return null;
+            } else if (length == rest) {
+                return copy;
+            }
+            done += length;
+            position = next;
+        }
+    }
+
+    /**
+     * Returns an entry that {@link #share} has stored, or null. The result is a slice of the
+     * cache's chunk, not a copy. It stays valid after an eviction, because that chunk is never
+     * reused.
+     */
+    @Nullable MemorySegment shared(long file, long offset) {
+        AtomicLongArray table = slots;
+        if (table == null) {
+            return null;
+        }
+        long hash = hash(file, offset);
+        int first = firstWay(table, hash);
+        for (int i = first; i < first + WAYS; i++) {
+            long slot = table.getAcquire(i);
+            long position = positionOf(slot);
+            byte[] chunk =
+                    ((slot ^ hash) & TAG_MASK) == 0 ? chunkWith(position, file, offset) : null;
+            if (chunk != null && !isOverwritten(position)) {
+                hits.increment();
+                int at = offsetOf(position);
+                return MemorySegment.ofArray(chunk)
+                        .asSlice(at + HEADER_BYTES, (int) I32.get(chunk, at + LENGTH_AT));
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Returns the chunk of a ring position if the header there has a file and an offset, otherwise
+     * null. A writer may be overwriting the header, so check {@link #isOverwritten} afterwards.
+     */
+    private byte @Nullable [] chunkWith(long position, long file, long offset) {
+        byte[] chunk = position < tail ? null : chunks[chunkOf(position)];
+        int at = offsetOf(position);
+        return chunk != null
+                        && (long) I64.get(chunk, at) == file
+                        && (long) I64.get(chunk, at + OFFSET_AT) == offset
+                ? chunk
+                : null;
+    }
+
+    /** Returns whether the earlier reads at a position may have seen the bytes of a later entry. */
+    private boolean isOverwritten(long position) {
+        VarHandle.acquireFence();
+        return position < tail;
+    }
+
+    /**
+     * Stores a copy of an entry, unless it is too large.
+     *
+     * @param isPrefetched whether the entry was loaded for a read that missed and will be retried.
+     *     The entry's first use then does not count as a hit
+     */
+    void put(long file, long offset, byte[] bytes, boolean isPrefetched) {
+        if (bytes.length <= entryBytesMax()) {
+            publish(file, offset, append(file, offset, bytes, false), isPrefetched);
+        }
+    }
+
+    /**
+     * Stores a copy of a small entry for {@link #shared}. Its key must never be used for {@link
+     * #put}.
+     */
+    void share(long file, long offset, byte[] bytes) {
+        assert bytes.length <= SMALL_ENTRY_BYTES_MAX; // otherwise it may have several pieces
+        publish(file, offset, append(file, offset, bytes, true), false);
+    }
+
+    private void publish(long file, long offset, long position, boolean isPrefetched) {
+        AtomicLongArray table = slots;
+        if (position == 0 || table == null) {
+            return;
+        }
+        // Two writers may choose the same slot, which only loses an entry.
+        long hash = hash(file, offset);
+        int first = firstWay(table, hash);
+        int oldest = first;
+        for (int i = first + 1; i < first + WAYS; i++) {
+            oldest =
+                    Long.compareUnsigned(table.getOpaque(i), table.getOpaque(oldest)) < 0
+                            ? i
+                            : oldest;
+        }
+        long flags = (isPrefetched ? PREFETCHED : 0) | (hash & TAG_MASK);
+        table.setRelease(oldest, ((position / ALIGNMENT) << POSITION_SHIFT) | flags);
+    }
+
+    /**
+     * Writes an entry's pieces, the last one first. Returns the position of the first piece, or 0
+     * if the cache has lost its capacity.
+     */
+    private long append(long file, long offset, byte[] bytes, boolean isShared) {
+        Lane lane = ownLane();
+        synchronized (lane) {
+            long next = 0;
+            int end = bytes.length;
+            do {
+                int room = CHUNK_BYTES - HEADER_BYTES - offsetOf(lane.position);
+                // A small entry stays in one piece, which its own eviction of a chunk cannot hit.
+                boolean fits = room >= Math.min(end, SMALL_ENTRY_BYTES_MAX);
+                if (lane.chunk == null || !fits || lane.position < tail) {
+                    nextChunk(lane);
+                    room = CHUNK_BYTES - HEADER_BYTES;
+                }
+                byte[] chunk = lane.chunk;
+                if (chunk == null) {
+                    return 0;
+                }
+                int at = offsetOf(lane.position);
+                int length = Math.min(end, room);
+                end -= length;
+                I64.set(chunk, at, file);
+                I64.set(chunk, at + OFFSET_AT, offset);
+                I64.set(chunk, at + NEXT_AT, next);
+                I32.set(chunk, at + REST_AT, bytes.length - end);
+                I32.set(chunk, at + LENGTH_AT, length);
+                System.arraycopy(bytes, end, chunk, at + HEADER_BYTES, length);
+                lane.isShared |= isShared;
+                next = lane.position;
+                lane.position += (HEADER_BYTES + length + ALIGNMENT - 1) & -ALIGNMENT;
+            } while (end > 0);
+            return next;
+        }
+    }
+
+    private Lane ownLane() {
+        int count = Math.clamp(chunksMax / LANE_CHUNKS, 1, LANES_MAX);
+        int index = (int) (Thread.currentThread().threadId() % count);
+        Lane lane = lanes.get(index);
+        if (lane == null) {
+            lanes.compareAndSet(index, null, new Lane());
+            lane = Objects.requireNonNull(lanes.get(index));
+        }
+        return lane;
+    }
+
+    /** Gives a lane a new chunk, or none if the cache has no capacity. */
+    private synchronized void nextChunk(Lane lane) {
+        if (lane.chunk != null && lane.position >= tail && !lane.isShared) {
+            inUse.clear(chunkOf(lane.position));
+        }
+        lane.chunk = null;
+        lane.isShared = false;
+        if (chunksMax == 0) {
+            return;
+        }
+        if (slots == null) {
+            slots =
+                    new AtomicLongArray(
+                            (int) (((long) chunks.length << CHUNK_BITS) / BYTES_PER_SLOT));
+        }
+        byte[] free = isFull() ? evictChunk() : null;
+        byte[] chunk = free != null ? free : new byte[CHUNK_BYTES];
+        long position = head;
+        inUse.set(chunkOf(position));
+        chunks[chunkOf(position)] = chunk;
+        head = position + (1L << CHUNK_BITS);
+        lane.chunk = chunk;
+        lane.position = position;
+    }
+
+    /**
+     * Evicts the oldest chunk, and returns its array for reuse. Returns null if a lane may still
+     * write to the array, or a reader may still use a shared entry in it.
+     */
+    private byte @Nullable [] evictChunk() {
+        long evicted = tail;
+        tail = evicted + (1L << CHUNK_BITS);
+        VarHandle.fullFence(); // readers must see the tail before any byte that is overwritten
+        int index = chunkOf(evicted);
+        byte[] chunk = chunks[index];
+        chunks[index] = null;
+        return inUse.get(index) ? null : chunk;
+    }
+
+    private long chunkCount() {
+        return (head - tail) >> CHUNK_BITS;
+    }
+
+    private int chunkOf(long position) {
+        return (int) ((position >>> CHUNK_BITS) % chunks.length);
+    }
+
+    private static int offsetOf(long position) {
+        return (int) position & ((1 << CHUNK_BITS) - 1);
+    }
+
+    private static long positionOf(long slot) {
+        return (slot >>> POSITION_SHIFT) * ALIGNMENT;
+    }
+
+    private static int firstWay(AtomicLongArray table, long hash) {
+        return (int) Math.unsignedMultiplyHigh(hash, table.length() / WAYS) * WAYS;
+    }
+
+    static long hash(long file, long offset) {
+        long mixed = (file * 0xD6E8FEB86659FD93L + offset) * 0x9E3779B97F4A7C15L;
+        mixed = (mixed ^ (mixed >>> 32)) * 0xD6E8FEB86659FD93L;
+        return mixed ^ (mixed >>> 32);
+    }
+}
