@@ -3,6 +3,7 @@ package dev.logkv.engine.store;
 import dev.logkv.Compression;
 import dev.logkv.Options;
 import dev.logkv.engine.tree.compaction.TreeShape;
+import dev.logkv.engine.tree.compaction.Picker;
 import dev.logkv.engine.tree.compaction.TreeTools;
 import dev.logkv.engine.tree.compaction.ValueSettings;
 import dev.logkv.engine.store.checkpoint.Checkpointer;
@@ -167,7 +168,7 @@ final class StoreAssembly {
                         memoryBudget,
                         environment.memory(),
                         options.stallTimeout(),
-                        view -> tools.picker().runDebt(view.version()),
+                        view -> new Picker(tools).runDebt(view.version()),
                         measures,
                         toFlush);
         SpaceWait spaceWait =

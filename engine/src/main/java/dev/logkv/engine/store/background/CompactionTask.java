@@ -361,7 +361,7 @@ public final class CompactionTask implements Task {
                 return AT_ONCE;
             }
         }
-        Picker picker = step.tools().picker();
+        Picker picker = new Picker(step.tools());
         Plan plan = picker.pick(version, input);
         if (plan instanceof Plan.Nothing
                 && isAtEase(input.pressure())

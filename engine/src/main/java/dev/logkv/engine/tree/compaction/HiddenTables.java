@@ -58,18 +58,6 @@ public final class HiddenTables {
     }
 
     /**
-     * Returns a table's range tombstones, or none if it is unreadable. The read or compaction that
-     * needs the table reports the error.
-     */
-    static List<RangeDeletion> deletionsOf(Run run, TableMeta table, LongFunction<Table> tables) {
-        try {
-            return new TableInput(run.id(), table, tables.apply(table.number())).rangeDeletions();
-        } catch (LogKVException.Corruption | UncheckedIOException | InternalError e) {
-            return List.of();
-        }
-    }
-
-    /**
      * Returns whether one range tombstone of a table covers all of an older table, with no snapshot
      * in between. A lookup of the first key rules out most tables without listing the tombstones.
      */
@@ -98,7 +86,7 @@ public final class HiddenTables {
         } catch (LogKVException.Corruption | UncheckedIOException | InternalError ignored) {
             return false;
         }
-        return deletionsOf(run, table, tables).stream()
+        return RunLookup.deletionsOf(run, table, tables).stream()
                 .anyMatch(deletion ->
                         deletion.sequence() > newerThan
                                 && deletion.sequence() <= snapshot

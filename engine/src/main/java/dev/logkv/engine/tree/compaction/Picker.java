@@ -33,9 +33,9 @@ public final class Picker {
     private final TreeShape shape;
     private final ValueSettings values;
 
-    public Picker(TreeShape shape, ValueSettings values) {
-        this.shape = shape;
-        this.values = values;
+    public Picker(TreeTools tools) {
+        this.shape = tools.shape();
+        this.values = tools.values();
     }
 
     /** Returns the first step, in the order of priority, for which there is disk space. */

@@ -1,5 +1,6 @@
 package dev.logkv.engine.tree.compaction;
 
+import java.io.UncheckedIOException;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.base.encoding.KeyHash;
 import dev.logkv.engine.base.entry.BucketKey;
@@ -117,11 +118,23 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
         List<RangeDeletion> deletions = new ArrayList<>();
         for (Run run : runs) {
             for (TableMeta table : run.overlapping(span.from(), span.to())) {
-                deletions.addAll(HiddenTables.deletionsOf(run, table, tables));
+                deletions.addAll(deletionsOf(run, table, tables));
             }
         }
         deletions.removeIf(deletion -> deletion.sequence() > snapshot);
         return span.without(deletions);
+    }
+
+    /**
+     * Returns a table's range tombstones, or none if it is unreadable. The read or compaction that
+     * needs the table reports the error.
+     */
+    static List<RangeDeletion> deletionsOf(Run run, TableMeta table, LongFunction<Table> tables) {
+        try {
+            return new TableInput(run.id(), table, tables.apply(table.number())).rangeDeletions();
+        } catch (LogKVException.Corruption | UncheckedIOException | InternalError e) {
+            return List.of();
+        }
     }
 
     private boolean any(BucketKey first, BucketKey last, boolean ifCorrupt, Predicate<Table> test) {

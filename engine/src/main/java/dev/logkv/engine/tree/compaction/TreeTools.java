@@ -5,8 +5,8 @@ import dev.logkv.engine.table.TableSettings;
 import java.util.function.LongSupplier;
 
 /**
- * The settings and resources that flushes and compactions share, and the factory for the picker,
- * flusher and compactor. Tables and compaction steps shrink with the available disk space; see
+ * The settings and resources that flushes and compactions share, and the factory for the
+ * flusher and the compactor. Tables and compaction steps shrink with the available disk space; see
  * {@link #within}.
  *
  * @param directory the directory of the store
@@ -50,10 +50,6 @@ public record TreeTools(
      */
     public TreeTools unassisted() {
         return new TreeTools(directory, settings.helpedBy(_ -> {}), values, shape, numbers);
-    }
-
-    public Picker picker() {
-        return new Picker(shape, values);
     }
 
     public Flusher flusher() {

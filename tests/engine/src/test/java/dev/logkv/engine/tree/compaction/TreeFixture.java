@@ -94,7 +94,7 @@ final class TreeFixture implements AutoCloseable {
     TreeFixture(int runsPerLevel, int upperLevels, int tableBytes, TableSettings settings) {
         shape = new TreeShape(tableBytes, runsPerLevel, upperLevels, 256);
         tools = new TreeTools(directory, settings, VALUES, shape, () -> ++lastNumber);
-        picker = tools.picker();
+        picker = new Picker(tools);
         flusher = tools.flusher();
         compactor = tools.compactor();
     }
