@@ -3,7 +3,7 @@ package dev.logkv.engine.store;
 import dev.logkv.Compression;
 import dev.logkv.Options;
 import dev.logkv.engine.tree.compaction.TreeShape;
-import dev.logkv.engine.tree.compaction.Picker;
+import dev.logkv.engine.tree.compaction.policy.Picker;
 import dev.logkv.engine.tree.compaction.TreeTools;
 import dev.logkv.engine.tree.compaction.ValueSettings;
 import dev.logkv.engine.store.checkpoint.Checkpointer;

@@ -22,7 +22,7 @@ import dev.logkv.engine.store.load.Loads;
 import dev.logkv.engine.store.read.ReadPath;
 import dev.logkv.engine.serving.Peek;
 import dev.logkv.engine.serving.ServingBucket;
-import dev.logkv.engine.typed.codec.BucketMap;
+import dev.logkv.engine.typed.map.BucketMap;
 import dev.logkv.engine.store.write.GroupCommit;
 import dev.logkv.engine.store.write.Mutation;
 import dev.logkv.engine.store.write.StarvationGuard;

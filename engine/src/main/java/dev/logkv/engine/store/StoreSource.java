@@ -4,7 +4,7 @@ import dev.logkv.BucketReader;
 import dev.logkv.Expiry;
 import dev.logkv.Range;
 import dev.logkv.engine.base.entry.KeyRange;
-import dev.logkv.engine.typed.codec.MapSource;
+import dev.logkv.engine.typed.map.MapSource;
 import dev.logkv.engine.store.write.StarvationGuard;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;

@@ -22,7 +22,7 @@ import dev.logkv.engine.store.read.ReadPath;
 import dev.logkv.engine.store.read.ReadSet;
 import dev.logkv.engine.store.read.StoreCursor;
 import dev.logkv.engine.serving.CacheOnly;
-import dev.logkv.engine.typed.codec.BucketMap;
+import dev.logkv.engine.typed.map.BucketMap;
 import dev.logkv.engine.store.write.Commit;
 import dev.logkv.engine.store.write.Invitation;
 import dev.logkv.engine.store.write.WrittenKeys;

@@ -5,7 +5,7 @@ import dev.logkv.BucketReader;
 import dev.logkv.Entry;
 import dev.logkv.Expiry;
 import dev.logkv.Range;
-import dev.logkv.engine.typed.codec.MapSource;
+import dev.logkv.engine.typed.map.MapSource;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package dev.logkv.engine.store.background;
 
 import dev.logkv.Event;
-import dev.logkv.engine.tree.compaction.Pressure;
+import dev.logkv.engine.tree.compaction.policy.Pressure;
 import dev.logkv.engine.base.task.Scheduler;
 import dev.logkv.engine.base.task.Signal;
 import dev.logkv.engine.base.task.Task;

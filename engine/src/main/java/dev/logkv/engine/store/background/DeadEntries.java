@@ -1,6 +1,6 @@
 package dev.logkv.engine.store.background;
 
-import dev.logkv.engine.tree.compaction.LogState;
+import dev.logkv.engine.tree.compaction.policy.LogState;
 import dev.logkv.engine.tree.compaction.ManualCompaction;
 import dev.logkv.engine.base.entry.KeySpan;
 import dev.logkv.engine.store.read.DeadSteps;

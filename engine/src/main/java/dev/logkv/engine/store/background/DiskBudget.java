@@ -1,9 +1,9 @@
 package dev.logkv.engine.store.background;
 
 import dev.logkv.Options;
-import dev.logkv.engine.tree.compaction.HiddenTables;
-import dev.logkv.engine.tree.compaction.Pressure;
-import dev.logkv.engine.tree.compaction.StepSpace;
+import dev.logkv.engine.tree.compaction.policy.HiddenTables;
+import dev.logkv.engine.tree.compaction.policy.Pressure;
+import dev.logkv.engine.tree.compaction.policy.StepSpace;
 import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.engine.tree.compaction.TreeTools;
 import dev.logkv.engine.base.fs.Directory;

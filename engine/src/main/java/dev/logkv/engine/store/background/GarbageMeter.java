@@ -1,7 +1,7 @@
 package dev.logkv.engine.store.background;
 
-import dev.logkv.engine.tree.compaction.Garbage;
-import dev.logkv.engine.tree.compaction.GarbageSurvey;
+import dev.logkv.engine.tree.compaction.policy.Garbage;
+import dev.logkv.engine.tree.compaction.policy.GarbageSurvey;
 import dev.logkv.engine.tree.compaction.WorkControl;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.store.read.Pin;

@@ -1,6 +1,6 @@
 package dev.logkv.engine.store.background;
 
-import dev.logkv.engine.tree.compaction.Pressure;
+import dev.logkv.engine.tree.compaction.policy.Pressure;
 
 /**
  * Measures the recent write rate of a store, and its idle time. Not thread-safe.

@@ -110,12 +110,12 @@ public record ManualCompaction(
      *
      * @param upper adjacent runs, newest first
      */
-    List<Run> sourcesIn(List<Run> upper) {
+    public List<Run> sourcesIn(List<Run> upper) {
         return upper.stream().dropWhile(run -> !runs.contains(run.id())).toList();
     }
 
     /** Returns the next table of the bottom level to rewrite, or null. */
-    @Nullable TableMeta nextTable(Tree tree, long nowMillis) {
+    public @Nullable TableMeta nextTable(Tree tree, long nowMillis) {
         for (TableMeta table : tree.bottomTables()) {
             if (recompression.tables().contains(table.number())
                     || (table.number() <= newestTable && mayHaveGarbage(table, nowMillis))) {
@@ -134,7 +134,7 @@ public record ManualCompaction(
      * Returns the value segments whose live values must still be relocated, limited to those that
      * fit into the free space.
      */
-    List<SegmentMeta> dueSegments(Version version, long freeBytes) {
+    public List<SegmentMeta> dueSegments(Version version, long freeBytes) {
         return Relocation.within(freeBytes, version, this::isDue);
     }
 

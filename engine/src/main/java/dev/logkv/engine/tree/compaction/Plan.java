@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** One compaction step, as chosen by the {@link Picker}. */
+/** One compaction step, as chosen by the {@code Picker}. */
 public sealed interface Plan {
 
     /** Returns whether there is something to execute. */
@@ -53,7 +53,7 @@ public sealed interface Plan {
     record Move(List<Long> sources, List<TableOfRun> tables, Target target)
             implements OfCompaction {}
 
-    /** Drops {@link HiddenTables} without reading them. */
+    /** Drops {@code HiddenTables} without reading them. */
     record Drop(List<TableOfRun> tables) implements Plan {}
 
     /**

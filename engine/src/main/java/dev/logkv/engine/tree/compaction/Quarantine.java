@@ -52,7 +52,7 @@ public final class Quarantine {
     }
 
     /** Returns the runs outside the quarantine, with their bottom at {@link Version#BOTTOM}. */
-    static List<Run> activeRuns(Version version) {
+    public static List<Run> activeRuns(Version version) {
         if (bottomLevel(version) == Version.BOTTOM) {
             return version.runs();
         }

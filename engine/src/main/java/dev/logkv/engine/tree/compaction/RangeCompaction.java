@@ -51,7 +51,7 @@ public record RangeCompaction(
     }
 
     /** Returns the next sweep, or null if none is left. */
-    Plan.@Nullable Sweep next(Version version) {
+    public Plan.@Nullable Sweep next(Version version) {
         for (Run run : Quarantine.activeRuns(version).reversed()) {
             for (TableMeta table : run.overlapping(span.from(), span.to())) {
                 if (tables.contains(table.number())) {

@@ -19,13 +19,13 @@ import java.util.stream.Collectors;
  *
  * <p>Relocation costs a segment's live bytes and reclaims its dead bytes, so the segments with the
  * lowest live fraction go first. A compaction into the bottom level rewrites its tables anyway, so
- * it also relocates the values that it meets in mostly dead segments. {@link Reclamation} decides
+ * it also relocates the values that it meets in mostly dead segments. {@code Reclamation} decides
  * when tables are rewritten just to empty segments.
  */
-final class Relocation {
+public final class Relocation {
 
     /** Relocated values take at most the free space divided by this. Compactions need the rest. */
-    static final int SPACE_PART = 2;
+    public static final int SPACE_PART = 2;
 
     /**
      * Small segments are gathered only if the result is this many times as large as each of them.
@@ -40,7 +40,7 @@ final class Relocation {
      *
      * @param freeBytes free disk space
      */
-    static Set<Long> inPassing(Version version, ValueSettings settings, long freeBytes) {
+    public static Set<Long> inPassing(Version version, ValueSettings settings, long freeBytes) {
         long gatheredBytes =
                 gatheredBytesMax(version, settings.segmentBytes() / TreeShape.SMALL_PART);
         return idsOf(
@@ -77,7 +77,7 @@ final class Relocation {
      * live fraction first. A segment's live values are copied before it is deleted, and a
      * compaction may not reach its last value until the end.
      */
-    static List<SegmentMeta> within(
+    public static List<SegmentMeta> within(
             long freeBytes, Version version, Predicate<SegmentMeta> wanted) {
         List<SegmentMeta> segments =
                 version.segments().stream()
@@ -92,7 +92,7 @@ final class Relocation {
         return segments.subList(0, count);
     }
 
-    static Set<Long> idsOf(List<SegmentMeta> segments) {
+    public static Set<Long> idsOf(List<SegmentMeta> segments) {
         return segments.stream().map(SegmentMeta::id).collect(Collectors.toUnmodifiableSet());
     }
 
@@ -100,7 +100,7 @@ final class Relocation {
      * Returns the bytes that relocating a segment's live values would free. Headers are not
      * counted, so the result is 0 for a segment that relocation has just written.
      */
-    static long reclaimable(SegmentMeta segment) {
+    public static long reclaimable(SegmentMeta segment) {
         long framing = SegmentHeader.BYTES + segment.liveCount() * RecordFormat.HEADER_BYTES;
         return Math.max(0, segment.fileBytes() - segment.liveBytes() - framing);
     }
@@ -114,7 +114,7 @@ final class Relocation {
      * in total, but at least one segment if the table points into any. This keeps a step short and
      * its space needs low.
      */
-    static Set<Long> some(Set<Long> segments, TableMeta table, long bytesMax) {
+    public static Set<Long> some(Set<Long> segments, TableMeta table, long bytesMax) {
         Set<Long> some = new HashSet<>();
         long bytes = 0;
         for (ValueReference reference : table.references()) {
@@ -128,7 +128,7 @@ final class Relocation {
     }
 
     /** Returns how many bytes a table references in the given segments. */
-    static long bytesIn(Set<Long> segments, TableMeta table) {
+    public static long bytesIn(Set<Long> segments, TableMeta table) {
         return segments.isEmpty()
                 ? 0
                 : table.references().stream()

@@ -37,7 +37,7 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
     }
 
     /** Returns a lookup in those of these runs that overlap a table. */
-    RunLookup overlapping(TableMeta table) {
+    public RunLookup overlapping(TableMeta table) {
         return new RunLookup(runs.stream().filter(run -> run.overlaps(table)).toList(), tables);
     }
 
@@ -46,14 +46,14 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
      * snapshot sees, or 0 if there is none. For estimates only: it does not recheck the checksums
      * of data that was verified earlier.
      */
-    static long newestIn(Table table, BucketKey key, long snapshot) {
+    public static long newestIn(Table table, BucketKey key, long snapshot) {
         long written =
                 table.find(hash(table, key), key.bucket(), key.key(), snapshot, new Operation());
         return Math.max(written, covering(table, key, snapshot));
     }
 
     /** Returns whether these runs may contain an entry for a key that a snapshot sees. */
-    boolean mayContain(BucketKey key, long snapshot) {
+    public boolean mayContain(BucketKey key, long snapshot) {
         return any(key, key, true, table -> contains(table, key, snapshot));
     }
 
@@ -88,7 +88,7 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
     /**
      * Like {@link #hides}, but does not recheck checksums, so it is only suitable for estimates.
      */
-    boolean seemsToHide(BucketKey key, long snapshot) {
+    public boolean seemsToHide(BucketKey key, long snapshot) {
         return any(key, key, false, table -> newestIn(table, key, snapshot) > 0);
     }
 
@@ -129,7 +129,7 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
      * Returns a table's range tombstones, or none if it is unreadable. The read or compaction that
      * needs the table reports the error.
      */
-    static List<RangeDeletion> deletionsOf(Run run, TableMeta table, LongFunction<Table> tables) {
+    public static List<RangeDeletion> deletionsOf(Run run, TableMeta table, LongFunction<Table> tables) {
         try {
             return new TableInput(run.id(), table, tables.apply(table.number())).rangeDeletions();
         } catch (LogKVException.Corruption | UncheckedIOException | InternalError e) {

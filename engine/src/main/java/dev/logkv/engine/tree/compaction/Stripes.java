@@ -10,7 +10,7 @@ import java.util.Locale;
  * <p>Sequence numbers after the last snapshot belong to no stripe, because a new snapshot may still
  * be taken at any of them.
  */
-final class Stripes {
+public final class Stripes {
 
     private final long[] snapshots;
 
@@ -18,7 +18,7 @@ final class Stripes {
      * @param snapshots sequence numbers, ascending; not empty, because the last is the newest
      *     visible sequence number
      */
-    Stripes(long[] snapshots) {
+    public Stripes(long[] snapshots) {
         if (snapshots.length == 0) {
             throw new IllegalArgumentException(
                     "snapshots is empty; must contain at least the visible sequence number");
@@ -40,7 +40,7 @@ final class Stripes {
      * Returns the stripe of a sequence number, or {@link #count} if it comes after the last
      * snapshot.
      */
-    int of(long sequence) {
+    public int of(long sequence) {
         if (sequence <= snapshots[0]) {
             return 0; // the common case
         }
@@ -57,12 +57,12 @@ final class Stripes {
         return low;
     }
 
-    int count() {
+    public int count() {
         return snapshots.length;
     }
 
     /** Returns the last sequence number of a stripe. */
-    long end(int stripe) {
+    public long end(int stripe) {
         return snapshots[stripe];
     }
 }

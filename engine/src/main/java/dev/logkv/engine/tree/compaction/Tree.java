@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The picker's model of a version: its sorted runs by level, and the compactions in progress. Runs
  * in {@link Quarantine} are excluded. Immutable.
  */
-final class Tree {
+public final class Tree {
 
     /**
      * The merging of adjacent runs into one run, from its first step to its last.
@@ -21,13 +21,13 @@ final class Tree {
      * @param sources the input runs, newest first; not empty
      * @param target the output run, directly below the sources
      */
-    record Compaction(List<Run> sources, Target target) {
+    public record Compaction(List<Run> sources, Target target) {
 
-        List<Long> sourceIds() {
+        public List<Long> sourceIds() {
             return sources.stream().map(Run::id).toList();
         }
 
-        boolean endsInBottom() {
+        public boolean endsInBottom() {
             return target.level() == Version.BOTTOM;
         }
     }
@@ -37,7 +37,7 @@ final class Tree {
     private final @Nullable Run bottom;
     private final List<Compaction> underWay;
 
-    Tree(Version version) {
+    public Tree(Version version) {
         runs = Quarantine.activeRuns(version);
         bottom = runs.isEmpty() || runs.getLast().level() != Version.BOTTOM ? null : runs.getLast();
         underWay =
@@ -49,49 +49,49 @@ final class Tree {
                         .toList();
     }
 
-    static long bytesOf(List<Run> runs) {
+    public static long bytesOf(List<Run> runs) {
         return runs.stream().mapToLong(Run::liveBytes).sum();
     }
 
-    static boolean overlapsAny(List<Run> runs, TableMeta table) {
+    public static boolean overlapsAny(List<Run> runs, TableMeta table) {
         return runs.stream().anyMatch(run -> run.overlaps(table));
     }
 
-    static List<TableMeta> tablesOf(List<Run> runs) {
+    public static List<TableMeta> tablesOf(List<Run> runs) {
         return runs.stream().flatMap(run -> run.tables().stream()).toList();
     }
 
     /** Returns the runs above the bottom, the newest first. */
-    List<Run> upper() {
+    public List<Run> upper() {
         return bottom == null ? runs : runs.subList(0, runs.size() - 1);
     }
 
     /** Returns all runs, the newest first. */
-    List<Run> runs() {
+    public List<Run> runs() {
         return runs;
     }
 
     /** Returns the tables of all runs. */
-    List<TableMeta> tables() {
+    public List<TableMeta> tables() {
         return tablesOf(runs);
     }
 
     /** Returns the tables above the bottom. */
-    List<TableMeta> upperTables() {
+    public List<TableMeta> upperTables() {
         return tablesOf(upper());
     }
 
-    List<TableMeta> bottomTables() {
+    public List<TableMeta> bottomTables() {
         return bottom == null ? List.of() : bottom.tables();
     }
 
     /** Returns the runs of an upper level that no compaction is writing to, the newest first. */
-    List<Run> complete(int level) {
+    public List<Run> complete(int level) {
         return upper().stream().filter(run -> run.level() == level && isComplete(run)).toList();
     }
 
     /** Returns the adjacent runs that can be compacted into the bottom level, the newest first. */
-    List<Run> aboveBottom() {
+    public List<Run> aboveBottom() {
         return upper().reversed().stream().takeWhile(this::isComplete).toList().reversed();
     }
 
@@ -100,37 +100,37 @@ final class Tree {
     }
 
     /** Returns whether no run that is older than all those of a compaction overlaps them. */
-    boolean hasNothingBelow(Compaction compaction) {
+    public boolean hasNothingBelow(Compaction compaction) {
         List<Run> read = runsOf(compaction);
         List<Run> below = runs.subList(runs.indexOf(read.getLast()) + 1, runs.size());
         return tablesOf(read).stream().noneMatch(table -> overlapsAny(below, table));
     }
 
     /** Returns the compactions in progress, the one with the newest sources first. */
-    List<Compaction> underWay() {
+    public List<Compaction> underWay() {
         return underWay;
     }
 
     /** Returns whether a compaction into the bottom level is in progress. */
-    boolean isBottomBusy() {
+    public boolean isBottomBusy() {
         return underWay.stream().anyMatch(Compaction::endsInBottom);
     }
 
     /**
      * Returns the runs that a compaction reads: its sources, and its target if that already exists.
      */
-    List<Run> runsOf(Compaction compaction) {
+    public List<Run> runsOf(Compaction compaction) {
         long target = compaction.target().run();
         return target == Target.NEW_RUN
                 ? compaction.sources()
                 : Stream.concat(compaction.sources().stream(), Stream.of(find(target))).toList();
     }
 
-    Target bottomTarget() {
+    public Target bottomTarget() {
         return new Target(bottom == null ? Target.NEW_RUN : bottom.id(), Version.BOTTOM);
     }
 
-    TableMeta find(Plan.TableOfRun place) {
+    public TableMeta find(Plan.TableOfRun place) {
         return Objects.requireNonNull(find(place.run()).table(place.number()));
     }
 

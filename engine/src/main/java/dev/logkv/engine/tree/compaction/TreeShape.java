@@ -56,7 +56,7 @@ public record TreeShape(
     private static final int TABLES_OF_A_STEP = 2;
 
     /** A table or segment is small if it has less than the full size divided by this. */
-    static final int SMALL_PART = 8;
+    public static final int SMALL_PART = 8;
 
     public TreeShape(long tableBytes, int runsPerLevel, int upperLevels, int blockBytes) {
         this(tableBytes, runsPerLevel, upperLevels, blockBytes, 1);
@@ -96,7 +96,7 @@ public record TreeShape(
      * Returns the number of runs at which a level is full. It is halved for a quiet store (one with
      * almost no writes), which has time for more compactions.
      */
-    int fullRuns(boolean isQuiet) {
+    public int fullRuns(boolean isQuiet) {
         return isQuiet ? Math.max(2, runsPerLevel / 2) : runsPerLevel;
     }
 
@@ -104,7 +104,7 @@ public record TreeShape(
      * Returns the uncompressed size below which a table is compacted with others, instead of being
      * moved.
      */
-    long smallBytes() {
+    public long smallBytes() {
         return tableBytes / SMALL_PART;
     }
 

@@ -2,7 +2,7 @@ package dev.logkv.engine.store.background;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.engine.tree.compaction.Pressure;
+import dev.logkv.engine.tree.compaction.policy.Pressure;
 import org.junit.jupiter.api.Test;
 
 /** Tests when a store counts as quiet, which lets compactions start earlier. */

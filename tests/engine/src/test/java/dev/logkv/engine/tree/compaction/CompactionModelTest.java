@@ -1,5 +1,6 @@
 package dev.logkv.engine.tree.compaction;
 
+import dev.logkv.engine.tree.compaction.policy.PickerInput;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;

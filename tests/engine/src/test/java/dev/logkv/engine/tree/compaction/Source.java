@@ -12,16 +12,16 @@ import org.jspecify.annotations.Nullable;
  * A naive reference model of the operations and range deletions in a memtable, a table or a whole
  * store.
  */
-final class Source {
+public final class Source {
 
     private final Map<BucketKey, List<Written>> operations = new TreeMap<>();
     private final List<RangeDeletion> deletions = new ArrayList<>();
 
-    void add(Written operation) {
+    public void add(Written operation) {
         operations.computeIfAbsent(operation.place(), place -> new ArrayList<>()).add(operation);
     }
 
-    void add(RangeDeletion deletion) {
+    public void add(RangeDeletion deletion) {
         deletions.add(deletion);
     }
 
@@ -30,7 +30,7 @@ final class Source {
     }
 
     /** Returns all operations in internal order. */
-    List<Written> inOrder() {
+    public List<Written> inOrder() {
         return operations.values().stream()
                 .flatMap(versions -> versions.stream().sorted())
                 .toList();

@@ -1,5 +1,6 @@
 package dev.logkv.engine.tree.compaction;
 
+import dev.logkv.engine.tree.compaction.policy.PickerInput;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;

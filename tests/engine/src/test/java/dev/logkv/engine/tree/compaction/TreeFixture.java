@@ -1,5 +1,11 @@
 package dev.logkv.engine.tree.compaction;
 
+import dev.logkv.engine.tree.compaction.policy.Garbage;
+import dev.logkv.engine.tree.compaction.policy.GarbageSurvey;
+import dev.logkv.engine.tree.compaction.policy.LogState;
+import dev.logkv.engine.tree.compaction.policy.Picker;
+import dev.logkv.engine.tree.compaction.policy.PickerInput;
+import dev.logkv.engine.tree.compaction.policy.Pressure;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -38,13 +44,13 @@ import org.jspecify.annotations.Nullable;
  * Test fixture: an LSM tree in a simulated directory, without a store. The test runs each flush and
  * compaction step explicitly.
  */
-final class TreeFixture implements AutoCloseable {
+public final class TreeFixture implements AutoCloseable {
 
     /** Stands for the log segment of each flush, which has no large values. */
     private static final MemorySegment LOG_FILE = MemorySegment.ofArray(new byte[1]);
 
     /** A log that needs no maintenance. */
-    static final LogState NO_LOG = new LogState(0, 0, true, 0, false, 0);
+    public static final LogState NO_LOG = new LogState(0, 0, true, 0, false, 0);
 
     static final int TABLE_BYTES = 4 << 10;
     static final int STEP_BYTES = 2 * TABLE_BYTES;
@@ -57,11 +63,11 @@ final class TreeFixture implements AutoCloseable {
 
     final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
     final Directory directory = fs.openDirectory(Path.of("/tree"));
-    final TreeShape shape;
-    final Picker picker;
+    public final TreeShape shape;
+    public final Picker picker;
     final Flusher flusher;
     final Compactor compactor;
-    Version version = Version.EMPTY;
+    public Version version = Version.EMPTY;
 
     private final OpenFiles files =
             new OpenFiles() {
@@ -83,11 +89,11 @@ final class TreeFixture implements AutoCloseable {
     private final Map<Long, Source> contents = new HashMap<>();
     private long lastNumber;
 
-    TreeFixture(int runsPerLevel, int upperLevels) {
+    public TreeFixture(int runsPerLevel, int upperLevels) {
         this(runsPerLevel, upperLevels, TABLE_BYTES);
     }
 
-    TreeFixture(int runsPerLevel, int upperLevels, int tableBytes) {
+    public TreeFixture(int runsPerLevel, int upperLevels, int tableBytes) {
         this(runsPerLevel, upperLevels, tableBytes, SETTINGS);
     }
 
@@ -100,7 +106,7 @@ final class TreeFixture implements AutoCloseable {
     }
 
     /** Flushes a source to a new level-0 run. */
-    Outcome flush(Source source, long[] snapshots, long nowMillis) throws IOException {
+    public Outcome flush(Source source, long[] snapshots, long nowMillis) throws IOException {
         try (Arena memory = Arena.ofConfined()) {
             List<Written> written = source.inOrder();
             Retention retention =
@@ -135,7 +141,7 @@ final class TreeFixture implements AutoCloseable {
      * Measures the tree, and returns the picker's input for a quiet store or one under load. Each
      * scan comes with 64 gets.
      */
-    PickerInput input(
+    public PickerInput input(
             long[] snapshots,
             long nowMillis,
             boolean isQuiet,
@@ -180,7 +186,7 @@ final class TreeFixture implements AutoCloseable {
     }
 
     /** Picks, runs and installs the next compaction step; returns its plan. */
-    Plan step(PickerInput input, long[] snapshots) throws IOException {
+    public Plan step(PickerInput input, long[] snapshots) throws IOException {
         Plan plan = picker.pick(version, input);
         Outcome outcome = execute(plan, snapshots, input.nowMillis(), WorkControl.neverCancelled());
         if (outcome != null) {

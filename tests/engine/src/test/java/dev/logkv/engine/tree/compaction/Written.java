@@ -13,12 +13,12 @@ import java.lang.foreign.ValueLayout;
  * @param expiryMillis for {@link OperationKind#PUT_EXPIRING}, else {@link Operation#NEVER}
  */
 @SuppressWarnings("ArrayRecordComponent") // only compared field by field
-record Written(BucketKey place, long sequence, byte kind, byte[] value, long expiryMillis)
+public record Written(BucketKey place, long sequence, byte kind, byte[] value, long expiryMillis)
         implements Comparable<Written> {
 
     private static final byte[] NO_VALUE = {};
 
-    static Written put(BucketKey place, long sequence, byte[] value) {
+    public static Written put(BucketKey place, long sequence, byte[] value) {
         return new Written(place, sequence, OperationKind.PUT, value, Operation.NEVER);
     }
 

@@ -1,5 +1,11 @@
-package dev.logkv.engine.tree.compaction;
+package dev.logkv.engine.tree.compaction.policy;
 
+import dev.logkv.engine.tree.compaction.Plan;
+import dev.logkv.engine.tree.compaction.RangeCompaction;
+import dev.logkv.engine.tree.compaction.Tree;
+import dev.logkv.engine.tree.compaction.TreeShape;
+import dev.logkv.engine.tree.compaction.TreeTools;
+import dev.logkv.engine.tree.compaction.ValueSettings;
 import dev.logkv.engine.tree.compaction.Plan.Target;
 import dev.logkv.engine.tree.compaction.Tree.Compaction;
 import dev.logkv.engine.tree.version.Run;

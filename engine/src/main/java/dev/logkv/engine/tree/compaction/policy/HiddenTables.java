@@ -1,5 +1,8 @@
-package dev.logkv.engine.tree.compaction;
+package dev.logkv.engine.tree.compaction.policy;
 
+import dev.logkv.engine.tree.compaction.RunLookup;
+import dev.logkv.engine.tree.compaction.Stripes;
+import dev.logkv.engine.tree.compaction.Tree;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.tree.compaction.Plan.TableOfRun;
 import dev.logkv.engine.base.entry.BucketKey;

@@ -1,5 +1,6 @@
-package dev.logkv.engine.tree.compaction;
+package dev.logkv.engine.tree.compaction.policy;
 
+import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.engine.log.SegmentSizes;
 
 /**

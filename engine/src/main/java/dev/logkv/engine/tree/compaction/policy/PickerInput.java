@@ -1,4 +1,6 @@
-package dev.logkv.engine.tree.compaction;
+package dev.logkv.engine.tree.compaction.policy;
+
+import dev.logkv.engine.tree.compaction.ManualCompaction;
 
 /**
  * The state, other than the version, on which the {@link Picker} bases its choice.

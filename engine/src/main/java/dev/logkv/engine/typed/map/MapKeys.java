@@ -1,4 +1,4 @@
-package dev.logkv.engine.typed.codec;
+package dev.logkv.engine.typed.map;
 
 import java.util.Comparator;
 import java.util.Iterator;

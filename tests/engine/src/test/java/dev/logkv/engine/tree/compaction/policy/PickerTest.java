@@ -1,5 +1,10 @@
-package dev.logkv.engine.tree.compaction;
+package dev.logkv.engine.tree.compaction.policy;
 
+import dev.logkv.engine.tree.compaction.ManualCompaction;
+import dev.logkv.engine.tree.compaction.Plan;
+import dev.logkv.engine.tree.compaction.Source;
+import dev.logkv.engine.tree.compaction.TreeFixture;
+import dev.logkv.engine.tree.compaction.Written;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.DOUBLE;

@@ -1,4 +1,4 @@
-package dev.logkv.engine.tree.compaction;
+package dev.logkv.engine.tree.compaction.policy;
 
 /**
  * A store's write load and need for disk space, which determine how much garbage it tolerates. At

@@ -1,4 +1,4 @@
-package dev.logkv.engine.typed.codec;
+package dev.logkv.engine.typed.map;
 
 import dev.logkv.Range;
 import dev.logkv.engine.base.encoding.PrintableBytes;

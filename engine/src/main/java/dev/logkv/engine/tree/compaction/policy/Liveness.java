@@ -1,7 +1,11 @@
-package dev.logkv.engine.tree.compaction;
+package dev.logkv.engine.tree.compaction.policy;
 
+import dev.logkv.engine.tree.compaction.Quarantine;
+import dev.logkv.engine.tree.compaction.RunLookup;
+import dev.logkv.engine.tree.compaction.Stripes;
+import dev.logkv.engine.tree.compaction.Tree;
 import dev.logkv.engine.base.encoding.KeyHash;
-import dev.logkv.engine.tree.compaction.TableGarbage.Bytes;
+import dev.logkv.engine.tree.compaction.policy.TableGarbage.Bytes;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.SampledEntry;
 import dev.logkv.engine.memtable.Memtable;
@@ -17,7 +21,7 @@ import java.util.function.LongFunction;
 
 /**
  * Decides which sampled entries are garbage, by looking up their keys in newer data. An entry
- * counts only if {@link Retention} would drop it. So a rewrite always removes the garbage that
+ * counts only if {@code Retention} would drop it. So a rewrite always removes the garbage that
  * caused it, and rewriting terminates.
  */
 final class Liveness {

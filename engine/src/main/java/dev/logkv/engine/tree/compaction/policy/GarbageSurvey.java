@@ -1,5 +1,8 @@
-package dev.logkv.engine.tree.compaction;
+package dev.logkv.engine.tree.compaction.policy;
 
+import dev.logkv.engine.tree.compaction.Quarantine;
+import dev.logkv.engine.tree.compaction.Tree;
+import dev.logkv.engine.tree.compaction.WorkControl;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.base.encoding.MappedReads;
 import dev.logkv.engine.base.entry.SampledEntry;

@@ -1,4 +1,4 @@
-package dev.logkv.engine.tree.compaction;
+package dev.logkv.engine.tree.compaction.policy;
 
 /**
  * The garbage in one table and in the values that it points to, classified by the work that is
