@@ -70,6 +70,6 @@ archive tests/engine files dev.logkv.tests.compat.ReleasedFilesTest
 archive tests/engine objects dev.logkv.tests.compat.ReleasedObjectsTest
 archive integrations/jcache caches dev.logkv.jcache.ReleasedTest
 archive integrations/kafka-streams state dev.logkv.kafka.streams.ReleasedTest long-keys
-generate tests/engine "store-$release-closed.zip" run tests/engine dev.logkv.testkit.GoldenStoreMaker "$release" "$out"
+generate tests/engine "store-$release-closed.zip" run tests/engine dev.logkv.testkit.golden.GoldenStoreMaker "$release" "$out"
 generate cluster "node-$release.zip" run cluster dev.logkv.cluster.node.GoldenServerMaker "$release" "$out"
 generate cli "copy-$release.zip" copy_and_stream

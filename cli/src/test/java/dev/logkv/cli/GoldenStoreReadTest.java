@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKV;
 import dev.logkv.build.Releases;
-import dev.logkv.testkit.GoldenKind;
-import dev.logkv.testkit.GoldenStore;
+import dev.logkv.testkit.golden.GoldenKind;
+import dev.logkv.testkit.golden.GoldenStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

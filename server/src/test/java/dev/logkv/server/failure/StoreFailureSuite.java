@@ -9,7 +9,7 @@ import dev.logkv.engine.base.task.ThreadScheduler;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.testkit.RespClient;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,8 +3,8 @@ package dev.logkv.server.testing;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.build.ColdStore;
-import dev.logkv.testkit.SimulatedFileSystem;
-import dev.logkv.testkit.SlowDisk;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SlowDisk;
 import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
 

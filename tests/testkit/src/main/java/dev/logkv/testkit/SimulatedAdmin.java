@@ -1,5 +1,6 @@
 package dev.logkv.testkit;
 
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.ProgressListener;
 import dev.logkv.Verification;
 import dev.logkv.engine.store.admin.StoreAdmin;

@@ -1,5 +1,6 @@
 package dev.logkv.testkit;
 
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.engine.tree.compaction.TreeShape;
@@ -52,7 +53,7 @@ public record SimulatedStore(LogKV db, SimulatedScheduler scheduler, VirtualCloc
     }
 
     /** Opens the store at the given location. The seed determines the order of background work. */
-    static SimulatedStore open(
+    public static SimulatedStore open(
             StoreLocation location,
             Options options,
             TreeShape shape,

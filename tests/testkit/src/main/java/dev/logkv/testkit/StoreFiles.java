@@ -1,5 +1,6 @@
 package dev.logkv.testkit;
 
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.engine.log.SegmentFiles;
@@ -28,7 +29,7 @@ public final class StoreFiles {
     /**
      * Fails if an obsolete file remains, or if the first log segment or a value segment is missing.
      */
-    static void assertAllNeeded(FileSystem fs, Path path) {
+    public static void assertAllNeeded(FileSystem fs, Path path) {
         try (Directory directory = fs.openDirectory(path);
                 Manifest manifest = Manifest.recover(directory)) {
             if (manifest == null) {

@@ -1,5 +1,8 @@
 package dev.logkv.testkit;
 
+import dev.logkv.testkit.fs.CrashImage;
+import dev.logkv.testkit.fs.CrashOptions;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import static dev.logkv.build.Utf8.bytes;
 
 import dev.logkv.engine.base.fs.Directory;
@@ -17,17 +20,17 @@ import java.util.TreeMap;
 /**
  * A base class that provides a simulated directory and its crash images as maps of file contents.
  */
-abstract class SimulationFixture {
+public abstract class SimulationFixture {
 
-    static final Path STORE = Path.of("/store");
+    public static final Path STORE = Path.of("/store");
 
-    final SimulatedFileSystem fs = SimulatedFileSystem.crashable(CrashOptions.of(7, 100_000));
-    final Directory directory = fs.openDirectory(STORE);
+    public final SimulatedFileSystem fs = SimulatedFileSystem.crashable(CrashOptions.of(7, 100_000));
+    public final Directory directory = fs.openDirectory(STORE);
 
     private int obligations;
 
     /** Returns a durable file. */
-    final StoreFile durable(String name, byte[] content) throws IOException {
+    public final StoreFile durable(String name, byte[] content) throws IOException {
         StoreFile file = directory.create(name);
         file.write(0, MemorySegment.ofArray(content));
         file.fsync();
@@ -36,7 +39,7 @@ abstract class SimulationFixture {
     }
 
     /** Returns every state that a crash at this instant can leave, by name of the image. */
-    final Map<String, Map<String, byte[]>> images() {
+    public final Map<String, Map<String, byte[]>> images() {
         Map<String, Map<String, byte[]>> images = new TreeMap<>();
         fs.boundary("now")
                 .images(++obligations)
@@ -45,20 +48,20 @@ abstract class SimulationFixture {
     }
 
     /** Returns the contents of a file in all images that have it. */
-    final List<byte[]> contents(String name) {
+    public final List<byte[]> contents(String name) {
         return images().values().stream()
                 .filter(files -> files.containsKey(name))
                 .map(files -> files.get(name))
                 .toList();
     }
 
-    static Map<String, byte[]> filesOf(CrashImage image) {
+    public static Map<String, byte[]> filesOf(CrashImage image) {
         try (SimulatedFileSystem opened = image.open()) {
             return filesOf(opened);
         }
     }
 
-    static Map<String, byte[]> filesOf(SimulatedFileSystem fs) {
+    public static Map<String, byte[]> filesOf(SimulatedFileSystem fs) {
         Map<String, byte[]> files = new TreeMap<>();
         try (Directory directory = fs.openDirectory(STORE)) {
             for (String name : directory.list()) {
@@ -75,26 +78,26 @@ abstract class SimulationFixture {
     }
 
     /** Returns the content of a file that must be there. */
-    static byte[] contentOf(Map<String, byte[]> files, String name) {
+    public static byte[] contentOf(Map<String, byte[]> files, String name) {
         return Objects.requireNonNull(files.get(name), name);
     }
 
-    static String string(byte[] bytes) {
+    public static String string(byte[] bytes) {
         return new String(bytes, StandardCharsets.US_ASCII);
     }
 
-    static MemorySegment text(String text) {
+    public static MemorySegment text(String text) {
         return MemorySegment.ofArray(bytes(text));
     }
 
     /** Returns an array filled with one value. */
-    static byte[] filled(int count, int value) {
+    public static byte[] filled(int count, int value) {
         byte[] bytes = new byte[count];
         MemorySegment.ofArray(bytes).fill((byte) value);
         return bytes;
     }
 
-    static void set(MemorySegment mapping, long offset, int value) {
+    public static void set(MemorySegment mapping, long offset, int value) {
         mapping.set(ValueLayout.JAVA_BYTE, offset, (byte) value);
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.LogKV;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.DiskFileSystem;
-import dev.logkv.testkit.WatchedLoads;
+import dev.logkv.testkit.fs.WatchedLoads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.DiskFileSystem;
 import dev.logkv.engine.base.fs.StoreFile;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

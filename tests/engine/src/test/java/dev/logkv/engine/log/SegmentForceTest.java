@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.logkv.testkit.Faults;
-import dev.logkv.testkit.FileOperation;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.Faults;
+import dev.logkv.testkit.fs.FileOperation;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;

@@ -17,7 +17,7 @@ import dev.logkv.engine.log.retention.FinishedSegments;
 import dev.logkv.engine.log.retention.LoadedFiles;
 import dev.logkv.engine.log.retention.SegmentFactory;
 import dev.logkv.engine.base.task.Signal;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.fuzz.FuzzFiles;
 import dev.logkv.testkit.fuzz.FuzzOracle;
 import dev.logkv.testkit.fuzz.FuzzTarget;

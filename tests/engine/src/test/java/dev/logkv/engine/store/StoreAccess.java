@@ -13,7 +13,7 @@ import dev.logkv.engine.store.write.PendingWrite;
 import dev.logkv.engine.store.write.PriorityAccess;
 import dev.logkv.engine.store.write.Take;
 import dev.logkv.engine.store.write.Update;
-import dev.logkv.testkit.QueuedWrite;
+import dev.logkv.testkit.crash.QueuedWrite;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;

@@ -8,7 +8,7 @@ import dev.logkv.engine.base.cache.ReadResources;
 import dev.logkv.engine.base.cache.Residency;
 import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.engine.base.fs.StoreFile;
-import dev.logkv.testkit.WatchedLoads;
+import dev.logkv.testkit.fs.WatchedLoads;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;

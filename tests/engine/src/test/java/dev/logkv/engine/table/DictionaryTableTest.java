@@ -8,7 +8,7 @@ import dev.logkv.Compression;
 import dev.logkv.DictionaryCompressor;
 import dev.logkv.LogKVException.Corruption;
 import dev.logkv.engine.base.cache.CompressorMemory;
-import dev.logkv.testkit.Change;
+import dev.logkv.testkit.crash.Change;
 import dev.logkv.testkit.Compressed;
 import java.io.IOException;
 import java.lang.foreign.Arena;

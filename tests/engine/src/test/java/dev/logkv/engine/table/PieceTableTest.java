@@ -10,7 +10,7 @@ import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.Loss;
 import dev.logkv.engine.table.lz4.Lz4;
-import dev.logkv.testkit.Change;
+import dev.logkv.testkit.crash.Change;
 import dev.logkv.testkit.fuzz.FuzzFiles;
 import java.io.IOException;
 import java.io.InputStream;

@@ -8,7 +8,7 @@ import dev.logkv.build.Effort;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.Operation;
 import dev.logkv.engine.base.entry.RangeDeletion;
-import dev.logkv.testkit.RandomKeys;
+import dev.logkv.testkit.model.RandomKeys;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -12,7 +12,7 @@ import dev.logkv.Expiry;
 import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
 import java.time.Duration;

@@ -17,7 +17,7 @@ import dev.logkv.Snapshot;
 import dev.logkv.Transaction;
 import dev.logkv.engine.serving.ServingBucket;
 import dev.logkv.engine.serving.ServingSnapshot;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
 import java.lang.foreign.MemorySegment;

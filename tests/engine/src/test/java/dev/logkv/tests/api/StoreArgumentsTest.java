@@ -16,7 +16,7 @@ import dev.logkv.build.ChildJvm;
 import dev.logkv.build.InSuite;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreOpener;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedScheduler;
 import dev.logkv.testkit.VirtualClock;
 import java.lang.foreign.Arena;

@@ -10,7 +10,7 @@ import dev.logkv.engine.base.fs.DiskFileSystem;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreOpener;
 import dev.logkv.engine.base.task.ThreadScheduler;
-import dev.logkv.testkit.DiskLocation;
+import dev.logkv.testkit.crash.DiskLocation;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.foreign.Arena;

@@ -10,7 +10,7 @@ import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreOpener;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedScheduler;
 import dev.logkv.testkit.VirtualClock;
 import java.lang.foreign.Arena;

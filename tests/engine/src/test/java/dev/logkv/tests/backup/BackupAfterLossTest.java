@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.backup.BackupRepository;
-import dev.logkv.testkit.CrashOptions;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.CrashOptions;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedScheduler;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;

@@ -16,7 +16,7 @@ import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.engine.serving.Leader;
 import dev.logkv.testkit.Compressed;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedScheduler;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;

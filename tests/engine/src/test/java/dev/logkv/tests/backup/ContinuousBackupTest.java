@@ -17,7 +17,7 @@ import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.continuous.BackgroundBackup;
 import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.serving.Leader;
-import dev.logkv.testkit.FileOperation;
+import dev.logkv.testkit.fs.FileOperation;
 import dev.logkv.tests.backup.MemoryBucket.Fault;
 import dev.logkv.tests.support.Interception;
 import dev.logkv.tests.support.QuietLog;

@@ -13,7 +13,7 @@ import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.DiskFileSystem;
 import dev.logkv.engine.tree.version.StoredManifest;
 import dev.logkv.engine.tree.version.Version;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
 import dev.logkv.tests.corruption.SmallTrees;

@@ -14,7 +14,7 @@ import dev.logkv.engine.log.SegmentDump;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreOpener;
 import dev.logkv.engine.tree.version.Manifest;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedScheduler;
 import dev.logkv.testkit.VirtualClock;
 import java.io.IOException;

@@ -13,7 +13,7 @@ import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.build.GoldenArchive;
 import dev.logkv.build.Releases;
-import dev.logkv.testkit.GoldenKind;
+import dev.logkv.testkit.golden.GoldenKind;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.math.BigDecimal;

@@ -10,7 +10,7 @@ import dev.logkv.LogKV;
 import dev.logkv.build.GoldenArchive;
 import dev.logkv.build.Releases;
 import dev.logkv.encryption.TinkCipher;
-import dev.logkv.testkit.GoldenKind;
+import dev.logkv.testkit.golden.GoldenKind;
 import dev.logkv.tests.backup.MemoryBucket;
 import java.io.IOException;
 import java.nio.file.Files;

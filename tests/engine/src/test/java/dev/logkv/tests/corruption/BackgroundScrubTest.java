@@ -6,7 +6,7 @@ import dev.logkv.Event;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.Stats;
-import dev.logkv.testkit.Change;
+import dev.logkv.testkit.crash.Change;
 import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;

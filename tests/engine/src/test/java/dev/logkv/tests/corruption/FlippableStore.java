@@ -4,7 +4,7 @@ import dev.logkv.Event;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.engine.tree.compaction.TreeShape;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
 import dev.logkv.tests.support.QuietLog;

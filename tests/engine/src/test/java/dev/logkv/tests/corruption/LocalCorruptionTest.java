@@ -15,7 +15,7 @@ import dev.logkv.Snapshot;
 import dev.logkv.Stats;
 import dev.logkv.Transaction;
 import dev.logkv.engine.tree.compaction.TreeShape;
-import dev.logkv.testkit.Change;
+import dev.logkv.testkit.crash.Change;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -6,7 +6,7 @@ import dev.logkv.Repair;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.Loss;
 import dev.logkv.engine.tree.version.ManifestFiles;
-import dev.logkv.testkit.Change;
+import dev.logkv.testkit.crash.Change;
 import dev.logkv.tests.corruption.DamagedStore.Repaired;
 import java.io.IOException;
 import java.nio.ByteBuffer;

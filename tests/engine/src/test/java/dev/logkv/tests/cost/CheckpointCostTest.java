@@ -11,7 +11,7 @@ import dev.logkv.Range;
 import dev.logkv.build.Costs;
 import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.testkit.Compressed;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
 import dev.logkv.tests.backup.BackupFixture;

@@ -7,7 +7,7 @@ import dev.logkv.engine.base.fs.FileStamp;
 import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.engine.base.fs.UninterruptibleOutput;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.tests.support.Interception;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;

@@ -1,10 +1,10 @@
 package dev.logkv.tests.crash;
 
-import dev.logkv.testkit.Change;
-import dev.logkv.testkit.CrashWorkload;
-import dev.logkv.testkit.History;
-import dev.logkv.testkit.HistoryListener;
-import dev.logkv.testkit.StoreAction;
+import dev.logkv.testkit.crash.Change;
+import dev.logkv.testkit.crash.CrashWorkload;
+import dev.logkv.testkit.crash.History;
+import dev.logkv.testkit.crash.HistoryListener;
+import dev.logkv.testkit.crash.StoreAction;
 import dev.logkv.testkit.VirtualClock;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,8 +3,8 @@ package dev.logkv.tests.crash;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.build.Effort;
-import dev.logkv.testkit.CrashWorkload;
-import dev.logkv.testkit.CrashWorkloads;
+import dev.logkv.testkit.crash.CrashWorkload;
+import dev.logkv.testkit.crash.CrashWorkloads;
 import java.util.List;
 
 /** The crash workloads that {@code -Dlogkv.only} selects. */

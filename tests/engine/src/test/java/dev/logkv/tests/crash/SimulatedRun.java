@@ -3,12 +3,12 @@ package dev.logkv.tests.crash;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.engine.store.StoreAccess;
-import dev.logkv.testkit.CrashOracle;
-import dev.logkv.testkit.CrashWorkload;
-import dev.logkv.testkit.History;
-import dev.logkv.testkit.SimulatedFileSystem;
-import dev.logkv.testkit.SimulatedLocation;
-import dev.logkv.testkit.StoreDriver;
+import dev.logkv.testkit.crash.CrashOracle;
+import dev.logkv.testkit.crash.CrashWorkload;
+import dev.logkv.testkit.crash.History;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
+import dev.logkv.testkit.crash.SimulatedLocation;
+import dev.logkv.testkit.crash.StoreDriver;
 import dev.logkv.testkit.StoreLocation;
 import dev.logkv.testkit.VirtualClock;
 import java.lang.foreign.Arena;

@@ -3,7 +3,7 @@ package dev.logkv.tests.crash;
 import dev.logkv.Bucket;
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
-import dev.logkv.testkit.Page;
+import dev.logkv.testkit.fs.Page;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.SplittableRandom;

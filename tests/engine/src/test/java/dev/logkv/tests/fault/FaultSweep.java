@@ -1,8 +1,8 @@
 package dev.logkv.tests.fault;
 
 import dev.logkv.build.Effort;
-import dev.logkv.testkit.CrashWorkload;
-import dev.logkv.testkit.Faults;
+import dev.logkv.testkit.crash.CrashWorkload;
+import dev.logkv.testkit.fs.Faults;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

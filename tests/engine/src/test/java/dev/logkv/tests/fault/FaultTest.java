@@ -1,6 +1,6 @@
 package dev.logkv.tests.fault;
 
-import static dev.logkv.testkit.Faults.Kind.NO_SPACE;
+import static dev.logkv.testkit.fs.Faults.Kind.NO_SPACE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,15 +12,15 @@ import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
 import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.engine.store.StoreAccess;
-import dev.logkv.testkit.Change;
-import dev.logkv.testkit.Faults;
-import dev.logkv.testkit.FileOperation;
-import dev.logkv.testkit.History;
-import dev.logkv.testkit.SimulatedFileSystem;
-import dev.logkv.testkit.SimulatedLocation;
+import dev.logkv.testkit.crash.Change;
+import dev.logkv.testkit.fs.Faults;
+import dev.logkv.testkit.fs.FileOperation;
+import dev.logkv.testkit.crash.History;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
+import dev.logkv.testkit.crash.SimulatedLocation;
 import dev.logkv.testkit.SimulatedStore;
-import dev.logkv.testkit.StoreAction;
-import dev.logkv.testkit.StoreDriver;
+import dev.logkv.testkit.crash.StoreAction;
+import dev.logkv.testkit.crash.StoreDriver;
 import dev.logkv.testkit.VirtualClock;
 import dev.logkv.tests.crash.SelectedWorkloads;
 import dev.logkv.tests.support.QuietLog;

@@ -3,7 +3,7 @@ package dev.logkv.tests.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.engine.memtable.MemoryAllocator;
-import dev.logkv.testkit.StoreAction;
+import dev.logkv.testkit.crash.StoreAction;
 import dev.logkv.tests.support.QuietLog;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

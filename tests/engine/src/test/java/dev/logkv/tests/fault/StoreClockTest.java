@@ -6,7 +6,7 @@ import dev.logkv.Codec;
 import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
 import java.time.Duration;

@@ -18,7 +18,7 @@ import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreAccess;
 import dev.logkv.engine.store.StoreOpener;
 import dev.logkv.engine.base.task.ThreadScheduler;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
 import dev.logkv.tests.support.SlowFileSystem;

@@ -10,7 +10,7 @@ import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.log.retention.Holds;
 import dev.logkv.engine.store.StoreAccess;
 import dev.logkv.testkit.SimulatedAdmin;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.logkv.tests.platform;
 
 import dev.logkv.engine.base.fs.FileSystem;
-import dev.logkv.testkit.CrashOptions;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.CrashOptions;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import org.junit.jupiter.api.Nested;
 
 /**

@@ -18,7 +18,7 @@ import dev.logkv.engine.serving.CacheOnly;
 import dev.logkv.engine.serving.Peek;
 import dev.logkv.engine.serving.ServingBucket;
 import dev.logkv.engine.serving.ServingSnapshot;
-import dev.logkv.testkit.SlowDisk;
+import dev.logkv.testkit.fs.SlowDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

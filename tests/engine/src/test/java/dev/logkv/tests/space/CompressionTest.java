@@ -11,7 +11,7 @@ import dev.logkv.Options;
 import dev.logkv.Stats;
 import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.SimulatedAdmin;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
 import dev.logkv.tests.corruption.DamagedStore;

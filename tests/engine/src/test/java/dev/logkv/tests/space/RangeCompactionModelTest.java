@@ -9,7 +9,7 @@ import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.build.Budget;
 import dev.logkv.testkit.Compressed;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
 import dev.logkv.tests.support.Seeds;

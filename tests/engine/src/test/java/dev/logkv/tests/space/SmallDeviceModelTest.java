@@ -10,7 +10,7 @@ import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
 import dev.logkv.tests.support.QuietLog;

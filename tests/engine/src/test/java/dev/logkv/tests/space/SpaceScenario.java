@@ -11,7 +11,7 @@ import dev.logkv.Stats;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.tree.version.LiveManifest;
 import dev.logkv.testkit.Compressed;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
 import java.io.IOException;

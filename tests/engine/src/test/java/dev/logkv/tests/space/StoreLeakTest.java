@@ -8,7 +8,7 @@ import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Snapshot;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
 import dev.logkv.tests.support.QuietLog;

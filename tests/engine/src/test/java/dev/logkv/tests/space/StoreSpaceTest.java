@@ -2,8 +2,8 @@ package dev.logkv.tests.space;
 
 import static dev.logkv.Durability.BUFFERED;
 import static dev.logkv.Durability.SYNC;
-import static dev.logkv.testkit.FileOperation.ALLOCATE;
-import static dev.logkv.testkit.FileOperation.WRITE;
+import static dev.logkv.testkit.fs.FileOperation.ALLOCATE;
+import static dev.logkv.testkit.fs.FileOperation.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,11 +20,11 @@ import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.log.retention.Holds;
 import dev.logkv.engine.store.StoreAccess;
-import dev.logkv.testkit.Change;
+import dev.logkv.testkit.crash.Change;
 import dev.logkv.testkit.Compressed;
-import dev.logkv.testkit.CrashOptions;
-import dev.logkv.testkit.Faults;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.CrashOptions;
+import dev.logkv.testkit.fs.Faults;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.StoreFiles;
 import dev.logkv.testkit.VirtualClock;

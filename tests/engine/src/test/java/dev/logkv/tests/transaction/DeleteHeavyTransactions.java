@@ -1,6 +1,6 @@
 package dev.logkv.tests.transaction;
 
-import dev.logkv.testkit.RandomKeys;
+import dev.logkv.testkit.model.RandomKeys;
 import dev.logkv.testkit.VirtualClock;
 import dev.logkv.tests.transaction.TransactionHistory.Pair;
 import dev.logkv.tests.transaction.TransactionModel.Write;

@@ -12,7 +12,7 @@ import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.Transaction;
 import dev.logkv.engine.store.StoreAccess;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
 import java.time.Duration;

@@ -16,7 +16,7 @@ import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreAccess;
 import dev.logkv.engine.store.StoreOpener;
 import dev.logkv.engine.base.task.Scheduler;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import java.lang.foreign.Arena;
 import java.lang.reflect.InvocationHandler;

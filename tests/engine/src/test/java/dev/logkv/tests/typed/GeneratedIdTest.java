@@ -16,7 +16,7 @@ import dev.logkv.Transaction;
 import dev.logkv.TypedBucket;
 import dev.logkv.TypedEntry;
 import dev.logkv.engine.tree.compaction.TreeShape;
-import dev.logkv.testkit.SimulatedEnvironment;
+import dev.logkv.testkit.model.SimulatedEnvironment;
 import java.lang.invoke.MethodHandles;
 import java.time.Duration;
 import java.util.List;

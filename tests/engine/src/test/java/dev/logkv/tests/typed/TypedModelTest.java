@@ -17,7 +17,7 @@ import dev.logkv.TypedEntry;
 import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
 import dev.logkv.engine.tree.compaction.TreeShape;
-import dev.logkv.testkit.SimulatedEnvironment;
+import dev.logkv.testkit.model.SimulatedEnvironment;
 import dev.logkv.tests.support.LoggedMessages;
 import dev.logkv.tests.support.Seeds;
 import dev.logkv.tests.typed.Users.Place;

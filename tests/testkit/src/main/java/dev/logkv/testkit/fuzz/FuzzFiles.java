@@ -2,7 +2,7 @@ package dev.logkv.testkit.fuzz;
 
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.StoreFile;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;

@@ -12,7 +12,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreOpener;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.tests.support.QuietLog;
 import java.lang.foreign.Arena;

@@ -12,7 +12,7 @@ import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.SegmentFuzz;
 import dev.logkv.engine.log.SegmentImage;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.fuzz.FuzzFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;

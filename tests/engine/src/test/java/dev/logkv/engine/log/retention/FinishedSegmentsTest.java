@@ -13,7 +13,7 @@ import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.SegmentHeader;
 import dev.logkv.engine.store.StoreAccess;
 import dev.logkv.engine.base.task.Signal;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import dev.logkv.engine.log.LogFiles;
 import dev.logkv.engine.log.LogPosition;
 import dev.logkv.engine.log.SegmentHeader;
 import dev.logkv.engine.store.StoreAccess;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
 import java.io.IOException;

@@ -21,7 +21,7 @@ import dev.logkv.engine.log.retention.Holds;
 import dev.logkv.engine.log.retention.LogGap;
 import dev.logkv.engine.store.StoreAccess;
 import dev.logkv.testkit.Compressed;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import dev.logkv.ProgressListener;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.table.Table;
 import dev.logkv.engine.tree.version.StoredManifest;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
 import java.io.IOException;

@@ -13,7 +13,7 @@ import dev.logkv.engine.table.TableCursor;
 import dev.logkv.engine.table.TableProperties;
 import dev.logkv.engine.table.TableSettings;
 import dev.logkv.engine.table.TableWriter;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

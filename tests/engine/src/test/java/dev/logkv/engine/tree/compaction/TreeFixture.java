@@ -26,7 +26,7 @@ import dev.logkv.engine.table.TableSettings;
 import dev.logkv.engine.tree.version.Run;
 import dev.logkv.engine.tree.version.TableMeta;
 import dev.logkv.engine.tree.version.Version;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;

@@ -7,7 +7,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.SegmentId;
 import dev.logkv.engine.base.fs.StoreFile;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;

@@ -3,11 +3,11 @@ package dev.logkv.engine.tree.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.build.Effort;
-import dev.logkv.testkit.Boundary;
-import dev.logkv.testkit.CrashImage;
-import dev.logkv.testkit.CrashOptions;
-import dev.logkv.testkit.FsyncReach;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.Boundary;
+import dev.logkv.testkit.fs.CrashImage;
+import dev.logkv.testkit.fs.CrashOptions;
+import dev.logkv.testkit.fs.FsyncReach;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -3,12 +3,12 @@ package dev.logkv.engine.tree.version;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.testkit.CrashImage;
-import dev.logkv.testkit.CrashOptions;
-import dev.logkv.testkit.Faults;
-import dev.logkv.testkit.FileOperation;
-import dev.logkv.testkit.FsyncReach;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.CrashImage;
+import dev.logkv.testkit.fs.CrashOptions;
+import dev.logkv.testkit.fs.Faults;
+import dev.logkv.testkit.fs.FileOperation;
+import dev.logkv.testkit.fs.FsyncReach;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.logkv.testkit.FileOperation;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.FileOperation;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;

@@ -16,7 +16,7 @@ import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.engine.base.task.Scheduler;
-import dev.logkv.testkit.SimulatedFileSystem;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedScheduler;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
