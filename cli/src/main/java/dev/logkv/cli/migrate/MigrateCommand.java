@@ -1,5 +1,15 @@
 package dev.logkv.cli.migrate;
 
+import dev.logkv.cli.migrate.follow.Cutover;
+import dev.logkv.cli.migrate.follow.CutoverRequest;
+import dev.logkv.cli.migrate.connect.Databases;
+import dev.logkv.cli.migrate.copy.FileCopy;
+import dev.logkv.cli.migrate.follow.Follower;
+import dev.logkv.cli.migrate.connect.Login;
+import dev.logkv.cli.migrate.copy.Match;
+import dev.logkv.cli.migrate.copy.Migration;
+import dev.logkv.cli.migrate.report.Report;
+import dev.logkv.cli.migrate.copy.ScanCopy;
 import dev.logkv.cli.command.CommandContext;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.ExitCodes;

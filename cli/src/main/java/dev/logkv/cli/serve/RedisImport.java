@@ -6,7 +6,7 @@ import dev.logkv.cli.command.DiskStores;
 import dev.logkv.cli.config.RedisSettings;
 import dev.logkv.cli.console.Interruption;
 import dev.logkv.cli.console.Streams;
-import dev.logkv.cli.migrate.SavedData;
+import dev.logkv.cli.migrate.saved.SavedData;
 import dev.logkv.server.ServerOptions;
 import java.io.FileNotFoundException;
 import java.io.IOException;

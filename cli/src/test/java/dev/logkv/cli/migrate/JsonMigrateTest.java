@@ -1,5 +1,9 @@
 package dev.logkv.cli.migrate;
 
+import dev.logkv.cli.migrate.connect.Deployment;
+import dev.logkv.cli.migrate.write.DocumentWriter;
+import dev.logkv.cli.migrate.connect.Login;
+import dev.logkv.cli.migrate.connect.Writes;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,7 @@
 package dev.logkv.cli.migrate;
 
+import dev.logkv.cli.migrate.follow.Replicated;
+import dev.logkv.cli.migrate.connect.RespInput;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -14,7 +16,7 @@ import java.util.stream.Stream;
  * Makes a LogKV server look like a Redis master. Its snapshot is empty, and its replication stream
  * is what the test says. All clients share one connection to the server, and so one database.
  */
-final class MockMaster implements AutoCloseable {
+public final class MockMaster implements AutoCloseable {
     private static final String MARK = "m".repeat(40);
 
     private final ServerSocket listener = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
@@ -27,12 +29,12 @@ final class MockMaster implements AutoCloseable {
     private boolean isPaused;
     private int replicaCount;
 
-    MockMaster(Server data) throws IOException {
+    public MockMaster(Server data) throws IOException {
         this.data = data;
         Thread.ofPlatform().daemon().start(this::accept);
     }
 
-    Server address() {
+    public Server address() {
         return new Server(listener.getLocalPort());
     }
 
@@ -47,7 +49,7 @@ final class MockMaster implements AutoCloseable {
     }
 
     /** Adds commands to {@code INFO commandstats}, without running them. */
-    synchronized void showCalls(long count, String... names) {
+    public synchronized void showCalls(long count, String... names) {
         for (String name : names) {
             statistics.append("cmdstat_" + name + ":calls=" + count + ",rejected_calls=1\r\n");
         }

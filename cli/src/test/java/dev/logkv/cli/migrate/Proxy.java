@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /** Relays connections to a port on loopback, and interferes once, when a client sends a text. */
-final class Proxy implements AutoCloseable {
+public final class Proxy implements AutoCloseable {
 
     private final ServerSocket listener = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
     private final AtomicBoolean hasFired = new AtomicBoolean();
@@ -25,7 +25,7 @@ final class Proxy implements AutoCloseable {
      * @param action runs before the text is forwarded
      * @param hangsUp whether the connection then ends, as soon as the server replies
      */
-    Proxy(int serverPort, String text, Runnable action, boolean hangsUp) throws IOException {
+    public Proxy(int serverPort, String text, Runnable action, boolean hangsUp) throws IOException {
         this.serverPort = serverPort;
         this.text = text;
         this.action = action;
@@ -34,11 +34,11 @@ final class Proxy implements AutoCloseable {
     }
 
     /** Replaces a word with blanks in everything that passes from now on. */
-    void hide(String word) {
+    public void hide(String word) {
         hidden = word;
     }
 
-    int port() {
+    public int port() {
         return listener.getLocalPort();
     }
 

@@ -10,10 +10,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Data of every type, at the edges of what a migration handles. */
-final class Samples {
+public final class Samples {
 
     /** A deadline in the distant future. */
-    static final long LATER = 99_000_000_000_123L;
+    public static final long LATER = 99_000_000_000_123L;
 
     private static final String BINARY = "\0\u00ff\r\n {\u0080";
     private static final String MAX = "18446744073709551615";
@@ -56,7 +56,7 @@ final class Samples {
         return IntStream.range(0, LARGE).mapToObj(part).collect(Collectors.joining());
     }
 
-    static void assertEqual(Server source, Server target, List<String> keys) {
+    public static void assertEqual(Server source, Server target, List<String> keys) {
         for (String key : keys) {
             assertThat(target.dump(key)).as(key).isEqualTo(source.dump(key)).doesNotContain("none");
         }

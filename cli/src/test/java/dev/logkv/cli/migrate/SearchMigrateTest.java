@@ -1,5 +1,7 @@
 package dev.logkv.cli.migrate;
 
+import dev.logkv.cli.migrate.connect.Reply;
+import dev.logkv.cli.migrate.write.SearchIndexes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.cli.Cli;

@@ -17,33 +17,33 @@ import java.util.concurrent.ConcurrentHashMap;
  * A test's own connection to a server on loopback. It shares no code with the command. Strings
  * stand for their bytes in ISO 8859-1, and an error is its text after a minus sign.
  */
-final class Server implements AutoCloseable {
+public final class Server implements AutoCloseable {
 
-    final int port;
+    public final int port;
     private final Map<Integer, RespClient> connections = new ConcurrentHashMap<>();
     private String login = "";
 
-    Server(int port) {
+    public Server(int port) {
         this.port = port;
     }
 
-    String url() {
+    public String url() {
         return "redis://" + login + "127.0.0.1:" + port;
     }
 
     /** Returns the same server with a user in its URL. */
-    Server as(String user) {
+    public Server as(String user) {
         var server = new Server(port);
         server.login = user + "@";
         return server;
     }
 
-    List<String> keys() {
+    public List<String> keys() {
         return ((List<?>) call("KEYS", "*")).stream().map(String.class::cast).toList();
     }
 
     /** Runs commands whose words are separated by spaces, and expects no error. */
-    Server run(String... commands) {
+    public Server run(String... commands) {
         for (String command : commands) {
             assertThat(text(command)).as(command).doesNotMatch("-[A-Z].*");
         }
@@ -51,12 +51,12 @@ final class Server implements AutoCloseable {
     }
 
     /** Returns the reply to a command whose words are separated by spaces. */
-    String text(String command) {
+    public String text(String command) {
         return String.valueOf(call((Object[]) command.split(" ")));
     }
 
     /** Runs a command, and follows redirections. */
-    Object call(Object... words) {
+    public Object call(Object... words) {
         Object reply = callAt(port, words);
         while (reply instanceof String error && error.startsWith("-MOVED")) {
             reply = callAt(Integer.parseInt(error.substring(error.lastIndexOf(':') + 1)), words);

@@ -26,21 +26,21 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Starts servers for a test, and stops them after it. */
-final class Servers implements AfterEachCallback {
+public final class Servers implements AfterEachCallback {
 
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
 
-    static Cli.Result migrate(Server source, Server target, Object... options) {
+    public static Cli.Result migrate(Server source, Server target, Object... options) {
         Stream<Object> command = Stream.of("migrate", source.url(), target.url());
         return Cli.run(Stream.concat(command, Stream.of(options)).toArray());
     }
 
-    static void assertMigrates(Server source, Server target, Object... options) {
+    public static void assertMigrates(Server source, Server target, Object... options) {
         Cli.Result result = migrate(source, target, options);
         assertThat(result.exitCode()).as(result.err()).isZero();
     }
 
-    Server logkv() {
+    public Server logkv() {
         return logkv(ServerOptions.builder());
     }
 
@@ -50,7 +50,7 @@ final class Servers implements AfterEachCallback {
         return keep(new Server(server.address().getPort()));
     }
 
-    Server logkvWithoutScriptsOrJson() {
+    public Server logkvWithoutScriptsOrJson() {
         return logkv(ServerOptions.builder().scripts(false).jsonType(false));
     }
 
@@ -159,12 +159,12 @@ final class Servers implements AfterEachCallback {
     }
 
     /** Returns a server behind a proxy, which runs an action before it first forwards a text. */
-    Server intercept(Server server, String text, Runnable action) throws IOException {
+    public Server intercept(Server server, String text, Runnable action) throws IOException {
         return new Server(keep(new Proxy(server.port, text, action, false)).port());
     }
 
     /** Returns a server behind a proxy, which once withholds the replies to a text and hangs up. */
-    Server dropReply(Server server, String text) throws IOException {
+    public Server dropReply(Server server, String text) throws IOException {
         return new Server(keep(new Proxy(server.port, text, () -> {}, true)).port());
     }
 
@@ -197,7 +197,7 @@ final class Servers implements AfterEachCallback {
         }
     }
 
-    <T extends AutoCloseable> T keep(T resource) {
+    public <T extends AutoCloseable> T keep(T resource) {
         started.push(resource);
         return resource;
     }
