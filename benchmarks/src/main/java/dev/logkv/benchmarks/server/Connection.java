@@ -27,7 +27,7 @@ public final class Connection implements Closeable {
     private final StringBuilder unsent = new StringBuilder();
 
     /** An error reply, after which the connection can still be used. */
-    static final class ErrorReply extends IOException {
+    public static final class ErrorReply extends IOException {
         private static final long serialVersionUID = 1;
 
         private final String text;
@@ -37,7 +37,7 @@ public final class Connection implements Closeable {
             this.text = text;
         }
 
-        String[] words() {
+        public String[] words() {
             return text.split(" ");
         }
     }
@@ -47,7 +47,7 @@ public final class Connection implements Closeable {
         this.out = out;
     }
 
-    static Connection open(InetSocketAddress address, Duration timeout) throws IOException {
+    public static Connection open(InetSocketAddress address, Duration timeout) throws IOException {
         var socket = new Socket();
         try {
             int millis = Math.toIntExact(timeout.toMillis());
@@ -62,7 +62,7 @@ public final class Connection implements Closeable {
     }
 
     /** Runs a command and returns its reply. */
-    String call(String... command) throws IOException {
+    public String call(String... command) throws IOException {
         send(command);
         flush();
         return read();
@@ -83,7 +83,7 @@ public final class Connection implements Closeable {
     }
 
     /** Runs a command, and throws unless it has the expected reply. */
-    void expect(String expected, String... command) throws IOException {
+    public void expect(String expected, String... command) throws IOException {
         send(command);
         flush();
         expectReply(expected, command[0]);

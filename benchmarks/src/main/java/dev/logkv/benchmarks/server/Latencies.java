@@ -6,13 +6,13 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
 /** A time for each request of a paced run, in the order in which they were due. */
-final class Latencies {
+public final class Latencies {
 
     private final int rate;
     private final int[] micros;
 
     /** The distribution of a period, in milliseconds. */
-    record Percentiles(double p50, double p99, double p999, double max) {
+    public record Percentiles(double p50, double p99, double p999, double max) {
 
         /** Reduces each percentile on its own, for example to its median. */
         static Percentiles combine(List<Percentiles> all, ToDoubleFunction<List<Double>> reduce) {
@@ -38,7 +38,7 @@ final class Latencies {
     }
 
     /** Returns when a request's time ended, in seconds from the start of the run. */
-    double endSeconds(int request) {
+    public double endSeconds(int request) {
         return (double) request / rate + micros[request] / 1e6;
     }
 
@@ -50,7 +50,7 @@ final class Latencies {
     }
 
     /** Returns the period that begins with a request. It must end within the run. */
-    Percentiles from(int request, int seconds) {
+    public Percentiles from(int request, int seconds) {
         int[] sorted = Arrays.stream(micros, request, request + seconds * rate).sorted().toArray();
         return new Percentiles(
                 millis(sorted, 500),

@@ -13,20 +13,20 @@ import java.util.function.Function;
 /**
  * The rounds of a latency benchmark, and their tables. All rounds have the same periods and costs.
  */
-final class LatencyTable {
+public final class LatencyTable {
 
     private final Map<ServerKind, List<Pacing.Round>> rounds = new EnumMap<>(ServerKind.class);
 
-    void add(ServerKind server, Pacing.Round round) {
+    public void add(ServerKind server, Pacing.Round round) {
         rounds.computeIfAbsent(server, _ -> new ArrayList<>()).add(round);
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return rounds.isEmpty();
     }
 
     /** Returns each period's percentiles for each server, and LogKV's divided by each peer's. */
-    List<List<String>> percentiles() {
+    public List<List<String>> percentiles() {
         var rows = new ArrayList<List<String>>();
         rows.add(List.of("period", "server", "p50, ms", "p99, ms", "p99.9, ms", "maximum, ms"));
         for (String period : anyRound().periods().keySet()) {
@@ -54,7 +54,7 @@ final class LatencyTable {
     }
 
     /** Returns a further row of {@link #percentiles}: one of LogKV's periods divided by another. */
-    List<String> ratios(String period, String base) {
+    public List<String> ratios(String period, String base) {
         return ratios(
                 period + " / " + base,
                 ServerKind.LOGKV.title(),
@@ -62,7 +62,7 @@ final class LatencyTable {
                 median(ServerKind.LOGKV, base));
     }
 
-    List<List<String>> costs() {
+    public List<List<String>> costs() {
         var header = new ArrayList<>(List.of("server"));
         header.addAll(anyRound().costs().keySet());
         var rows = new ArrayList<List<String>>(List.of(header));

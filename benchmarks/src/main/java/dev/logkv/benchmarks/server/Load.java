@@ -22,7 +22,7 @@ import java.util.Objects;
  * A closed-loop client on one thread: each reply is checked and followed by a new request on its
  * connection. It goes through the keys in a scattered order. Not thread-safe.
  */
-final class Load {
+public final class Load {
 
     /** The limit for the keys and values that are in flight on one connection. */
     static final int WINDOW_BYTES = 40_000;
@@ -40,16 +40,16 @@ final class Load {
     private final Duration timeout;
 
     /** A node's port, and the prefix of the keys that it gets. */
-    record Target(int port, String prefix, boolean isFollower) {
-        Target(int port, String prefix) {
+    public record Target(int port, String prefix, boolean isFollower) {
+        public Target(int port, String prefix) {
             this(port, prefix, false);
         }
     }
 
     /** The results of a run. The CPU time is the client's. */
-    record Result(long requests, double rate, double cpuMicros) {}
+    public record Result(long requests, double rate, double cpuMicros) {}
 
-    Load(int keys, int valueBytes, int connectionsMax, Duration timeout) {
+    public Load(int keys, int valueBytes, int connectionsMax, Duration timeout) {
         var dataset = new Dataset(valueBytes);
         values = new byte[keys][];
         Arrays.setAll(values, key -> dataset.value(key).getBytes(StandardCharsets.ISO_8859_1));
@@ -58,18 +58,18 @@ final class Load {
     }
 
     /** Returns how many requests may be in flight. */
-    static int inFlightMax(int valueBytes, int connections) {
+    public static int inFlightMax(int valueBytes, int connections) {
         return WINDOW_BYTES / (REQUEST_BYTES + valueBytes) * connections;
     }
 
     /** Writes every key once. */
-    void fill(ServerKind kind, Target target, int inFlight) throws IOException {
+    public void fill(ServerKind kind, Target target, int inFlight) throws IOException {
         new Run(Workload.SET, values.length, Double.POSITIVE_INFINITY)
                 .execute(kind, List.of(target), inFlight);
     }
 
     /** Runs SET or GET for a time. The connections are dealt to the targets. */
-    Result run(
+    public Result run(
             ServerKind kind, List<Target> targets, Workload workload, int inFlight, double seconds)
             throws IOException {
         return new Run(workload, Long.MAX_VALUE, seconds).execute(kind, targets, inFlight);

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * collections do not show. A second thread only wakes it, because a selector's timeout is in whole
  * milliseconds. Not thread-safe.
  */
-final class PacedLoad {
+public final class PacedLoad {
 
     static final int VALUE_BYTES_MAX = 32_768;
 
@@ -91,7 +91,7 @@ final class PacedLoad {
      * @param sendDelays the part of that time until the client noticed that the request was due
      * @param refused the numbers of the requests at which a connection was refused
      */
-    record Result(Latencies latencies, Latencies sendDelays, BitSet refused) {}
+    public record Result(Latencies latencies, Latencies sendDelays, BitSet refused) {}
 
     /** Allocates all that the run needs. The clock is in nanoseconds. */
     PacedLoad(Plan plan, Duration timeout, LongSupplier clock) {

@@ -30,9 +30,9 @@ import picocli.CommandLine.Option;
                 client first warms up in its own process. Each GET must return that key's value, and a cluster's
                 replicas must end with equal digests.\
                 """)
-final class Pacing {
+public final class Pacing {
 
-    static final String LATER = "later";
+    public static final String LATER = "later";
 
     private static final int RATE_MAX = 1_000_000;
 
@@ -93,19 +93,19 @@ final class Pacing {
      * @param periods those that the report shows, by name
      * @param costs what it took, by name and unit
      */
-    record Round(
+    public record Round(
             List<Percentiles> windows,
             Map<String, Percentiles> periods,
             Map<String, Double> costs) {}
 
     /** A round, and the times that it summarizes. */
-    record Measured(PacedLoad.Result result, Round round) {}
+    public record Measured(PacedLoad.Result result, Round round) {}
 
-    Pacing(int rate) {
+    public Pacing(int rate) {
         this.rate = rate;
     }
 
-    void validate() {
+    public void validate() {
         requireRange("--rate", rate, 1, RATE_MAX);
         requireRange("--window", windowSeconds, 1, 1_800);
         requireRange("--seconds", seconds, 2.0 * windowSeconds, 3_600);
@@ -118,22 +118,22 @@ final class Pacing {
         quiet.validate();
     }
 
-    int rate() {
+    public int rate() {
         return rate;
     }
 
-    int seconds() {
+    public int seconds() {
         return seconds;
     }
 
-    int rounds() {
+    public int rounds() {
         return rounds;
     }
 
     /**
      * Runs the client on {@link ScratchServer}s, with the redirections and backlogs of real ones.
      */
-    void warmUp(Duration timeout) throws IOException {
+    public void warmUp(Duration timeout) throws IOException {
         var steady =
                 new PacedLoad.Plan(
                         WARM_UP_RATE, WARM_UP_RUN_SECONDS, WARM_UP_KEYS, valueBytes, connections);
@@ -151,7 +151,7 @@ final class Pacing {
      * Returns a client for a run and some seconds after it, once this JVM has no collection or
      * compilation left to do. Call it before a server starts.
      */
-    PacedLoad client(int furtherSeconds, Duration timeout)
+    public PacedLoad client(int furtherSeconds, Duration timeout)
             throws IOException, InterruptedException {
         var plan =
                 new PacedLoad.Plan(rate, seconds + furtherSeconds, keys, valueBytes, connections);
@@ -170,7 +170,7 @@ final class Pacing {
     }
 
     /** Runs a round that calls {@link #run}, and repeats it if the machine paused during that. */
-    Round quietRound(QuietRounds.Step<Round> round, Consumer<String> progress)
+    public Round quietRound(QuietRounds.Step<Round> round, Consumer<String> progress)
             throws IOException, InterruptedException {
         QuietRounds.Attempt<Round> kept = quiet.run(round, progress);
         kept.result().costs().put(QuietRounds.PAUSE_COLUMN, kept.pauseMillis());
@@ -181,7 +181,7 @@ final class Pacing {
      * Runs a client on servers, of which the first gets the requests. The caller may add periods
      * and costs to the round.
      */
-    Measured run(PacedLoad load, List<Server> servers) throws IOException, InterruptedException {
+    public Measured run(PacedLoad load, List<Server> servers) throws IOException, InterruptedException {
         double cpuBefore = Server.cpuSeconds(servers);
         long compiledBefore = compilationMillis();
         PacedLoad.Result result =
@@ -211,7 +211,7 @@ final class Pacing {
         return periods;
     }
 
-    String describe() {
+    public String describe() {
         return String.format(
                 Locale.ROOT,
                 "Requests per second: %,d, half of them `SET`; connections: %d; keys: %,d; value bytes:"

@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
 /** What the benchmarks of servers share: options, the sandbox, the report and the exit code. */
 public abstract class Part implements Callable<Integer> {
 
-    static final double MEBIBYTE = 1 << 20;
+    public static final double MEBIBYTE = 1 << 20;
 
     /** The first call of the launcher in a checkout builds it. */
     private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(10);
@@ -96,7 +96,7 @@ public abstract class Part implements Callable<Integer> {
     }
 
     /** Returns the servers whose programs run, and notes their versions or their absence. */
-    final List<ServerKind> available(Sandbox sandbox, List<ServerKind> kinds)
+    public final List<ServerKind> available(Sandbox sandbox, List<ServerKind> kinds)
             throws IOException, InterruptedException {
         var available = new ArrayList<ServerKind>();
         for (ServerKind kind : kinds) {
@@ -123,7 +123,7 @@ public abstract class Part implements Callable<Integer> {
     }
 
     /** Returns a server that is not started yet; the prefix is put before its command line. */
-    final Server server(Sandbox sandbox, ServerKind kind, boolean sync, List<String> prefix)
+    public final Server server(Sandbox sandbox, ServerKind kind, boolean sync, List<String> prefix)
             throws IOException {
         var program = new ArrayList<>(prefix);
         program.add(program(kind));
@@ -131,21 +131,21 @@ public abstract class Part implements Callable<Integer> {
     }
 
     /** Returns a loopback port that is free now. */
-    final int nextPort() throws IOException {
+    public final int nextPort() throws IOException {
         return firstPort == 0 ? Ports.next() : Ports.chosen(firstPort + portsTaken++);
     }
 
     /** Adds a line to the report's description of the setup. */
-    final void note(String line) {
+    public final void note(String line) {
         notes.add(line);
     }
 
     /** Adds one round's result to the raw results. */
-    final void keep(String name, Object sample) {
+    public final void keep(String name, Object sample) {
         samples.computeIfAbsent(name, _ -> new ArrayList<>()).add(sample);
     }
 
-    final void progress(String line) {
+    public final void progress(String line) {
         spec.commandLine().getOut().println(line);
         spec.commandLine().getOut().flush();
     }
@@ -174,12 +174,12 @@ public abstract class Part implements Callable<Integer> {
     }
 
     /** Returns the distinct numbers of a comma-separated list. */
-    static List<Integer> numbers(String option, String list) {
+    public static List<Integer> numbers(String option, String list) {
         return sequence(option, list).stream().distinct().toList();
     }
 
     /** Like {@link #numbers}, but keeps repetitions. */
-    static List<Integer> sequence(String option, String list) {
+    public static List<Integer> sequence(String option, String list) {
         if (!list.matches("[1-9]\\d{0,3}(,[1-9]\\d{0,3})*")) {
             throw new IllegalArgumentException(
                     option + " is " + list + "; must be numbers between 1 and 9,999");
@@ -187,11 +187,11 @@ public abstract class Part implements Callable<Integer> {
         return Stream.of(list.split(",")).map(Integer::valueOf).toList();
     }
 
-    static double secondsSince(long nanos) {
+    public static double secondsSince(long nanos) {
         return (System.nanoTime() - nanos) / 1e9;
     }
 
-    final String program(ServerKind kind) {
+    public final String program(ServerKind kind) {
         return kind == ServerKind.LOGKV ? logkv : peerProgram(kind);
     }
 }

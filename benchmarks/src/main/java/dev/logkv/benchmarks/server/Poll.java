@@ -6,19 +6,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Waits for a state of other processes. */
-final class Poll {
+public final class Poll {
 
     private static final Duration INTERVAL = Duration.ofMillis(100);
 
     private Poll() {}
 
     /** Returns null or throws while the state is not reached. */
-    interface Probe<T> {
+    public interface Probe<T> {
         @Nullable T run() throws IOException, InterruptedException;
     }
 
     /** Returns the first result, unless the limit passes or one of the servers exits. */
-    static <T> T until(String state, Duration limit, List<Server> servers, Probe<T> probe)
+    public static <T> T until(String state, Duration limit, List<Server> servers, Probe<T> probe)
             throws IOException, InterruptedException {
         long began = System.nanoTime();
         String reason = "";

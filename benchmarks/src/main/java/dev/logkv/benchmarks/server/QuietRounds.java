@@ -13,9 +13,9 @@ import picocli.CommandLine.Option;
  * Repeats a round during which the machine paused, because a pause would be charged to the server.
  * The choice among the attempts depends only on the pauses, never on the results. Not thread-safe.
  */
-final class QuietRounds {
+public final class QuietRounds {
 
-    static final String PAUSE_COLUMN = "machine's longest pause, ms";
+    public static final String PAUSE_COLUMN = "machine's longest pause, ms";
 
     @Option(
             names = "--pause",
@@ -32,20 +32,20 @@ final class QuietRounds {
     private long endedNanos;
 
     /** A round, or a part of one. */
-    interface Step<T> {
+    public interface Step<T> {
         T run() throws IOException, InterruptedException;
     }
 
     /** A round's result, and the machine's longest pause during its measurement; 0 for none. */
-    record Attempt<T>(T result, double pauseMillis) {}
+    public record Attempt<T>(T result, double pauseMillis) {}
 
-    void validate() {
+    public void validate() {
         requireRange("--pause", pauseMillis, 10, 60_000);
         requireRange("--attempts", attempts, 1, 100);
     }
 
     /** Runs a round, which must {@link #watch} its measurement, until the machine is quiet. */
-    <T> Attempt<T> run(Step<T> round, Consumer<String> progress)
+    public <T> Attempt<T> run(Step<T> round, Consumer<String> progress)
             throws IOException, InterruptedException {
         return choose(
                 () -> {
@@ -62,7 +62,7 @@ final class QuietRounds {
     }
 
     /** Runs the part of a round in which pauses count. */
-    <T> T watch(Step<T> measurement) throws IOException, InterruptedException {
+    public <T> T watch(Step<T> measurement) throws IOException, InterruptedException {
         beganNanos = System.nanoTime();
         T result = measurement.run();
         endedNanos = System.nanoTime();
@@ -88,7 +88,7 @@ final class QuietRounds {
         return best;
     }
 
-    String describe() {
+    public String describe() {
         String text =
                 String.format(
                         Locale.ROOT,

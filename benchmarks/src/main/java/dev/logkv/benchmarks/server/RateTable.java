@@ -15,7 +15,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The samples of the rate benchmarks, and their tables. A failed cell shows no figures. */
-final class RateTable {
+public final class RateTable {
 
     private static final String FAILED = "FAILED";
 
@@ -24,20 +24,20 @@ final class RateTable {
     private final Set<Cell> failed = new HashSet<>();
 
     /** One test with one pipeline length on one server. */
-    record Cell(int pipeline, Workload workload, ServerKind server) {
-        String name() {
+    public record Cell(int pipeline, Workload workload, ServerKind server) {
+        public String name() {
             return workload + ", " + pipeline + ", " + server.title();
         }
     }
 
     /** One round of a cell: requests per second, and the server's CPU time per request. */
-    record Sample(double rate, double cpuMicros) {}
+    public record Sample(double rate, double cpuMicros) {}
 
-    RateTable(List<ServerKind> servers) {
+    public RateTable(List<ServerKind> servers) {
         this.servers = servers;
     }
 
-    void add(Cell cell, Sample sample) {
+    public void add(Cell cell, Sample sample) {
         samples.computeIfAbsent(cell, _ -> new ArrayList<>()).add(sample);
     }
 
@@ -50,7 +50,7 @@ final class RateTable {
     }
 
     /** Returns the rates with their ranges, and LogKV's rate divided by each peer's. */
-    List<List<String>> rates(int pipeline, List<Workload> workloads) {
+    public List<List<String>> rates(int pipeline, List<Workload> workloads) {
         var columns = new LinkedHashMap<String, Function<Workload, String>>();
         addValues(columns, pipeline, ", requests/s", Sample::rate);
         addRatios(columns, pipeline, Sample::rate, Figures::speedUp);
@@ -58,7 +58,7 @@ final class RateTable {
     }
 
     /** Returns the CPU time per request, and LogKV's divided by each peer's. */
-    List<List<String>> cpu(int pipeline, List<Workload> workloads) {
+    public List<List<String>> cpu(int pipeline, List<Workload> workloads) {
         var columns = new LinkedHashMap<String, Function<Workload, String>>();
         addValues(columns, pipeline, ", CPU us/request", Sample::cpuMicros);
         addRatios(columns, pipeline, Sample::cpuMicros, Figures::number);
@@ -94,7 +94,7 @@ final class RateTable {
     }
 
     /** Joins the tables of several pipeline lengths, with the length in a new first column. */
-    static List<List<String>> join(
+    public static List<List<String>> join(
             String heading, List<Integer> pipelines, Function<Integer, List<List<String>>> table) {
         var joined = new ArrayList<List<String>>();
         for (int pipeline : pipelines) {

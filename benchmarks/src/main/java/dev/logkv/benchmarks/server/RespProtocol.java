@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /** SET and GET in RESP2. Encoding a request allocates nothing. */
-final class RespProtocol implements Protocol {
+public final class RespProtocol implements Protocol {
 
     private static final byte[] SET = ascii("*3\r\n$3\r\nSET\r\n");
     private static final byte[] GET = ascii("*2\r\n$3\r\nGET\r\n");
@@ -65,7 +65,7 @@ final class RespProtocol implements Protocol {
         return end <= in.limit() ? end : -1;
     }
 
-    static byte[] ascii(String text) {
+    public static byte[] ascii(String text) {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 

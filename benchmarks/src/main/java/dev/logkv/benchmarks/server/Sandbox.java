@@ -56,7 +56,7 @@ public final class Sandbox implements AutoCloseable {
         }
 
         /** Returns a number from {@code /proc/PID/status}. */
-        long status(String field) throws IOException {
+        public long status(String field) throws IOException {
             for (String line : Files.readAllLines(Server.proc(process.pid(), "status"))) {
                 if (line.startsWith(field + ":")) {
                     return Long.parseLong(line.replaceAll("[^0-9]", ""));
@@ -66,7 +66,7 @@ public final class Sandbox implements AutoCloseable {
         }
 
         /** Returns the user and system time of the process and its descendants, in clock ticks. */
-        long cpuTicks() throws IOException {
+        public long cpuTicks() throws IOException {
             while (true) {
                 checkAlive();
                 List<ProcessHandle> processes = processes();
@@ -88,7 +88,7 @@ public final class Sandbox implements AutoCloseable {
         }
 
         /** Returns the process and its descendants, or nothing if it has ended. */
-        List<ProcessHandle> processes() {
+        public List<ProcessHandle> processes() {
             return process.isAlive()
                     ? Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList()
                     : List.of();
@@ -147,7 +147,7 @@ public final class Sandbox implements AutoCloseable {
     }
 
     /** Returns the bytes written to the disk of a directory, or NaN if they are not counted. */
-    synchronized double diskBytes(Path counted) throws IOException {
+    public synchronized double diskBytes(Path counted) throws IOException {
         LoopDisk disk = disks.get(counted);
         return disk == null ? Double.NaN : disk.writtenBytes();
     }

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 /** A server process with its directory and loopback port. It can be restarted. Not thread-safe. */
 public final class Server {
 
-    static final String HOST = "127.0.0.1";
+    public static final String HOST = "127.0.0.1";
 
     private static final InetAddress ADDRESS = InetAddress.ofLiteral(HOST);
 
     /** The unit of the times in {@code /proc/PID/stat}, which is fixed on Linux. */
     public static final double TICKS_PER_SECOND = 100;
 
-    static final Duration START_POLL = Duration.ofMillis(5);
+    public static final Duration START_POLL = Duration.ofMillis(5);
     private static final Duration IDLE_WINDOW = Duration.ofMillis(100);
 
     /** Timers may use this much CPU time in an idle window. */
@@ -55,7 +55,7 @@ public final class Server {
         return new Server(sandbox, kind, command, directory, port);
     }
 
-    static InetSocketAddress address(int port) {
+    public static InetSocketAddress address(int port) {
         return new InetSocketAddress(ADDRESS, port);
     }
 
@@ -71,7 +71,7 @@ public final class Server {
         return directory;
     }
 
-    int port() {
+    public int port() {
         return port;
     }
 
@@ -85,7 +85,7 @@ public final class Server {
     }
 
     /** Starts the process with further arguments. */
-    void launch(String... arguments) throws IOException {
+    public void launch(String... arguments) throws IOException {
         child =
                 sandbox.start(
                         kind.title(),
@@ -111,7 +111,7 @@ public final class Server {
     }
 
     /** Sends SIGTERM and waits for the exit. */
-    void stop() throws IOException, InterruptedException {
+    public void stop() throws IOException, InterruptedException {
         checkAlive();
         child().process().destroy();
         if (!child().process().waitFor(sandbox.timeout())) {
@@ -163,7 +163,7 @@ public final class Server {
         return cpuTicks() / TICKS_PER_SECOND;
     }
 
-    static double cpuSeconds(List<Server> servers) throws IOException {
+    public static double cpuSeconds(List<Server> servers) throws IOException {
         double seconds = 0;
         for (Server server : servers) {
             seconds += server.cpuSeconds();
@@ -172,23 +172,23 @@ public final class Server {
     }
 
     /** Returns the resident memory outside the page cache. */
-    long anonymousBytes() throws IOException {
+    public long anonymousBytes() throws IOException {
         return status("RssAnon") * 1024;
     }
 
     /** Returns a number from {@code /proc/PID/status}. */
-    long status(String field) throws IOException {
+    public long status(String field) throws IOException {
         return child().status(field);
     }
 
-    long openFiles() throws IOException {
+    public long openFiles() throws IOException {
         try (Stream<Path> descriptors = Files.list(proc(pid(), "fd"))) {
             return descriptors.count();
         }
     }
 
     /** Returns the disk space of the directory, where files may come and go. */
-    long diskBytes() throws IOException, InterruptedException {
+    public long diskBytes() throws IOException, InterruptedException {
         String script = "du -sk \"$0\" 2>/dev/null || :";
         List<String> du = List.of("sh", "-c", script, directory.toString());
         return Long.parseLong("0" + sandbox.run(du, sandbox.timeout()).split("\t")[0]) * 1024;
@@ -200,7 +200,7 @@ public final class Server {
     }
 
     /** Sums the first CPU times of a {@code stat} file: user, system, and the same of children. */
-    static long parseTicks(String stat, int count) {
+    public static long parseTicks(String stat, int count) {
         // The second field is the program's name, which may contain spaces and parentheses.
         String[] fromThird = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
         return Arrays.stream(fromThird, 11, 11 + count).mapToLong(Long::parseLong).sum();
@@ -217,11 +217,11 @@ public final class Server {
         sandbox.run(kill, sandbox.timeout());
     }
 
-    Sandbox.Child child() {
+    public Sandbox.Child child() {
         return Objects.requireNonNull(child, "not started");
     }
 
-    static Path proc(long pid, String file) {
+    public static Path proc(long pid, String file) {
         return Path.of("/proc", Long.toString(pid), file);
     }
 }

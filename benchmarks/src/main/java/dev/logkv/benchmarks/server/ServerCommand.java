@@ -43,7 +43,7 @@ public final class ServerCommand {
         return server;
     }
 
-    static void add(
+    public static void add(
             CommandLine parent, String name, Part part, String description, String... aliases) {
         var command = new CommandLine(part);
         command.getCommandSpec().usageMessage().description(description).showDefaultValues(true);

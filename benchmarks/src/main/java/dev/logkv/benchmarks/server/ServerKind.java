@@ -26,7 +26,7 @@ public enum ServerKind {
         return Names.select("server", names, List.of(LOGKV, REDIS, VALKEY, KVROCKS));
     }
 
-    String title() {
+    public String title() {
         return title;
     }
 

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
  * which {@code #} stands for a random number below the key count, and {@code $} for a value. The
  * tests share their keys, so a pop takes what the test before it has added.
  */
-enum Workload {
+public enum Workload {
     GET(400, "GET key:#"),
     MGET(60, "MGET" + " key:#".repeat(10)),
     SET(300, "SET key:# $"),

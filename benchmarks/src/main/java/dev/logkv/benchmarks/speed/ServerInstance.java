@@ -1,6 +1,6 @@
 package dev.logkv.benchmarks.speed;
 
-import dev.logkv.benchmarks.server.LocalCluster;
+import dev.logkv.benchmarks.cluster.LocalCluster;
 import dev.logkv.benchmarks.server.Ports;
 import dev.logkv.benchmarks.server.Server;
 import dev.logkv.benchmarks.server.ServerKind;

@@ -1,5 +1,6 @@
 package dev.logkv.benchmarks.server;
 
+import dev.logkv.benchmarks.cluster.ClusterLatency;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 

@@ -1,5 +1,9 @@
-package dev.logkv.benchmarks.server;
+package dev.logkv.benchmarks.cluster;
 
+import dev.logkv.benchmarks.server.Connection;
+import dev.logkv.benchmarks.server.Dataset;
+import dev.logkv.benchmarks.server.Load;
+import dev.logkv.benchmarks.server.Server;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;

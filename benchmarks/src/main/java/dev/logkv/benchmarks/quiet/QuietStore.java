@@ -1,5 +1,9 @@
-package dev.logkv.benchmarks.server;
+package dev.logkv.benchmarks.quiet;
 
+import dev.logkv.benchmarks.server.Connection;
+import dev.logkv.benchmarks.server.Part;
+import dev.logkv.benchmarks.server.Sandbox;
+import dev.logkv.benchmarks.server.Server;
 import dev.logkv.benchmarks.workload.Jvm;
 import dev.logkv.benchmarks.workload.Samples;
 import java.io.IOException;

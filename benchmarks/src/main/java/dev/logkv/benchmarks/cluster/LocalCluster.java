@@ -1,5 +1,10 @@
-package dev.logkv.benchmarks.server;
+package dev.logkv.benchmarks.cluster;
 
+import dev.logkv.benchmarks.server.Connection;
+import dev.logkv.benchmarks.server.Load;
+import dev.logkv.benchmarks.server.Poll;
+import dev.logkv.benchmarks.server.Sandbox;
+import dev.logkv.benchmarks.server.Server;
 import dev.logkv.testkit.ClusterStatus;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,13 +1,17 @@
-package dev.logkv.benchmarks.server;
+package dev.logkv.benchmarks.cluster;
 
+import dev.logkv.benchmarks.server.Part;
+import dev.logkv.benchmarks.server.Sandbox;
+import dev.logkv.benchmarks.server.Server;
+import dev.logkv.benchmarks.server.ServerKind;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Option;
 
 /** A benchmark of a cluster. Its nodes inherit {@code LOGKV_JAVA_OPTIONS}. */
-abstract class ClusterPart extends Part {
+public abstract class ClusterPart extends Part {
 
-    static final int REPLICAS = 3;
+    public static final int REPLICAS = 3;
 
     private static final String JAVA_OPTIONS = "LOGKV_JAVA_OPTIONS";
 
@@ -21,12 +25,12 @@ abstract class ClusterPart extends Part {
     private String nodeOptions = "";
 
     @Override
-    String peerProgram(ServerKind kind) {
+    public String peerProgram(ServerKind kind) {
         return etcd;
     }
 
     /** Starts three nodes, and waits until each shard has three replicas and leaders are spread. */
-    final LocalCluster found(Sandbox sandbox, int shards) throws IOException, InterruptedException {
+    public final LocalCluster found(Sandbox sandbox, int shards) throws IOException, InterruptedException {
         progress("starting LogKV; shards: " + shards);
         String options = System.getenv().getOrDefault(JAVA_OPTIONS, "") + " " + nodeOptions;
         var cluster =

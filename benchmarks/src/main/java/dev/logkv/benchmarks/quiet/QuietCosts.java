@@ -1,5 +1,14 @@
-package dev.logkv.benchmarks.server;
+package dev.logkv.benchmarks.quiet;
 
+import dev.logkv.benchmarks.cluster.ClusterPart;
+import dev.logkv.benchmarks.cluster.EtcdCluster;
+import dev.logkv.benchmarks.cluster.Handovers;
+import dev.logkv.benchmarks.cluster.LocalCluster;
+import dev.logkv.benchmarks.server.Names;
+import dev.logkv.benchmarks.server.Sandbox;
+import dev.logkv.benchmarks.server.Server;
+import dev.logkv.benchmarks.server.ServerCommand;
+import dev.logkv.benchmarks.server.ServerKind;
 import dev.logkv.benchmarks.suite.Figures;
 import dev.logkv.benchmarks.suite.Markdown;
 import java.io.IOException;

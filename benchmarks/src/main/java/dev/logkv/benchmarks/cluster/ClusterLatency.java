@@ -1,5 +1,13 @@
-package dev.logkv.benchmarks.server;
+package dev.logkv.benchmarks.cluster;
 
+import dev.logkv.benchmarks.server.Connection;
+import dev.logkv.benchmarks.server.Latencies;
+import dev.logkv.benchmarks.server.LatencyTable;
+import dev.logkv.benchmarks.server.PacedLoad;
+import dev.logkv.benchmarks.server.Pacing;
+import dev.logkv.benchmarks.server.Sandbox;
+import dev.logkv.benchmarks.server.Server;
+import dev.logkv.benchmarks.server.ServerKind;
 import dev.logkv.benchmarks.suite.Markdown;
 import dev.logkv.benchmarks.workload.Trees;
 import java.io.IOException;
@@ -15,7 +23,7 @@ import picocli.CommandLine.Mixin;
  * Measures latency at a fixed rate on three new nodes with one shard. After the run, the load
  * continues while the leader hands over to a node that has only followed.
  */
-final class ClusterLatency extends ClusterPart {
+public final class ClusterLatency extends ClusterPart {
 
     private static final int HANDOVER_SECONDS = 3;
 
@@ -110,7 +118,7 @@ final class ClusterLatency extends ClusterPart {
      * its requests during the handover, and then redirects them. The period begins with the first
      * of these, so it includes that pause. An overloaded leader also holds much older requests.
      */
-    static Latencies.Percentiles afterHandover(PacedLoad.Result result, int second, int rate)
+    public static Latencies.Percentiles afterHandover(PacedLoad.Result result, int second, int rate)
             throws IOException {
         return result.refused().stream()
                 .filter(request -> result.latencies().endSeconds(request) >= second)

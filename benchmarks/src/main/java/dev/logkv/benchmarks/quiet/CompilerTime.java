@@ -1,5 +1,6 @@
-package dev.logkv.benchmarks.server;
+package dev.logkv.benchmarks.quiet;
 
+import dev.logkv.benchmarks.server.Server;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package dev.logkv.benchmarks.server;
+package dev.logkv.benchmarks.cluster;
 
 import static dev.logkv.benchmarks.server.ServerCommand.add;
 

@@ -1,5 +1,9 @@
-package dev.logkv.benchmarks.server;
+package dev.logkv.benchmarks.cluster;
 
+import dev.logkv.benchmarks.server.Connection;
+import dev.logkv.benchmarks.server.Part;
+import dev.logkv.benchmarks.server.Poll;
+import dev.logkv.benchmarks.server.Server;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,7 +15,7 @@ import java.util.concurrent.FutureTask;
  * Measures one writer's longest wait at planned changes of the leader. The leadership goes round
  * the nodes, so the first two changes reach nodes that have not led during the run.
  */
-final class Handovers {
+public final class Handovers {
 
     /** The changes that go to a node that has not led. */
     static final int COLD = ClusterPart.REPLICAS - 1;
@@ -21,7 +25,7 @@ final class Handovers {
     private Handovers() {}
 
     /** A replicated system, and a client of it. */
-    interface Group {
+    public interface Group {
         List<Server> nodes();
 
         Server leader() throws IOException, InterruptedException;

@@ -1,5 +1,12 @@
-package dev.logkv.benchmarks.server;
+package dev.logkv.benchmarks.cluster;
 
+import dev.logkv.benchmarks.server.Dataset;
+import dev.logkv.benchmarks.server.Part;
+import dev.logkv.benchmarks.server.Poll;
+import dev.logkv.benchmarks.server.RespProtocol;
+import dev.logkv.benchmarks.server.Sandbox;
+import dev.logkv.benchmarks.server.Server;
+import dev.logkv.benchmarks.server.ServerKind;
 import dev.logkv.benchmarks.suite.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,9 +24,9 @@ import java.util.StringJoiner;
 import tools.jackson.databind.JsonNode;
 
 /** Three etcd members on loopback, with their default settings. */
-record EtcdCluster(List<Server> members, Duration timeout) {
+public record EtcdCluster(List<Server> members, Duration timeout) {
 
-    static EtcdCluster start(Part part, Sandbox sandbox) throws IOException {
+    public static EtcdCluster start(Part part, Sandbox sandbox) throws IOException {
         part.progress("starting etcd");
         var peers = new LinkedHashMap<String, String>();
         var initial = new StringJoiner(",");
@@ -58,7 +65,7 @@ record EtcdCluster(List<Server> members, Duration timeout) {
     }
 
     /** Returns a writer on the JSON gateway, which is slower than gRPC by much less than a wait. */
-    Handovers.Group writer(int valueBytes) throws IOException, InterruptedException {
+    public Handovers.Group writer(int valueBytes) throws IOException, InterruptedException {
         return new Writer(this, leader(), new Dataset(valueBytes));
     }
 

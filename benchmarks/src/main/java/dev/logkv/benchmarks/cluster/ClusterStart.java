@@ -1,5 +1,11 @@
-package dev.logkv.benchmarks.server;
+package dev.logkv.benchmarks.cluster;
 
+import dev.logkv.benchmarks.server.Load;
+import dev.logkv.benchmarks.server.QuietRounds;
+import dev.logkv.benchmarks.server.Sandbox;
+import dev.logkv.benchmarks.server.Server;
+import dev.logkv.benchmarks.server.ServerKind;
+import dev.logkv.benchmarks.server.Workload;
 import dev.logkv.benchmarks.suite.Figures;
 import dev.logkv.benchmarks.suite.Markdown;
 import dev.logkv.benchmarks.workload.Samples;

@@ -1,4 +1,4 @@
-package dev.logkv.benchmarks.server;
+package dev.logkv.benchmarks.quiet;
 
 import dev.logkv.LogKV;
 import java.nio.ByteBuffer;
