@@ -1,8 +1,8 @@
 package dev.logkv;
 
-import dev.logkv.engine.store.admin.StoreAdmin;
 import dev.logkv.engine.base.fs.SystemFiles;
 import dev.logkv.engine.store.StoreOpener;
+import dev.logkv.engine.store.admin.StoreAdmin;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package dev.logkv.benchmarks;
 
 import dev.logkv.benchmarks.application.ApplicationCommand;
+import dev.logkv.benchmarks.cluster.ClusterCommand;
 import dev.logkv.benchmarks.engine.EngineKind;
 import dev.logkv.benchmarks.engine.Engines;
 import dev.logkv.benchmarks.index.IndexesCommand;
-import dev.logkv.benchmarks.record.RecordCommand;
-import dev.logkv.benchmarks.cluster.ClusterCommand;
 import dev.logkv.benchmarks.quiet.QuietCosts;
+import dev.logkv.benchmarks.record.RecordCommand;
 import dev.logkv.benchmarks.server.ServerCommand;
 import dev.logkv.benchmarks.speed.SpeedCommand;
 import dev.logkv.benchmarks.workload.Families;

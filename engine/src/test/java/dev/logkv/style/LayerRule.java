@@ -8,9 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Enforces the layering of the engine's packages: a package may use only packages of earlier
- * layers, and none of its own layer. This rules out cycles and lets the engine be read layer by
- * layer.
+ * Enforces the layering of the engine's top-level packages: one may use only those of earlier
+ * layers, and its own subpackages.
  *
  * <p>Every qualified name in the code counts, whether in an import or not. Comments and literals do
  * not.
@@ -19,31 +18,18 @@ final class LayerRule {
 
     private static final String API = "dev.logkv";
     private static final String ENGINE = "dev.logkv.engine";
+    private static final String FILES = ENGINE + ".base.fs";
 
     /** Earlier layers first. The public API is a layer of its own and uses none of the engine. */
     private static final List<Set<String>> LAYERS =
             List.of(
                     Set.of(API),
-                    Set.of("fs", "codec", "task", "serving"),
-                    Set.of("measure"),
-                    Set.of("typed", "cache"),
-                    Set.of("entry", "index"),
-                    Set.of("log", "memtable", "table"),
-                    Set.of("log.retention", "log.values"),
-                    Set.of("log.recovery"),
-                    Set.of("log.tailing"),
-                    Set.of("version"),
-                    Set.of("compaction"),
-                    Set.of("admin"),
-                    Set.of("read"),
-                    Set.of("write"),
-                    Set.of("tree", "copy", "feed"),
-                    Set.of("backup.format"),
-                    Set.of("backup.repository"),
-                    Set.of("backup.writer", "backup.restore"),
-                    Set.of("backup.continuous"),
-                    Set.of("backup", "load"),
+                    Set.of("serving"),
+                    Set.of("base"),
+                    Set.of("typed", "log", "memtable", "table"),
+                    Set.of("tree"),
                     Set.of("store"),
+                    Set.of("backup"),
                     Set.of("tool"));
 
     /** The only allowed dependencies on later layers, from a type to a type or a package. */
@@ -69,11 +55,12 @@ final class LayerRule {
                     Set.of("dev.logkv.engine.store.StoreResources"));
 
     /**
-     * The packages that may use {@code java.nio.file.Path}. Only {@code fs} may use the rest of
+     * The packages that may use {@code java.nio.file.Path}. Only {@link #FILES} may use the rest of
      * {@code java.nio.file}.
      */
-    private static final Set<String> PATH_USERS =
-            Set.of(API, "fs", "admin", "copy", "backup", "store", "tool");
+    private static final Pattern PATH_USERS =
+            Pattern.compile(
+                    "dev\\.logkv(\\.engine\\.(store(\\.admin|\\.checkpoint)?|backup.*|tool))?");
 
     private static final Pattern OWN_NAMES = qualified("dev\\s*\\.\\s*logkv");
     private static final Pattern FILE_NAMES = qualified("java\\s*\\.\\s*nio\\s*\\.\\s*file");
@@ -110,7 +97,7 @@ final class LayerRule {
         Matcher file = FILE_NAMES.matcher(code);
         while (file.find()) {
             String name = file.group().replaceAll("\\s", "");
-            if (!mayUseFileName(user, name)) {
+            if (!mayUseFileName(source.packageName(), name)) {
                 violations.add(at(source, file) + user + " may not use files: " + name);
             }
         }
@@ -131,10 +118,9 @@ final class LayerRule {
         boolean isPath =
                 name.equals("java.nio.file.Path") || name.startsWith("java.nio.file.Path.");
         // The facade explains file errors for the command line; it accesses no file itself.
-        boolean isFailure = user.equals("tool") && name.equals("java.nio.file.FileSystemException");
-        return user.equals("fs")
-                || isFailure
-                || (isPath && PATH_USERS.contains(user.replaceFirst("^backup\\..*", "backup")));
+        boolean isFailure =
+                noun(user).equals("tool") && name.equals("java.nio.file.FileSystemException");
+        return user.equals(FILES) || isFailure || (isPath && PATH_USERS.matcher(user).matches());
     }
 
     private static int layerOf(String noun) {
@@ -146,17 +132,12 @@ final class LayerRule {
         return -1;
     }
 
-    /**
-     * Returns the name under which a package appears in the layers. A sub-package that is not
-     * listed belongs to its parent.
-     */
+    /** Returns the name under which a package or its parent appears in the layers. */
     private static String noun(String packageName) {
         if (!packageName.startsWith(ENGINE + ".")) {
             return packageName;
         }
-        String rest = packageName.substring(ENGINE.length() + 1);
-        int dot = rest.indexOf('.');
-        return dot < 0 || layerOf(rest) >= 0 ? rest : rest.substring(0, dot);
+        return packageName.substring(ENGINE.length() + 1).split("\\.", 2)[0];
     }
 
     /** The part of a qualified name before its first type, which starts with a capital. */

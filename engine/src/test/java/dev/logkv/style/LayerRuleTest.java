@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,12 +40,31 @@ class LayerRuleTest {
         }
         assertThat(uses).containsKey("IndexPolicy");
 
-        // Removes the classes that use no remaining class, layer by layer.
-        for (int layers = uses.size(); layers > 0; layers--) {
-            uses.values().removeIf(words -> words.stream().noneMatch(uses::containsKey));
-        }
+        assertThat(inOrAboveACycle(uses)).isEmpty();
+    }
 
-        assertThat(uses.keySet()).isEmpty();
+    @Test
+    void packages_haveNoCycle() throws IOException {
+        Path root = JavaSource.projectRoot();
+        Pattern name = Pattern.compile("dev\\.logkv\\.engine(\\.[a-z]\\w*)+(?=\\.[A-Z])");
+        var uses = new HashMap<String, Set<String>>();
+        for (JavaSource source :
+                JavaSource.below(root, root.resolve("engine/src/main/java/dev/logkv/engine"))) {
+            Set<String> used = uses.computeIfAbsent(source.packageName(), _ -> new HashSet<>());
+            name.matcher(source.code()).results().forEach(match -> used.add(match.group()));
+            used.remove(source.packageName());
+        }
+        assertThat(uses.get("dev.logkv.engine.store")).contains("dev.logkv.engine.store.read");
+
+        assertThat(inOrAboveACycle(uses)).isEmpty();
+    }
+
+    /** Removes the nodes that use no remaining node, layer by layer, and returns the rest. */
+    private static Set<String> inOrAboveACycle(Map<String, Set<String>> uses) {
+        for (int layers = uses.size(); layers > 0; layers--) {
+            uses.values().removeIf(used -> used.stream().noneMatch(uses::containsKey));
+        }
+        return uses.keySet();
     }
 
     @ParameterizedTest
@@ -68,12 +89,9 @@ class LayerRuleTest {
     @CsvSource({
         "dev.logkv,                   dev.logkv.engine.base.fs.FileSystem",
         "dev.logkv.engine.base.fs,         dev.logkv.engine.log.Segment",
-        "dev.logkv.engine.base.fs,         dev.logkv.engine.base.encoding.Varint",
         "dev.logkv.engine.log,        dev.logkv.engine.memtable.Memtable",
         "dev.logkv.engine.log,        dev.logkv.engine.memtable.*",
-        "dev.logkv.engine.log,        dev.logkv.engine.log.recovery.LogRecovery",
         "dev.logkv.engine.table.block, dev.logkv.engine.log.Segment",
-        "dev.logkv.engine.store.admin,      dev.logkv.engine.store.Store",
         "dev.logkv.engine.store,      dev.logkv.engine.unheard.Of",
         "dev.logkv.engine.log,        java.nio.file.Path",
         "dev.logkv.engine.store,      java.nio.file.Files",

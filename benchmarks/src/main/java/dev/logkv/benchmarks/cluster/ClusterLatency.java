@@ -38,12 +38,12 @@ public final class ClusterLatency extends ClusterPart {
     @Mixin private Pacing pacing = new Pacing(2_000);
 
     @Override
-    void validate() {
+    public void validate() {
         pacing.validate();
     }
 
     @Override
-    void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
+    public void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
         available(sandbox, List.of(ServerKind.LOGKV));
         progress("warming up the client");
         pacing.warmUp(sandbox.timeout());

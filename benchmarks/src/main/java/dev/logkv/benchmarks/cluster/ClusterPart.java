@@ -30,7 +30,8 @@ public abstract class ClusterPart extends Part {
     }
 
     /** Starts three nodes, and waits until each shard has three replicas and leaders are spread. */
-    public final LocalCluster found(Sandbox sandbox, int shards) throws IOException, InterruptedException {
+    public final LocalCluster found(Sandbox sandbox, int shards)
+            throws IOException, InterruptedException {
         progress("starting LogKV; shards: " + shards);
         String options = System.getenv().getOrDefault(JAVA_OPTIONS, "") + " " + nodeOptions;
         var cluster =

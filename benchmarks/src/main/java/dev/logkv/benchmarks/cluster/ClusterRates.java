@@ -63,7 +63,7 @@ final class ClusterRates extends ClusterPart {
     }
 
     @Override
-    void validate() {
+    public void validate() {
         requireRange("--connections", connections, 1, 1_000);
         requireRange("--keys", keys, 1, 1e6);
         requireRange("--value-bytes", valueBytes, 1, 2_048);
@@ -78,7 +78,7 @@ final class ClusterRates extends ClusterPart {
     }
 
     @Override
-    void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
+    public void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
         List<ServerKind> kinds = available(sandbox, List.of(ServerKind.LOGKV, ServerKind.ETCD));
         var contenders = new ArrayList<Contender>();
         LocalCluster cluster = found(sandbox, 1);

@@ -51,7 +51,7 @@ final class ClusterStart extends ClusterPart {
     private record Round(List<Load.Result> windows, List<Double> waitMillis) {}
 
     @Override
-    void validate() {
+    public void validate() {
         requireRange("--rounds", rounds, 1, 1_000);
         requireRange("--handovers", handovers, 0, 1_000);
         quiet.validate();
@@ -64,7 +64,7 @@ final class ClusterStart extends ClusterPart {
     }
 
     @Override
-    void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
+    public void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
         List<ServerKind> kinds = available(sandbox, List.of(ServerKind.LOGKV, ServerKind.ETCD));
         var load = new Load(KEYS, VALUE_BYTES, CONNECTIONS, sandbox.timeout());
         var header = new ArrayList<>(List.of("writes/s"));

@@ -27,13 +27,13 @@ final class Failover extends ClusterPart {
     private double seconds = 1;
 
     @Override
-    void validate() {
+    public void validate() {
         requireRange("--rounds", rounds, 1, 1_000);
         requireRange("--seconds", seconds, 0.01, 3_600);
     }
 
     @Override
-    void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
+    public void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
         available(sandbox, List.of(ServerKind.LOGKV));
         LocalCluster cluster = found(sandbox, 1);
         var rows = new ArrayList<List<String>>();

@@ -49,7 +49,7 @@ final class ShardCosts extends ClusterPart {
     private final Map<String, List<Double>> metrics = new LinkedHashMap<>();
 
     @Override
-    void validate() {
+    public void validate() {
         requireRange("--shards", counts().getLast(), 1, CONNECTIONS);
         requireRange("--rounds", rounds, 1, 1_000);
         requireRange("--seconds", seconds, 0.01, 3_600);
@@ -57,7 +57,7 @@ final class ShardCosts extends ClusterPart {
     }
 
     @Override
-    void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
+    public void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
         available(sandbox, List.of(ServerKind.LOGKV));
         var load = new Load(KEYS, VALUE_BYTES, CONNECTIONS, sandbox.timeout());
         var rates =

@@ -61,19 +61,19 @@ public final class QuietCosts extends ClusterPart {
     }
 
     @Override
-    void validate() {
+    public void validate() {
         tables();
         requireRange("--warm-up", warmUpSeconds, 0, 3_600);
         requireRange("--seconds", seconds, 1, 3_600);
     }
 
     @Override
-    String peerProgram(ServerKind kind) {
+    public String peerProgram(ServerKind kind) {
         return kind == ServerKind.REDIS ? redisServer : super.peerProgram(kind);
     }
 
     @Override
-    void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
+    public void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
         note(sandbox.countDiskWrites());
         List<ServerKind> kinds =
                 available(sandbox, List.of(ServerKind.LOGKV, ServerKind.REDIS, ServerKind.ETCD));

@@ -53,7 +53,7 @@ final class BeyondMemory extends ServerPart {
     private final Map<String, Map<ServerKind, List<Double>>> results = new LinkedHashMap<>();
 
     @Override
-    void validate() {
+    public void validate() {
         requireRange("--memory-limit", memoryLimit, 256, 65_536);
         requireRange("--times", times, 1, 100);
         requireRange("--rounds", rounds, 1, 1_000);
@@ -62,7 +62,7 @@ final class BeyondMemory extends ServerPart {
     }
 
     @Override
-    void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
+    public void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
         List<ColdData> chosen = Names.select("data set", dataSets, List.of(ColdData.values()));
         List<ServerKind> kinds =
                 available(

@@ -80,7 +80,7 @@ final class BullMq extends ServerPart {
     private int seconds = 600;
 
     @Override
-    void validate() {
+    public void validate() {
         ServerKind.parse(servers);
         requireRange("--jobs", jobs, TENTHS, 1e7);
         requireRange("--warm-up", warmUp, 0, 1e7);
@@ -91,7 +91,7 @@ final class BullMq extends ServerPart {
     }
 
     @Override
-    void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
+    public void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
         Path load = install(sandbox);
         List<ServerKind> kinds = available(sandbox, ServerKind.parse(servers));
         var results = new EnumMap<ServerKind, List<Round>>(ServerKind.class);

@@ -63,14 +63,14 @@ final class CommandSweep extends ServerPart {
     private long unique = 10_000_000;
 
     @Override
-    void validate() {
+    public void validate() {
         sizes.forEach(size -> requireRange("--sizes", size, 20, 1_000_000));
         requireRange("--warm-up", warmUpSeconds, 0, 60);
         requireRange("--seconds", seconds, 0, 60);
     }
 
     @Override
-    void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
+    public void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
         if (available(sandbox, List.of(ServerKind.LOGKV, ServerKind.VALKEY)).size() < 2) {
             throw new IOException("this benchmark needs Valkey");
         }

@@ -63,7 +63,7 @@ final class Documents extends ServerPart {
     private double seconds = 1;
 
     @Override
-    void validate() {
+    public void validate() {
         ServerKind.parse(servers);
         requireRange("--rounds", rounds, 1, 1_000);
         requireRange("--warm-up-rounds", warmUpRounds, 0, 1_000);
@@ -71,7 +71,7 @@ final class Documents extends ServerPart {
     }
 
     @Override
-    void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
+    public void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
         List<ServerKind> kinds = available(sandbox, ServerKind.parse(servers));
         var running = new ArrayList<Server>();
         for (ServerKind kind : kinds) {

@@ -91,7 +91,7 @@ final class Large extends ServerPart {
     private long anonymousBytesMax;
 
     @Override
-    void validate() {
+    public void validate() {
         requireRange("--keys", keys, 1, 1e9);
         requireRange("--value-bytes", valueBytes, 1, 65_536);
         requireRange("--memory-limit", (double) memoryLimit, 16, 1e7);
@@ -105,7 +105,7 @@ final class Large extends ServerPart {
     }
 
     @Override
-    void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
+    public void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
         RedisBenchmark tool = redisBenchmark(sandbox, clients, keys);
         // This also builds the launcher's jars, outside the limit and the measured starts.
         available(sandbox, List.of(ServerKind.LOGKV));

@@ -181,7 +181,8 @@ public final class Pacing {
      * Runs a client on servers, of which the first gets the requests. The caller may add periods
      * and costs to the round.
      */
-    public Measured run(PacedLoad load, List<Server> servers) throws IOException, InterruptedException {
+    public Measured run(PacedLoad load, List<Server> servers)
+            throws IOException, InterruptedException {
         double cpuBefore = Server.cpuSeconds(servers);
         long compiledBefore = compilationMillis();
         PacedLoad.Result result =

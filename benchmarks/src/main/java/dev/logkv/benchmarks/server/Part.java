@@ -62,12 +62,13 @@ public abstract class Part implements Callable<Integer> {
     private int portsTaken;
 
     /** Throws {@link IllegalArgumentException} if an option is invalid. */
-    abstract void validate();
+    public abstract void validate();
 
-    abstract String peerProgram(ServerKind kind);
+    public abstract String peerProgram(ServerKind kind);
 
     /** Measures, and adds the results to the page; also those obtained before a failure. */
-    abstract void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException;
+    public abstract void measure(Sandbox sandbox, Markdown page)
+            throws IOException, InterruptedException;
 
     @Override
     public final Integer call() throws IOException, InterruptedException {

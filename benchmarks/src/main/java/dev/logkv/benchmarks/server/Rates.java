@@ -116,7 +116,7 @@ final class Rates extends ServerPart {
     }
 
     @Override
-    void validate() {
+    public void validate() {
         ServerKind.parse(servers);
         workloads();
         pipelineLengths();
@@ -130,7 +130,7 @@ final class Rates extends ServerPart {
     }
 
     @Override
-    void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
+    public void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
         RedisBenchmark tool = redisBenchmark(sandbox, clients, keys);
         List<ServerKind> kinds = available(sandbox, ServerKind.parse(servers));
         var running = new ArrayList<Contender>();

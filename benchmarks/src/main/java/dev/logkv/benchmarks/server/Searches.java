@@ -55,7 +55,7 @@ final class Searches extends ServerPart {
     private final Map<String, List<String>> rows = new LinkedHashMap<>();
 
     @Override
-    void validate() {
+    public void validate() {
         ServerKind.parse(servers);
         requireRange("--documents", documents, 100 * MESSAGES, 100_000_000);
         requireRange("--vectors", vectors, 1_000, 10_000_000);
@@ -64,7 +64,7 @@ final class Searches extends ServerPart {
     }
 
     @Override
-    void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
+    public void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
         var header = new ArrayList<>(List.of("work"));
         for (ServerKind kind : available(sandbox, ServerKind.parse(servers))) {
             header.add(kind.title() + ", CPU us/request");

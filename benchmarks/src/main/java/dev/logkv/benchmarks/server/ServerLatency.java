@@ -21,13 +21,13 @@ final class ServerLatency extends ServerPart {
     @Mixin private Pacing pacing = new Pacing(20_000);
 
     @Override
-    void validate() {
+    public void validate() {
         ServerKind.parse(servers);
         pacing.validate();
     }
 
     @Override
-    void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
+    public void measure(Sandbox sandbox, Markdown page) throws IOException, InterruptedException {
         var kinds = new ArrayList<>(available(sandbox, ServerKind.parse(servers)));
         progress("warming up the client");
         pacing.warmUp(sandbox.timeout());

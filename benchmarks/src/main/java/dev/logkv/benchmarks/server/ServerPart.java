@@ -29,7 +29,7 @@ abstract class ServerPart extends Part {
     private String redisBenchmark = "redis-benchmark";
 
     @Override
-    final String peerProgram(ServerKind kind) {
+    public final String peerProgram(ServerKind kind) {
         return switch (kind) {
             case REDIS -> redisServer;
             case VALKEY -> valkeyServer;

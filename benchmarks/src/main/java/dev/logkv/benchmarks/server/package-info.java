@@ -1,7 +1,7 @@
 /**
- * The {@code server} and {@code cluster} subcommands, which measure {@code logkv serve} and its
- * peers as external processes on loopback. Each part is a {@code Part}; a {@code Sandbox} owns its
- * processes and files. Needs Linux.
+ * The {@code server} subcommand, which measures {@code logkv serve} and its peers as external
+ * processes on loopback. Each part is a {@code Part}; a {@code Sandbox} owns its processes and
+ * files. Needs Linux.
  */
 @NullMarked
 package dev.logkv.benchmarks.server;

@@ -1,8 +1,8 @@
 package dev.logkv.benchmarks.speed;
 
-import dev.logkv.benchmarks.server.Ports;
 import dev.logkv.benchmarks.quiet.QuietStore;
 import dev.logkv.benchmarks.quiet.QuietStore.Costs;
+import dev.logkv.benchmarks.server.Ports;
 import dev.logkv.benchmarks.server.Sandbox;
 import dev.logkv.benchmarks.server.Server;
 import dev.logkv.benchmarks.server.ServerKind;

@@ -1,9 +1,9 @@
 package dev.logkv.benchmarks.server;
 
-import dev.logkv.benchmarks.cluster.ClusterLatency;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import dev.logkv.benchmarks.cluster.ClusterLatency;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.EnumMap;

@@ -1,13 +1,13 @@
 package dev.logkv.cli.migrate;
 
-import dev.logkv.cli.migrate.connect.Deployment;
-import dev.logkv.cli.migrate.write.DocumentWriter;
-import dev.logkv.cli.migrate.connect.Login;
-import dev.logkv.cli.migrate.connect.Writes;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.cli.Cli;
+import dev.logkv.cli.migrate.connect.Deployment;
+import dev.logkv.cli.migrate.connect.Login;
+import dev.logkv.cli.migrate.connect.Writes;
+import dev.logkv.cli.migrate.write.DocumentWriter;
 import dev.logkv.server.client.Endpoint;
 import dev.logkv.server.resp.Text;
 import java.io.IOException;

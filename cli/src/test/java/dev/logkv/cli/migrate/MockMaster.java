@@ -1,7 +1,7 @@
 package dev.logkv.cli.migrate;
 
-import dev.logkv.cli.migrate.follow.Replicated;
 import dev.logkv.cli.migrate.connect.RespInput;
+import dev.logkv.cli.migrate.follow.Replicated;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

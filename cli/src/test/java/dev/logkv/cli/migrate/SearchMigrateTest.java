@@ -1,10 +1,10 @@
 package dev.logkv.cli.migrate;
 
-import dev.logkv.cli.migrate.connect.Reply;
-import dev.logkv.cli.migrate.write.SearchIndexes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.cli.Cli;
+import dev.logkv.cli.migrate.connect.Reply;
+import dev.logkv.cli.migrate.write.SearchIndexes;
 import dev.logkv.server.resp.Text;
 import java.nio.file.Path;
 import java.util.List;

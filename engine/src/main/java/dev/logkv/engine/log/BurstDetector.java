@@ -6,9 +6,9 @@ package dev.logkv.engine.log;
  *
  * <p>A write call takes about ten times as long as a small append through the mapping, but the next
  * fsync writes only the pages that the call has changed. A write through the mapping dirties a
- * whole folio, the kernel's unit of up to {@link dev.logkv.engine.base.fs.StoreFile#FOLIO_BYTES}. So the
- * records after an fsync use write calls until they add up to about two folios, or arrive so fast
- * that the calls would slow the writer down. The burst then lasts until the next fsync.
+ * whole folio, the kernel's unit of up to {@link dev.logkv.engine.base.fs.StoreFile#FOLIO_BYTES}.
+ * So the records after an fsync use write calls until they add up to about two folios, or arrive so
+ * fast that the calls would slow the writer down. The burst then lasts until the next fsync.
  *
  * <p>Not thread-safe; guarded by the write lock.
  */

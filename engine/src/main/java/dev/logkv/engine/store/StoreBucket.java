@@ -17,12 +17,10 @@ import dev.logkv.Range;
 import dev.logkv.engine.base.entry.CatalogLayout;
 import dev.logkv.engine.base.entry.Operation;
 import dev.logkv.engine.base.entry.OperationKind;
-import dev.logkv.engine.typed.bucket.KeyObserver;
-import dev.logkv.engine.store.load.Loads;
-import dev.logkv.engine.store.read.ReadPath;
 import dev.logkv.engine.serving.Peek;
 import dev.logkv.engine.serving.ServingBucket;
-import dev.logkv.engine.typed.map.BucketMap;
+import dev.logkv.engine.store.load.Loads;
+import dev.logkv.engine.store.read.ReadPath;
 import dev.logkv.engine.store.write.GroupCommit;
 import dev.logkv.engine.store.write.Mutation;
 import dev.logkv.engine.store.write.StarvationGuard;
@@ -30,6 +28,8 @@ import dev.logkv.engine.store.write.Take;
 import dev.logkv.engine.store.write.Throttle;
 import dev.logkv.engine.store.write.Update;
 import dev.logkv.engine.store.write.WritePath;
+import dev.logkv.engine.typed.bucket.KeyObserver;
+import dev.logkv.engine.typed.map.BucketMap;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -376,7 +376,8 @@ class StoreBucket implements ServingBucket {
 
     /**
      * Puts a value, or deletes the key if {@code next} is null. The precondition runs under the
-     * write lock, and throws to prevent the write. See {@link dev.logkv.engine.typed.bucket.Host#writeIf}.
+     * write lock, and throws to prevent the write. See {@link
+     * dev.logkv.engine.typed.bucket.Host#writeIf}.
      */
     void writeIf(
             Runnable precondition,

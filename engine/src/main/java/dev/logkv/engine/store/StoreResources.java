@@ -2,9 +2,9 @@ package dev.logkv.engine.store;
 
 import dev.logkv.Resources;
 import dev.logkv.engine.base.cache.ReadResources;
+import dev.logkv.engine.base.task.EngineThreads;
 import dev.logkv.engine.memtable.MemoryAllocator;
 import dev.logkv.engine.memtable.SharedMemory;
-import dev.logkv.engine.base.task.EngineThreads;
 import java.lang.foreign.Arena;
 import java.util.function.BooleanSupplier;
 

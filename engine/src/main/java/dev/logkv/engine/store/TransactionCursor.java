@@ -2,12 +2,12 @@ package dev.logkv.engine.store;
 
 import dev.logkv.engine.base.entry.KeyRange;
 import dev.logkv.engine.base.entry.PersistentMap;
+import dev.logkv.engine.base.task.OverlapGuard;
+import dev.logkv.engine.store.OwnWrites.Write;
 import dev.logkv.engine.store.read.Move;
 import dev.logkv.engine.store.read.Navigator;
 import dev.logkv.engine.store.read.SeekableCursor;
 import dev.logkv.engine.store.read.StoreCursor;
-import dev.logkv.engine.store.OwnWrites.Write;
-import dev.logkv.engine.base.task.OverlapGuard;
 import java.lang.foreign.MemorySegment;
 import java.time.Instant;
 import java.util.function.Consumer;

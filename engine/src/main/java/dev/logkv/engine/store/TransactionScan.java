@@ -3,10 +3,10 @@ package dev.logkv.engine.store;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.KeyRange;
 import dev.logkv.engine.base.entry.PersistentMap;
+import dev.logkv.engine.store.OwnWrites.Write;
 import dev.logkv.engine.store.read.Navigator;
 import dev.logkv.engine.store.read.ReadSet;
 import dev.logkv.engine.store.read.StoreCursor;
-import dev.logkv.engine.store.OwnWrites.Write;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

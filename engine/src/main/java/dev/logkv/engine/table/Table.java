@@ -211,8 +211,8 @@ public final class Table {
     }
 
     /**
-     * Returns the seed of {@link dev.logkv.engine.base.encoding.KeyHash} for the hashes that {@link #find}
-     * takes.
+     * Returns the seed of {@link dev.logkv.engine.base.encoding.KeyHash} for the hashes that {@link
+     * #find} takes.
      */
     public long hashSeed() {
         return footer.hashSeed();

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * The settings with which a store's tables are written.
  *
  * @param storeId id of the store that the tables belong to
- * @param hashSeed the seed for {@link dev.logkv.engine.base.encoding.KeyHash}, the same for all tables of a
- *     store
+ * @param hashSeed the seed for {@link dev.logkv.engine.base.encoding.KeyHash}, the same for all
+ *     tables of a store
  * @param blockBytes the largest size of a data block, 256 to 32,768 bytes, of which at most 8,192
  *     are used; a larger entry gets a larger block to itself
  * @param compressor the block compressor, or null for no compression

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.StoreFile;
+import dev.logkv.testkit.RespClient;
 import dev.logkv.testkit.fs.Faults;
 import dev.logkv.testkit.fs.FileOperation;
-import dev.logkv.testkit.RespClient;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;

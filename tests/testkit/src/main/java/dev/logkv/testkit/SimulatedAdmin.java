@@ -1,11 +1,11 @@
 package dev.logkv.testkit;
 
-import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.ProgressListener;
 import dev.logkv.Verification;
-import dev.logkv.engine.store.admin.StoreAdmin;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.FileSystem;
+import dev.logkv.engine.store.admin.StoreAdmin;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

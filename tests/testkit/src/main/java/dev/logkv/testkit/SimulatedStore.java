@@ -1,13 +1,13 @@
 package dev.logkv.testkit;
 
-import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
-import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.engine.memtable.MemoryAllocator;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreOpener;
+import dev.logkv.engine.tree.compaction.TreeShape;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;

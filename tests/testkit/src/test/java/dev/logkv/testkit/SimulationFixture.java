@@ -1,12 +1,12 @@
 package dev.logkv.testkit;
 
-import dev.logkv.testkit.fs.CrashImage;
-import dev.logkv.testkit.fs.CrashOptions;
-import dev.logkv.testkit.fs.SimulatedFileSystem;
 import static dev.logkv.build.Utf8.bytes;
 
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.StoreFile;
+import dev.logkv.testkit.fs.CrashImage;
+import dev.logkv.testkit.fs.CrashOptions;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -24,7 +24,8 @@ public abstract class SimulationFixture {
 
     public static final Path STORE = Path.of("/store");
 
-    public final SimulatedFileSystem fs = SimulatedFileSystem.crashable(CrashOptions.of(7, 100_000));
+    public final SimulatedFileSystem fs =
+            SimulatedFileSystem.crashable(CrashOptions.of(7, 100_000));
     public final Directory directory = fs.openDirectory(STORE);
 
     private int obligations;

@@ -1,7 +1,7 @@
 package dev.logkv.cli.migrate.connect;
 
-import dev.logkv.cli.migrate.report.ProgressReporter;
 import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.migrate.report.ProgressReporter;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package dev.logkv.cli.migrate.connect;
 
+import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.migrate.report.Outage;
 import dev.logkv.cli.migrate.report.Refusal;
-import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.server.client.Endpoint;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.logkv.cli.migrate.connect;
 
-import dev.logkv.cli.migrate.report.Refusal;
 import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.migrate.report.Refusal;
 import dev.logkv.server.client.Endpoint;
 import dev.logkv.server.rdb.RdbDocument;
 import java.util.Arrays;

@@ -66,7 +66,8 @@ public final class Login {
     }
 
     /** Creates a login by parsing a URL and reading the password and TLS files. */
-    public static Login of(String side, String url, Secrets files, Streams streams) throws IOException {
+    public static Login of(String side, String url, Secrets files, Streams streams)
+            throws IOException {
         Matcher parts = URL.matcher(url);
         if (!parts.matches()) {
             throw CommandFailure.usage(

@@ -1,9 +1,9 @@
 package dev.logkv.cli.migrate.connect;
 
-import dev.logkv.cli.migrate.report.Outage;
-import dev.logkv.cli.migrate.report.Refusal;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.migrate.report.Outage;
+import dev.logkv.cli.migrate.report.Refusal;
 import dev.logkv.server.client.Endpoint;
 import java.io.BufferedOutputStream;
 import java.io.IOException;

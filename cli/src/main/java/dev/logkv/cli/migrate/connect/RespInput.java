@@ -1,7 +1,7 @@
 package dev.logkv.cli.migrate.connect;
 
-import dev.logkv.cli.migrate.report.Subject;
 import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.migrate.report.Subject;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

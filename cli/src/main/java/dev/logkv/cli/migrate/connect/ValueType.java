@@ -36,7 +36,8 @@ public enum ValueType {
      * @param next the cursor of the next page, or null
      * @param deadlines the expiry times of a hash's fields, or empty if they were not read
      */
-    public record Page(String cursor, List<byte[]> items, @Nullable String next, List<Long> deadlines) {
+    public record Page(
+            String cursor, List<byte[]> items, @Nullable String next, List<Long> deadlines) {
         public Page(String cursor, List<byte[]> items, @Nullable String next) {
             this(cursor, items, next, List.of());
         }

@@ -1,7 +1,7 @@
 package dev.logkv.cli.migrate.connect;
 
-import dev.logkv.cli.migrate.report.Refusal;
 import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.migrate.report.Refusal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;

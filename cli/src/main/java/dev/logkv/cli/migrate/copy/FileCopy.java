@@ -1,13 +1,13 @@
 package dev.logkv.cli.migrate.copy;
 
-import dev.logkv.cli.migrate.write.Destination;
-import dev.logkv.cli.migrate.connect.Inventory;
-import dev.logkv.cli.migrate.write.Libraries;
-import dev.logkv.cli.migrate.report.Report;
-import dev.logkv.cli.migrate.report.Subject;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.command.InputFile;
+import dev.logkv.cli.migrate.connect.Inventory;
+import dev.logkv.cli.migrate.report.Report;
 import dev.logkv.cli.migrate.report.Report.Kind;
+import dev.logkv.cli.migrate.report.Subject;
+import dev.logkv.cli.migrate.write.Destination;
+import dev.logkv.cli.migrate.write.Libraries;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

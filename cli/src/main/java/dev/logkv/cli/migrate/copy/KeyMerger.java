@@ -1,15 +1,15 @@
 package dev.logkv.cli.migrate.copy;
 
-import dev.logkv.cli.migrate.write.Destination;
-import dev.logkv.cli.migrate.read.KeyState;
-import dev.logkv.cli.migrate.verify.KeyVerifier;
-import dev.logkv.cli.migrate.write.KeyWriter;
-import dev.logkv.cli.migrate.report.Refusal;
 import dev.logkv.cli.migrate.connect.Reply;
 import dev.logkv.cli.migrate.connect.Request;
-import dev.logkv.cli.migrate.report.Subject;
 import dev.logkv.cli.migrate.connect.Topology;
+import dev.logkv.cli.migrate.read.KeyState;
+import dev.logkv.cli.migrate.report.Refusal;
 import dev.logkv.cli.migrate.report.Report.Kind;
+import dev.logkv.cli.migrate.report.Subject;
+import dev.logkv.cli.migrate.verify.KeyVerifier;
+import dev.logkv.cli.migrate.write.Destination;
+import dev.logkv.cli.migrate.write.KeyWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;

@@ -1,20 +1,20 @@
 package dev.logkv.cli.migrate.copy;
 
-import dev.logkv.cli.migrate.write.BucketCopier;
+import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.migrate.connect.Clocks;
 import dev.logkv.cli.migrate.connect.Databases;
 import dev.logkv.cli.migrate.connect.Deployment;
-import dev.logkv.cli.migrate.write.Destination;
 import dev.logkv.cli.migrate.connect.Inventory;
 import dev.logkv.cli.migrate.connect.Login;
+import dev.logkv.cli.migrate.connect.Request;
 import dev.logkv.cli.migrate.report.Outage;
 import dev.logkv.cli.migrate.report.ProgressReporter;
 import dev.logkv.cli.migrate.report.Refusal;
 import dev.logkv.cli.migrate.report.Report;
-import dev.logkv.cli.migrate.connect.Request;
-import dev.logkv.cli.command.CommandFailure;
-import dev.logkv.cli.console.Humanize;
-import dev.logkv.cli.console.Streams;
+import dev.logkv.cli.migrate.write.BucketCopier;
+import dev.logkv.cli.migrate.write.Destination;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

@@ -1,17 +1,17 @@
 package dev.logkv.cli.migrate.copy;
 
+import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.migrate.connect.Deployment;
 import dev.logkv.cli.migrate.connect.Inventory;
+import dev.logkv.cli.migrate.connect.Reply;
+import dev.logkv.cli.migrate.connect.Request;
+import dev.logkv.cli.migrate.connect.Topology;
 import dev.logkv.cli.migrate.report.Outage;
 import dev.logkv.cli.migrate.report.ProgressReporter;
 import dev.logkv.cli.migrate.report.Refusal;
-import dev.logkv.cli.migrate.connect.Reply;
 import dev.logkv.cli.migrate.report.Report;
-import dev.logkv.cli.migrate.connect.Request;
-import dev.logkv.cli.migrate.report.Subject;
-import dev.logkv.cli.migrate.connect.Topology;
-import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.migrate.report.Report.Missing;
+import dev.logkv.cli.migrate.report.Subject;
 import dev.logkv.server.client.Endpoint;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;

@@ -1,19 +1,19 @@
 package dev.logkv.cli.migrate.copy;
 
-import dev.logkv.cli.migrate.connect.Clocks;
-import dev.logkv.cli.migrate.connect.Databases;
-import dev.logkv.cli.migrate.write.Destination;
-import dev.logkv.cli.migrate.connect.ElementLimit;
-import dev.logkv.cli.migrate.read.KeyState;
-import dev.logkv.cli.migrate.verify.KeyVerifier;
-import dev.logkv.cli.migrate.write.KeyWriter;
-import dev.logkv.cli.migrate.write.Libraries;
-import dev.logkv.cli.migrate.report.ProgressReporter;
-import dev.logkv.cli.migrate.report.Report;
-import dev.logkv.cli.migrate.report.Subject;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.console.ProgressBar;
+import dev.logkv.cli.migrate.connect.Clocks;
+import dev.logkv.cli.migrate.connect.Databases;
+import dev.logkv.cli.migrate.connect.ElementLimit;
+import dev.logkv.cli.migrate.read.KeyState;
+import dev.logkv.cli.migrate.report.ProgressReporter;
+import dev.logkv.cli.migrate.report.Report;
 import dev.logkv.cli.migrate.report.Report.Kind;
+import dev.logkv.cli.migrate.report.Subject;
+import dev.logkv.cli.migrate.verify.KeyVerifier;
+import dev.logkv.cli.migrate.write.Destination;
+import dev.logkv.cli.migrate.write.KeyWriter;
+import dev.logkv.cli.migrate.write.Libraries;
 import dev.logkv.server.rdb.RdbDocument;
 import dev.logkv.server.rdb.RdbElements;
 import dev.logkv.server.rdb.RdbException;
@@ -53,7 +53,8 @@ public final class Snapshot {
      *
      * @param name the file's name in messages
      */
-    public Snapshot(MemorySegment content, String name, Databases databases, ProgressReporter progress) {
+    public Snapshot(
+            MemorySegment content, String name, Databases databases, ProgressReporter progress) {
         this.databases = databases;
         this.content = content;
         this.progress = progress;

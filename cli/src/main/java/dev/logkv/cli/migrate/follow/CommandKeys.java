@@ -1,9 +1,9 @@
 package dev.logkv.cli.migrate.follow;
 
 import dev.logkv.cli.migrate.connect.Deployment;
-import dev.logkv.cli.migrate.report.ProgressReporter;
 import dev.logkv.cli.migrate.connect.Reply;
 import dev.logkv.cli.migrate.connect.Request;
+import dev.logkv.cli.migrate.report.ProgressReporter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.logkv.cli.migrate.follow;
 
 import dev.logkv.cli.migrate.connect.Deployment;
 import dev.logkv.cli.migrate.connect.Reply;
-import dev.logkv.cli.migrate.report.Report;
 import dev.logkv.cli.migrate.connect.Request;
+import dev.logkv.cli.migrate.report.Report;
 import java.util.Map;
 import java.util.Optional;
 

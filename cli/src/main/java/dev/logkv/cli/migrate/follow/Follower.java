@@ -1,22 +1,22 @@
 package dev.logkv.cli.migrate.follow;
 
-import dev.logkv.cli.migrate.connect.Deployment;
-import dev.logkv.cli.migrate.write.Destination;
-import dev.logkv.cli.migrate.connect.Inventory;
-import dev.logkv.cli.migrate.write.Libraries;
-import dev.logkv.cli.migrate.connect.Login;
-import dev.logkv.cli.migrate.copy.Migration;
-import dev.logkv.cli.migrate.copy.MissingCommands;
-import dev.logkv.cli.migrate.report.ProgressReporter;
-import dev.logkv.cli.migrate.connect.Reply;
-import dev.logkv.cli.migrate.report.Report;
-import dev.logkv.cli.migrate.connect.Request;
-import dev.logkv.cli.migrate.write.SearchIndexes;
-import dev.logkv.cli.migrate.copy.Snapshot;
-import dev.logkv.cli.migrate.connect.Spool;
 import dev.logkv.cli.cluster.Pace;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.migrate.connect.Deployment;
+import dev.logkv.cli.migrate.connect.Inventory;
+import dev.logkv.cli.migrate.connect.Login;
+import dev.logkv.cli.migrate.connect.Reply;
+import dev.logkv.cli.migrate.connect.Request;
+import dev.logkv.cli.migrate.connect.Spool;
+import dev.logkv.cli.migrate.copy.Migration;
+import dev.logkv.cli.migrate.copy.MissingCommands;
+import dev.logkv.cli.migrate.copy.Snapshot;
+import dev.logkv.cli.migrate.report.ProgressReporter;
+import dev.logkv.cli.migrate.report.Report;
+import dev.logkv.cli.migrate.write.Destination;
+import dev.logkv.cli.migrate.write.Libraries;
+import dev.logkv.cli.migrate.write.SearchIndexes;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.channels.FileChannel;
@@ -62,7 +62,8 @@ public final class Follower {
     private boolean isOccupied;
 
     /** Connects to the source and the target, and checks that both suit a live migration. */
-    public Follower(Migration migration, Login login, CutoverRequest request, Cutover.Options options) {
+    public Follower(
+            Migration migration, Login login, CutoverRequest request, Cutover.Options options) {
         this.migration = migration;
         this.login = login;
         this.request = request;

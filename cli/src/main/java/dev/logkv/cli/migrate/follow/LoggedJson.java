@@ -1,10 +1,10 @@
 package dev.logkv.cli.migrate.follow;
 
-import dev.logkv.cli.migrate.write.Destination;
-import dev.logkv.cli.migrate.report.Refusal;
 import dev.logkv.cli.migrate.connect.Reply;
 import dev.logkv.cli.migrate.connect.Request;
 import dev.logkv.cli.migrate.connect.Writes;
+import dev.logkv.cli.migrate.report.Refusal;
+import dev.logkv.cli.migrate.write.Destination;
 import dev.logkv.server.resp.Text;
 import java.util.HashSet;
 import java.util.List;

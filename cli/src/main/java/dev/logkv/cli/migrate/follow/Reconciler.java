@@ -1,16 +1,16 @@
 package dev.logkv.cli.migrate.follow;
 
+import dev.logkv.cli.cluster.Pace;
 import dev.logkv.cli.migrate.connect.Clocks;
-import dev.logkv.cli.migrate.write.Destination;
-import dev.logkv.cli.migrate.read.KeyState;
-import dev.logkv.cli.migrate.verify.KeyVerifier;
-import dev.logkv.cli.migrate.write.KeyWriter;
 import dev.logkv.cli.migrate.connect.Reply;
 import dev.logkv.cli.migrate.connect.Request;
-import dev.logkv.cli.migrate.read.StreamView;
 import dev.logkv.cli.migrate.connect.ValueType;
-import dev.logkv.cli.cluster.Pace;
+import dev.logkv.cli.migrate.read.KeyState;
 import dev.logkv.cli.migrate.read.KeyState.Elements;
+import dev.logkv.cli.migrate.read.StreamView;
+import dev.logkv.cli.migrate.verify.KeyVerifier;
+import dev.logkv.cli.migrate.write.Destination;
+import dev.logkv.cli.migrate.write.KeyWriter;
 import java.lang.foreign.Arena;
 import java.time.Duration;
 import java.util.ArrayList;

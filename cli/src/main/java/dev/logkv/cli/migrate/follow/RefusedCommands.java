@@ -1,11 +1,11 @@
 package dev.logkv.cli.migrate.follow;
 
+import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.migrate.connect.Deployment;
-import dev.logkv.cli.migrate.write.Destination;
 import dev.logkv.cli.migrate.connect.Inventory;
 import dev.logkv.cli.migrate.report.Refusal;
-import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.migrate.report.Report.Tally;
+import dev.logkv.cli.migrate.write.Destination;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,19 +1,19 @@
 package dev.logkv.cli.migrate.follow;
 
+import dev.logkv.cli.cluster.Pace;
+import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.migrate.connect.Deployment;
-import dev.logkv.cli.migrate.write.Destination;
 import dev.logkv.cli.migrate.connect.ElementLimit;
-import dev.logkv.cli.migrate.report.Outage;
-import dev.logkv.cli.migrate.report.Refusal;
 import dev.logkv.cli.migrate.connect.Reply;
 import dev.logkv.cli.migrate.connect.Request;
 import dev.logkv.cli.migrate.connect.RespInput;
 import dev.logkv.cli.migrate.connect.Spool;
-import dev.logkv.cli.migrate.report.Subject;
 import dev.logkv.cli.migrate.connect.Writes;
-import dev.logkv.cli.cluster.Pace;
-import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.migrate.report.Outage;
+import dev.logkv.cli.migrate.report.Refusal;
 import dev.logkv.cli.migrate.report.Report.Kind;
+import dev.logkv.cli.migrate.report.Subject;
+import dev.logkv.cli.migrate.write.Destination;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,17 +1,17 @@
 package dev.logkv.cli.migrate.follow;
 
-import dev.logkv.cli.migrate.connect.ElementLimit;
-import dev.logkv.cli.migrate.connect.Login;
-import dev.logkv.cli.migrate.connect.Node;
-import dev.logkv.cli.migrate.report.Outage;
-import dev.logkv.cli.migrate.report.ProgressReporter;
-import dev.logkv.cli.migrate.report.Refusal;
-import dev.logkv.cli.migrate.connect.Request;
-import dev.logkv.cli.migrate.connect.RespInput;
-import dev.logkv.cli.migrate.connect.Spool;
 import dev.logkv.cli.cluster.Pace;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.migrate.connect.ElementLimit;
+import dev.logkv.cli.migrate.connect.Login;
+import dev.logkv.cli.migrate.connect.Node;
+import dev.logkv.cli.migrate.connect.Request;
+import dev.logkv.cli.migrate.connect.RespInput;
+import dev.logkv.cli.migrate.connect.Spool;
+import dev.logkv.cli.migrate.report.Outage;
+import dev.logkv.cli.migrate.report.ProgressReporter;
+import dev.logkv.cli.migrate.report.Refusal;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;

@@ -25,7 +25,8 @@ public record Replicated(String name, List<byte[]> words, long wordCount, long r
     }
 
     /** Reads a command whose first line has been read. */
-    public static Replicated read(String header, RespInput input, long bytesMax) throws IOException {
+    public static Replicated read(String header, RespInput input, long bytesMax)
+            throws IOException {
         long count = RespInput.number('*', header);
         List<byte[]> words = new ArrayList<>();
         long bytes = 0;

@@ -1,18 +1,18 @@
 package dev.logkv.cli.migrate.follow;
 
+import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.migrate.connect.Deployment;
 import dev.logkv.cli.migrate.connect.ElementLimit;
-import dev.logkv.cli.migrate.read.KeyReader;
-import dev.logkv.cli.migrate.read.KeyState;
 import dev.logkv.cli.migrate.connect.Login;
 import dev.logkv.cli.migrate.connect.Node;
-import dev.logkv.cli.migrate.report.Outage;
-import dev.logkv.cli.migrate.report.ProgressReporter;
 import dev.logkv.cli.migrate.connect.Reply;
 import dev.logkv.cli.migrate.connect.Request;
 import dev.logkv.cli.migrate.connect.RespInput;
+import dev.logkv.cli.migrate.read.KeyReader;
+import dev.logkv.cli.migrate.read.KeyState;
+import dev.logkv.cli.migrate.report.Outage;
+import dev.logkv.cli.migrate.report.ProgressReporter;
 import dev.logkv.cli.migrate.report.Subject;
-import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.server.rdb.Payloads;
 import dev.logkv.server.rdb.RdbException;
 import dev.logkv.server.rdb.RdbValue;

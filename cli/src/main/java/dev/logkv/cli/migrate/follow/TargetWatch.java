@@ -1,9 +1,9 @@
 package dev.logkv.cli.migrate.follow;
 
-import dev.logkv.cli.migrate.write.Destination;
+import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.migrate.connect.Inventory;
 import dev.logkv.cli.migrate.verify.SourceLosses;
-import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.migrate.write.Destination;
 import dev.logkv.server.client.Endpoint;
 import java.util.HashMap;
 import java.util.List;

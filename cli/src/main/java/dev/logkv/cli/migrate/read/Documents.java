@@ -1,7 +1,7 @@
 package dev.logkv.cli.migrate.read;
 
-import dev.logkv.cli.migrate.report.Refusal;
 import dev.logkv.cli.migrate.connect.Request;
+import dev.logkv.cli.migrate.report.Refusal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

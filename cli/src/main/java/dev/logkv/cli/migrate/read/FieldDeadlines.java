@@ -3,8 +3,8 @@ package dev.logkv.cli.migrate.read;
 import dev.logkv.cli.migrate.connect.Clocks;
 import dev.logkv.cli.migrate.connect.Reply;
 import dev.logkv.cli.migrate.connect.Request;
-import dev.logkv.cli.migrate.connect.Writes;
 import dev.logkv.cli.migrate.connect.ValueType.Page;
+import dev.logkv.cli.migrate.connect.Writes;
 import java.util.List;
 
 /** Reads and sets the deadlines (expiry times) of hash fields, one page of fields at a time. */

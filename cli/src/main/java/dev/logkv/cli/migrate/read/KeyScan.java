@@ -1,12 +1,12 @@
 package dev.logkv.cli.migrate.read;
 
+import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.migrate.connect.Deployment;
 import dev.logkv.cli.migrate.connect.Inventory;
 import dev.logkv.cli.migrate.connect.Pager;
-import dev.logkv.cli.migrate.report.ProgressReporter;
 import dev.logkv.cli.migrate.connect.Reply;
 import dev.logkv.cli.migrate.connect.ValueType;
-import dev.logkv.cli.command.CommandFailure;
+import dev.logkv.cli.migrate.report.ProgressReporter;
 import dev.logkv.server.client.Endpoint;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package dev.logkv.cli.migrate.read;
 
+import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.migrate.connect.Clocks;
+import dev.logkv.cli.migrate.connect.ValueType;
+import dev.logkv.cli.migrate.connect.ValueType.Page;
 import dev.logkv.cli.migrate.report.ProgressReporter;
 import dev.logkv.cli.migrate.report.Refusal;
-import dev.logkv.cli.migrate.connect.ValueType;
-import dev.logkv.cli.command.CommandFailure;
-import dev.logkv.cli.migrate.connect.ValueType.Page;
 import dev.logkv.server.rdb.RdbDocument;
 import dev.logkv.server.rdb.RdbElements;
 import dev.logkv.server.rdb.RdbException;

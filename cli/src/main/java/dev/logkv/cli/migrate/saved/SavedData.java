@@ -1,14 +1,14 @@
 package dev.logkv.cli.migrate.saved;
 
-import dev.logkv.cli.migrate.connect.ElementLimit;
-import dev.logkv.cli.migrate.report.ProgressReporter;
-import dev.logkv.cli.migrate.report.Report;
-import dev.logkv.cli.migrate.report.Subject;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.console.ProgressBar;
 import dev.logkv.cli.console.Streams;
+import dev.logkv.cli.migrate.connect.ElementLimit;
+import dev.logkv.cli.migrate.report.ProgressReporter;
+import dev.logkv.cli.migrate.report.Report;
+import dev.logkv.cli.migrate.report.Subject;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.load.KeyLoader;
 import dev.logkv.server.rdb.RdbDocument;

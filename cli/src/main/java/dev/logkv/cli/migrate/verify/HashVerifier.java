@@ -1,13 +1,13 @@
 package dev.logkv.cli.migrate.verify;
 
 import dev.logkv.cli.migrate.connect.Clocks;
-import dev.logkv.cli.migrate.write.Destination;
-import dev.logkv.cli.migrate.read.FieldDeadlines;
 import dev.logkv.cli.migrate.connect.Reply;
-import dev.logkv.cli.migrate.report.Report;
 import dev.logkv.cli.migrate.connect.Request;
 import dev.logkv.cli.migrate.connect.ValueType;
 import dev.logkv.cli.migrate.connect.ValueType.Page;
+import dev.logkv.cli.migrate.read.FieldDeadlines;
+import dev.logkv.cli.migrate.report.Report;
+import dev.logkv.cli.migrate.write.Destination;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,14 +1,14 @@
 package dev.logkv.cli.migrate.verify;
 
+import dev.logkv.cli.cluster.Pace;
 import dev.logkv.cli.migrate.connect.Deployment;
 import dev.logkv.cli.migrate.connect.Inventory;
-import dev.logkv.cli.migrate.report.ProgressReporter;
 import dev.logkv.cli.migrate.connect.Reply;
-import dev.logkv.cli.migrate.report.Report;
 import dev.logkv.cli.migrate.connect.Request;
-import dev.logkv.cli.migrate.report.Subject;
-import dev.logkv.cli.cluster.Pace;
+import dev.logkv.cli.migrate.report.ProgressReporter;
+import dev.logkv.cli.migrate.report.Report;
 import dev.logkv.cli.migrate.report.Report.Kind;
+import dev.logkv.cli.migrate.report.Subject;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.MatchResult;

@@ -1,10 +1,10 @@
 package dev.logkv.cli.migrate.verify;
 
+import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.cli.migrate.connect.Deployment;
 import dev.logkv.cli.migrate.connect.Inventory;
 import dev.logkv.cli.migrate.connect.Reply;
 import dev.logkv.cli.migrate.connect.Request;
-import dev.logkv.cli.command.CommandFailure;
 import dev.logkv.server.client.Endpoint;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,16 +1,16 @@
 package dev.logkv.cli.migrate.write;
 
+import dev.logkv.cli.console.Humanize;
 import dev.logkv.cli.migrate.connect.Clocks;
 import dev.logkv.cli.migrate.connect.Deployment;
 import dev.logkv.cli.migrate.connect.Paged;
 import dev.logkv.cli.migrate.connect.Pager;
-import dev.logkv.cli.migrate.report.Refusal;
 import dev.logkv.cli.migrate.connect.Reply;
 import dev.logkv.cli.migrate.connect.Request;
-import dev.logkv.cli.migrate.report.Subject;
 import dev.logkv.cli.migrate.connect.Writes;
-import dev.logkv.cli.console.Humanize;
+import dev.logkv.cli.migrate.report.Refusal;
 import dev.logkv.cli.migrate.report.Report.Kind;
+import dev.logkv.cli.migrate.report.Subject;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

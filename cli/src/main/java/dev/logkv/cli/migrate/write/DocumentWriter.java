@@ -1,8 +1,8 @@
 package dev.logkv.cli.migrate.write;
 
-import dev.logkv.cli.migrate.read.Documents;
 import dev.logkv.cli.migrate.connect.Request;
 import dev.logkv.cli.migrate.connect.Writes;
+import dev.logkv.cli.migrate.read.Documents;
 import dev.logkv.server.resp.Text;
 import java.util.Arrays;
 import java.util.StringJoiner;

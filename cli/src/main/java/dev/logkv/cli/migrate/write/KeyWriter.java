@@ -1,18 +1,18 @@
 package dev.logkv.cli.migrate.write;
 
 import dev.logkv.cli.migrate.connect.Clocks;
+import dev.logkv.cli.migrate.connect.Request;
+import dev.logkv.cli.migrate.connect.ValueType;
+import dev.logkv.cli.migrate.connect.ValueType.Page;
+import dev.logkv.cli.migrate.connect.Writes;
 import dev.logkv.cli.migrate.read.FieldDeadlines;
 import dev.logkv.cli.migrate.read.KeyState;
-import dev.logkv.cli.migrate.report.Refusal;
-import dev.logkv.cli.migrate.connect.Request;
-import dev.logkv.cli.migrate.read.StreamView;
-import dev.logkv.cli.migrate.report.Subject;
-import dev.logkv.cli.migrate.connect.ValueType;
-import dev.logkv.cli.migrate.connect.Writes;
 import dev.logkv.cli.migrate.read.KeyState.Elements;
 import dev.logkv.cli.migrate.read.KeyState.Unreadable;
+import dev.logkv.cli.migrate.read.StreamView;
+import dev.logkv.cli.migrate.report.Refusal;
 import dev.logkv.cli.migrate.report.Report.Kind;
-import dev.logkv.cli.migrate.connect.ValueType.Page;
+import dev.logkv.cli.migrate.report.Subject;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.logkv.cli.migrate.write;
 
 import dev.logkv.cli.migrate.connect.Deployment;
+import dev.logkv.cli.migrate.connect.Reply;
 import dev.logkv.cli.migrate.report.Outage;
 import dev.logkv.cli.migrate.report.Refusal;
-import dev.logkv.cli.migrate.connect.Reply;
-import dev.logkv.cli.migrate.report.Subject;
 import dev.logkv.cli.migrate.report.Report.Kind;
+import dev.logkv.cli.migrate.report.Subject;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashSet;

@@ -2,10 +2,10 @@ package dev.logkv.cli.migrate.write;
 
 import dev.logkv.cli.migrate.connect.Deployment;
 import dev.logkv.cli.migrate.connect.Inventory;
-import dev.logkv.cli.migrate.report.Refusal;
 import dev.logkv.cli.migrate.connect.Reply;
-import dev.logkv.cli.migrate.report.Subject;
+import dev.logkv.cli.migrate.report.Refusal;
 import dev.logkv.cli.migrate.report.Report.Kind;
+import dev.logkv.cli.migrate.report.Subject;
 import dev.logkv.server.resp.Text;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,13 +1,13 @@
 package dev.logkv.cli.migrate.write;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.logkv.cli.migrate.connect.Clocks;
 import dev.logkv.cli.migrate.connect.Paged;
 import dev.logkv.cli.migrate.connect.Pager;
 import dev.logkv.cli.migrate.connect.Request;
-import dev.logkv.cli.migrate.read.StreamView;
 import dev.logkv.cli.migrate.connect.Writes;
-import static java.util.Objects.requireNonNull;
-
+import dev.logkv.cli.migrate.read.StreamView;
 import dev.logkv.cli.migrate.read.StreamView.Entry;
 import dev.logkv.cli.migrate.read.StreamView.Group;
 import dev.logkv.cli.migrate.read.StreamView.Pending;

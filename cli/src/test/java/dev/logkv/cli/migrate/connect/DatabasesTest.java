@@ -1,10 +1,10 @@
 package dev.logkv.cli.migrate.connect;
 
-import dev.logkv.cli.migrate.Server;
-import dev.logkv.cli.migrate.Servers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.cli.Cli;
+import dev.logkv.cli.migrate.Server;
+import dev.logkv.cli.migrate.Servers;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -1,11 +1,11 @@
 package dev.logkv.cli.migrate.copy;
 
-import dev.logkv.cli.migrate.Samples;
-import dev.logkv.cli.migrate.Server;
-import dev.logkv.cli.migrate.Servers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.cli.Cli;
+import dev.logkv.cli.migrate.Samples;
+import dev.logkv.cli.migrate.Server;
+import dev.logkv.cli.migrate.Servers;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,12 +1,12 @@
 package dev.logkv.cli.migrate.copy;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.logkv.cli.Cli;
 import dev.logkv.cli.migrate.MockMaster;
 import dev.logkv.cli.migrate.Proxy;
 import dev.logkv.cli.migrate.Server;
 import dev.logkv.cli.migrate.Servers;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.logkv.cli.Cli;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

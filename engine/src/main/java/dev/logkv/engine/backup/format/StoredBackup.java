@@ -1,7 +1,7 @@
 package dev.logkv.engine.backup.format;
 
-import dev.logkv.engine.store.checkpoint.StoredState;
 import dev.logkv.engine.log.LogPosition;
+import dev.logkv.engine.store.checkpoint.StoredState;
 import dev.logkv.engine.tree.version.Run;
 import dev.logkv.engine.tree.version.StoreIds;
 import dev.logkv.engine.tree.version.Version;

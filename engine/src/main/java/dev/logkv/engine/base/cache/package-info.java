@@ -2,8 +2,8 @@
  * The caches and disk access methods of the read path.
  *
  * <p>While all files fit into the page cache, reads use the mappings. Otherwise memory is
- * <i>scarce</i> ({@link dev.logkv.engine.base.cache.Residency}), and a page fault is too expensive: it
- * reads ahead, maps pages that the kernel must soon unmap, and delays safepoints. Each part of a
+ * <i>scarce</i> ({@link dev.logkv.engine.base.cache.Residency}), and a page fault is too expensive:
+ * it reads ahead, maps pages that the kernel must soon unmap, and delays safepoints. Each part of a
  * file then has its own method:
  *
  * <ul>

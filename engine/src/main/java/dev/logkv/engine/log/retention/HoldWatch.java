@@ -2,8 +2,8 @@ package dev.logkv.engine.log.retention;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.base.fs.Directory;
-import dev.logkv.engine.log.LogPosition;
 import dev.logkv.engine.base.task.Signal;
+import dev.logkv.engine.log.LogPosition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,10 +1,10 @@
 package dev.logkv.engine.store.background;
 
 import dev.logkv.Event;
-import dev.logkv.engine.tree.compaction.policy.Pressure;
 import dev.logkv.engine.base.task.Scheduler;
 import dev.logkv.engine.base.task.Signal;
 import dev.logkv.engine.base.task.Task;
+import dev.logkv.engine.tree.compaction.policy.Pressure;
 import java.util.SplittableRandom;
 
 /**

@@ -1,19 +1,19 @@
 package dev.logkv.engine.store.background;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.tree.compaction.Outcome;
-import dev.logkv.engine.tree.compaction.WorkControl;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.FullDevice;
 import dev.logkv.engine.base.measure.Measures;
+import dev.logkv.engine.base.task.Scheduler;
 import dev.logkv.engine.store.read.Health;
 import dev.logkv.engine.store.read.Leaks;
 import dev.logkv.engine.store.read.ReadState;
-import dev.logkv.engine.base.task.Scheduler;
-import dev.logkv.engine.tree.version.VersionChange;
 import dev.logkv.engine.store.write.Reclaimer;
 import dev.logkv.engine.store.write.SpaceWait;
 import dev.logkv.engine.store.write.Throttle;
+import dev.logkv.engine.tree.compaction.Outcome;
+import dev.logkv.engine.tree.compaction.WorkControl;
+import dev.logkv.engine.tree.version.VersionChange;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Locale;

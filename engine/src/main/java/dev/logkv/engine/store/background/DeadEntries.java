@@ -1,9 +1,9 @@
 package dev.logkv.engine.store.background;
 
-import dev.logkv.engine.tree.compaction.policy.LogState;
-import dev.logkv.engine.tree.compaction.ManualCompaction;
 import dev.logkv.engine.base.entry.KeySpan;
 import dev.logkv.engine.store.read.DeadSteps;
+import dev.logkv.engine.tree.compaction.ManualCompaction;
+import dev.logkv.engine.tree.compaction.policy.LogState;
 import dev.logkv.engine.tree.version.Version;
 import java.util.Objects;
 

@@ -1,11 +1,6 @@
 package dev.logkv.engine.store.background;
 
 import dev.logkv.Options;
-import dev.logkv.engine.tree.compaction.policy.HiddenTables;
-import dev.logkv.engine.tree.compaction.policy.Pressure;
-import dev.logkv.engine.tree.compaction.policy.StepSpace;
-import dev.logkv.engine.tree.compaction.TreeShape;
-import dev.logkv.engine.tree.compaction.TreeTools;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.Quota;
 import dev.logkv.engine.base.fs.QuotaDirectory;
@@ -13,9 +8,14 @@ import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.log.SegmentSizes;
 import dev.logkv.engine.log.retention.FinishedSegments;
 import dev.logkv.engine.store.read.ReadState;
+import dev.logkv.engine.store.write.SegmentSupply;
+import dev.logkv.engine.tree.compaction.TreeShape;
+import dev.logkv.engine.tree.compaction.TreeTools;
+import dev.logkv.engine.tree.compaction.policy.HiddenTables;
+import dev.logkv.engine.tree.compaction.policy.Pressure;
+import dev.logkv.engine.tree.compaction.policy.StepSpace;
 import dev.logkv.engine.tree.version.SegmentMeta;
 import dev.logkv.engine.tree.version.Version;
-import dev.logkv.engine.store.write.SegmentSupply;
 import java.io.IOException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -1,13 +1,13 @@
 package dev.logkv.engine.store.background;
 
-import dev.logkv.engine.tree.compaction.policy.Garbage;
-import dev.logkv.engine.tree.compaction.policy.GarbageSurvey;
-import dev.logkv.engine.tree.compaction.WorkControl;
+import dev.logkv.engine.base.task.Scheduler;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.store.read.Pin;
 import dev.logkv.engine.store.read.ReadState;
 import dev.logkv.engine.store.read.View;
-import dev.logkv.engine.base.task.Scheduler;
+import dev.logkv.engine.tree.compaction.WorkControl;
+import dev.logkv.engine.tree.compaction.policy.Garbage;
+import dev.logkv.engine.tree.compaction.policy.GarbageSurvey;
 import dev.logkv.engine.tree.version.Version;
 import java.util.Arrays;
 

@@ -1,10 +1,10 @@
 package dev.logkv.engine.store.background;
 
 import dev.logkv.LogKV;
-import dev.logkv.engine.log.Segment;
-import dev.logkv.engine.store.read.ReadState;
 import dev.logkv.engine.base.task.Scheduler;
 import dev.logkv.engine.base.task.Signal;
+import dev.logkv.engine.log.Segment;
+import dev.logkv.engine.store.read.ReadState;
 import dev.logkv.engine.store.write.Throttle;
 import java.io.IOException;
 import java.util.function.LongSupplier;

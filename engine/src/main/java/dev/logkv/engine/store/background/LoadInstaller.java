@@ -1,17 +1,17 @@
 package dev.logkv.engine.store.background;
 
-import dev.logkv.engine.tree.compaction.Outcome;
-import dev.logkv.engine.tree.compaction.TreeTools;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.retention.FinishedSegments;
 import dev.logkv.engine.log.retention.LoadedFiles;
+import dev.logkv.engine.store.write.ActiveSegment;
+import dev.logkv.engine.store.write.Faults;
 import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.tree.compaction.Outcome;
+import dev.logkv.engine.tree.compaction.TreeTools;
 import dev.logkv.engine.tree.version.Edit;
 import dev.logkv.engine.tree.version.TableMeta;
 import dev.logkv.engine.tree.version.VersionChange;
-import dev.logkv.engine.store.write.ActiveSegment;
-import dev.logkv.engine.store.write.Faults;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

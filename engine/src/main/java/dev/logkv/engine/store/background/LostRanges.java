@@ -1,10 +1,10 @@
 package dev.logkv.engine.store.background;
 
-import dev.logkv.engine.tree.compaction.CorruptSegment;
-import dev.logkv.engine.tree.compaction.RunLookup;
 import dev.logkv.engine.base.entry.KeySpan;
 import dev.logkv.engine.table.CorruptTable;
 import dev.logkv.engine.table.Table;
+import dev.logkv.engine.tree.compaction.CorruptSegment;
+import dev.logkv.engine.tree.compaction.RunLookup;
 import dev.logkv.engine.tree.version.Run;
 import dev.logkv.engine.tree.version.TableMeta;
 import dev.logkv.engine.tree.version.Version;

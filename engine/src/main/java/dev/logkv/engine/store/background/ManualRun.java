@@ -1,12 +1,12 @@
 package dev.logkv.engine.store.background;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.store.background.CompactionRequests.Request;
+import dev.logkv.engine.table.TableSettings;
 import dev.logkv.engine.tree.compaction.ManualCompaction;
 import dev.logkv.engine.tree.compaction.Outcome;
 import dev.logkv.engine.tree.compaction.Plan;
 import dev.logkv.engine.tree.compaction.Recompression;
-import dev.logkv.engine.table.TableSettings;
-import dev.logkv.engine.store.background.CompactionRequests.Request;
 import dev.logkv.engine.tree.version.SegmentMeta;
 import dev.logkv.engine.tree.version.Version;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 /**
  * The background tasks that maintain the LSM tree, and the state that they share. {@code FlushTask}
- * and {@code CompactionTask} run the logic of {@code engine.compaction}, and {@code LoadInstaller}
+ * and {@code CompactionTask} run the logic of {@code tree.compaction}, and {@code LoadInstaller}
  * adds the tables of bulk loads. {@code TableSet} owns the manifest and the open files, and
  * installs one version edit at a time under its monitor. {@code DiskBudget} divides the disk space
  * between the log, flushes and compactions, and {@code Containment} keeps compaction running when

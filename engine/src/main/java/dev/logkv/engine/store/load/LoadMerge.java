@@ -1,11 +1,11 @@
 package dev.logkv.engine.store.load;
 
-import dev.logkv.engine.tree.compaction.TreeTools;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.EntryCursor;
 import dev.logkv.engine.base.entry.MergingCursor;
 import dev.logkv.engine.base.entry.Operation;
 import dev.logkv.engine.table.Table;
+import dev.logkv.engine.tree.compaction.TreeTools;
 import dev.logkv.engine.tree.version.TableMeta;
 import java.io.IOException;
 import java.lang.foreign.Arena;

@@ -1,10 +1,5 @@
 package dev.logkv.engine.store.load;
 
-import dev.logkv.engine.tree.compaction.Retention;
-import dev.logkv.engine.tree.compaction.TableOutputs;
-import dev.logkv.engine.tree.compaction.TreeTools;
-import dev.logkv.engine.tree.compaction.ValueOutput;
-import dev.logkv.engine.tree.compaction.WorkControl;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.EntryCursor;
 import dev.logkv.engine.base.entry.Operation;
@@ -16,6 +11,11 @@ import dev.logkv.engine.memtable.MemoryAllocator;
 import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.memtable.MemtableMemory;
 import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.tree.compaction.Retention;
+import dev.logkv.engine.tree.compaction.TableOutputs;
+import dev.logkv.engine.tree.compaction.TreeTools;
+import dev.logkv.engine.tree.compaction.ValueOutput;
+import dev.logkv.engine.tree.compaction.WorkControl;
 import dev.logkv.engine.tree.version.TableMeta;
 import dev.logkv.engine.tree.version.VersionChange;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.logkv.engine.store.load;
 
-import dev.logkv.engine.store.read.Health;
 import dev.logkv.engine.base.task.Scheduler;
+import dev.logkv.engine.store.read.Health;
 import dev.logkv.engine.store.write.Answer;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;

@@ -1,8 +1,8 @@
 package dev.logkv.engine.store.load;
 
 import dev.logkv.ProgressListener;
-import dev.logkv.engine.store.read.Health;
 import dev.logkv.engine.base.task.Scheduler;
+import dev.logkv.engine.store.read.Health;
 import dev.logkv.engine.store.write.Faults;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;

@@ -1,12 +1,12 @@
 package dev.logkv.engine.store.write;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.base.task.OutOfMemory;
+import dev.logkv.engine.base.task.Signal;
 import dev.logkv.engine.log.Log;
 import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.store.read.Health;
 import dev.logkv.engine.store.read.ReadState;
-import dev.logkv.engine.base.task.OutOfMemory;
-import dev.logkv.engine.base.task.Signal;
 import java.io.IOException;
 
 /**

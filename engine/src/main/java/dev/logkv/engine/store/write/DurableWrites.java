@@ -1,12 +1,12 @@
 package dev.logkv.engine.store.write;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.base.task.Queues;
+import dev.logkv.engine.base.task.Scheduler;
 import dev.logkv.engine.log.Log;
 import dev.logkv.engine.store.read.Health;
 import dev.logkv.engine.store.read.ReadPath;
 import dev.logkv.engine.store.read.ReadState;
-import dev.logkv.engine.base.task.Queues;
-import dev.logkv.engine.base.task.Scheduler;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Queue;

@@ -2,15 +2,15 @@ package dev.logkv.engine.store.write;
 
 import dev.logkv.Event;
 import dev.logkv.LogKVException;
+import dev.logkv.engine.base.task.Events;
+import dev.logkv.engine.base.task.Scheduler;
+import dev.logkv.engine.base.task.Signal;
+import dev.logkv.engine.base.task.Task;
 import dev.logkv.engine.log.RecordScanner;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.memtable.MemoryAllocator;
 import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.memtable.MemtableMemory;
-import dev.logkv.engine.base.task.Events;
-import dev.logkv.engine.base.task.Scheduler;
-import dev.logkv.engine.base.task.Signal;
-import dev.logkv.engine.base.task.Task;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package dev.logkv.engine.store.write;
 
+import dev.logkv.engine.base.task.Scheduler;
 import dev.logkv.engine.log.BlankSegment;
 import dev.logkv.engine.log.Log;
 import dev.logkv.engine.log.Segment;
-import dev.logkv.engine.base.task.Scheduler;
 
 /**
  * Prefaults log pages in the background, ahead of a buffered writer. The first write to a mapped

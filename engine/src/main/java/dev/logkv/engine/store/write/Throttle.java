@@ -2,14 +2,14 @@ package dev.logkv.engine.store.write;
 
 import dev.logkv.Latencies.Cause;
 import dev.logkv.LogKVException;
-import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.base.measure.Measures;
 import dev.logkv.engine.base.measure.Stall;
+import dev.logkv.engine.base.task.Scheduler;
+import dev.logkv.engine.base.task.Signal;
+import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.memtable.MemoryAllocator;
 import dev.logkv.engine.store.read.ReadState;
 import dev.logkv.engine.store.read.View;
-import dev.logkv.engine.base.task.Scheduler;
-import dev.logkv.engine.base.task.Signal;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;

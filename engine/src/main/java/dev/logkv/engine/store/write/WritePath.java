@@ -2,13 +2,13 @@ package dev.logkv.engine.store.write;
 
 import dev.logkv.Latencies.Cause;
 import dev.logkv.LogKVException;
+import dev.logkv.engine.base.measure.Measures;
+import dev.logkv.engine.base.measure.Meter;
+import dev.logkv.engine.base.measure.Stall;
 import dev.logkv.engine.log.Log;
 import dev.logkv.engine.log.LogEnd;
 import dev.logkv.engine.log.Segment;
 import dev.logkv.engine.log.SyncWatch;
-import dev.logkv.engine.base.measure.Measures;
-import dev.logkv.engine.base.measure.Meter;
-import dev.logkv.engine.base.measure.Stall;
 import dev.logkv.engine.store.read.Health;
 import dev.logkv.engine.store.read.Pin;
 import dev.logkv.engine.store.read.ReadPath;

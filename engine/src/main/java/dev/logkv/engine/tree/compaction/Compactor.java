@@ -2,11 +2,11 @@ package dev.logkv.engine.tree.compaction;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.base.encoding.MappedReads;
-import dev.logkv.engine.tree.compaction.Plan.TableOfRun;
-import dev.logkv.engine.tree.compaction.Plan.Target;
 import dev.logkv.engine.base.entry.KeySpan;
 import dev.logkv.engine.base.entry.RangeDeletions;
 import dev.logkv.engine.table.Table;
+import dev.logkv.engine.tree.compaction.Plan.TableOfRun;
+import dev.logkv.engine.tree.compaction.Plan.Target;
 import dev.logkv.engine.tree.version.Run;
 import dev.logkv.engine.tree.version.TableMeta;
 import dev.logkv.engine.tree.version.Version;

@@ -1,7 +1,7 @@
 package dev.logkv.engine.tree.compaction;
 
-import dev.logkv.engine.tree.compaction.Plan.TableOfRun;
 import dev.logkv.engine.base.entry.KeySpan;
+import dev.logkv.engine.tree.compaction.Plan.TableOfRun;
 import dev.logkv.engine.tree.version.Run;
 import dev.logkv.engine.tree.version.SegmentMeta;
 import dev.logkv.engine.tree.version.TableMeta;

@@ -1,6 +1,5 @@
 package dev.logkv.engine.tree.compaction;
 
-import java.io.UncheckedIOException;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.base.encoding.KeyHash;
 import dev.logkv.engine.base.entry.BucketKey;
@@ -13,6 +12,7 @@ import dev.logkv.engine.table.Table;
 import dev.logkv.engine.tree.version.Run;
 import dev.logkv.engine.tree.version.TableMeta;
 import dev.logkv.engine.tree.version.Version;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -129,7 +129,8 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
      * Returns a table's range tombstones, or none if it is unreadable. The read or compaction that
      * needs the table reports the error.
      */
-    public static List<RangeDeletion> deletionsOf(Run run, TableMeta table, LongFunction<Table> tables) {
+    public static List<RangeDeletion> deletionsOf(
+            Run run, TableMeta table, LongFunction<Table> tables) {
         try {
             return new TableInput(run.id(), table, tables.apply(table.number())).rangeDeletions();
         } catch (LogKVException.Corruption | UncheckedIOException | InternalError e) {

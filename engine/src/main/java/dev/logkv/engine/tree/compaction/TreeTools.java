@@ -5,9 +5,9 @@ import dev.logkv.engine.table.TableSettings;
 import java.util.function.LongSupplier;
 
 /**
- * The settings and resources that flushes and compactions share, and the factory for the
- * flusher and the compactor. Tables and compaction steps shrink with the available disk space; see
- * {@link #within}.
+ * The settings and resources that flushes and compactions share, and the factory for the flusher
+ * and the compactor. Tables and compaction steps shrink with the available disk space; see {@link
+ * #within}.
  *
  * @param directory the directory of the store
  * @param settings how tables are written

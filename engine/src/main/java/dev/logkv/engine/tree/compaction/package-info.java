@@ -1,9 +1,9 @@
 /**
  * Flush and compaction logic: turns memtables into tables (SSTables) and compacts sorted runs with
- * lazy leveling. {@code Picker} chooses the next step as a pure function of the version, {@code
- * Flusher} and {@code Compactor} write the tables, and {@code Retention} decides which entries are
- * kept. They return a version edit, which the background tasks in {@code engine.tree} install; one
- * flush and one compaction step may run concurrently.
+ * lazy leveling. The subpackage {@code policy} chooses the next step, {@code Flusher} and {@code
+ * Compactor} write the tables, and {@code Retention} decides which entries are kept. They return a
+ * version edit, which the background tasks in {@code store.background} install; one flush and one
+ * compaction step may run concurrently.
  *
  * <p>A <i>compaction</i> merges adjacent <i>source</i> runs into the <i>target</i> run directly
  * below them. It proceeds in key order in <i>steps</i>, each of which is one durable version edit.

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import dev.logkv.engine.base.cache.ReadResources;
 import dev.logkv.engine.base.cache.Residency;
-import dev.logkv.engine.tree.compaction.Outcome;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.DiskFileSystem;
+import dev.logkv.engine.tree.compaction.Outcome;
 import dev.logkv.engine.tree.version.Manifest;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ import static dev.logkv.build.Utf8.bytes;
 
 import dev.logkv.Compression;
 import dev.logkv.engine.table.lz4.Lz4;
-import dev.logkv.testkit.crash.Change;
 import dev.logkv.testkit.Compressed;
+import dev.logkv.testkit.crash.Change;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

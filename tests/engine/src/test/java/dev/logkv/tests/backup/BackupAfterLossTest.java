@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.backup.BackupRepository;
-import dev.logkv.testkit.fs.CrashOptions;
-import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.SimulatedScheduler;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
+import dev.logkv.testkit.fs.CrashOptions;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.tests.corruption.SmallTrees;
 import java.lang.foreign.Arena;
 import java.util.SplittableRandom;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
-import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.engine.table.TableFiles;
 import dev.logkv.engine.table.TableSeal;
-import dev.logkv.testkit.crash.Change;
-import dev.logkv.testkit.fs.SimulatedFileSystem;
+import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
+import dev.logkv.testkit.crash.Change;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.tests.support.QuietLog;
 import java.io.IOException;
 import java.util.ArrayList;

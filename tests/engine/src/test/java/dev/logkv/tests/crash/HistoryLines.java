@@ -1,11 +1,11 @@
 package dev.logkv.tests.crash;
 
+import dev.logkv.testkit.VirtualClock;
 import dev.logkv.testkit.crash.Change;
 import dev.logkv.testkit.crash.CrashWorkload;
 import dev.logkv.testkit.crash.History;
 import dev.logkv.testkit.crash.HistoryListener;
 import dev.logkv.testkit.crash.StoreAction;
-import dev.logkv.testkit.VirtualClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

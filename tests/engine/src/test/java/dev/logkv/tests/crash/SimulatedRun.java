@@ -3,14 +3,14 @@ package dev.logkv.tests.crash;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.engine.store.StoreAccess;
+import dev.logkv.testkit.StoreLocation;
+import dev.logkv.testkit.VirtualClock;
 import dev.logkv.testkit.crash.CrashOracle;
 import dev.logkv.testkit.crash.CrashWorkload;
 import dev.logkv.testkit.crash.History;
-import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.testkit.crash.SimulatedLocation;
 import dev.logkv.testkit.crash.StoreDriver;
-import dev.logkv.testkit.StoreLocation;
-import dev.logkv.testkit.VirtualClock;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import java.lang.foreign.Arena;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
+import dev.logkv.testkit.Shrinker;
 import dev.logkv.testkit.model.DeleteHeavyOperations;
 import dev.logkv.testkit.model.DiskEnvironment;
 import dev.logkv.testkit.model.ModelEnvironment;
@@ -11,7 +12,6 @@ import dev.logkv.testkit.model.ModelOptions;
 import dev.logkv.testkit.model.ModelRun;
 import dev.logkv.testkit.model.OperationStream;
 import dev.logkv.testkit.model.RandomOperations;
-import dev.logkv.testkit.Shrinker;
 import dev.logkv.testkit.model.SimulatedEnvironment;
 import dev.logkv.tests.support.Seeds;
 import java.io.IOException;

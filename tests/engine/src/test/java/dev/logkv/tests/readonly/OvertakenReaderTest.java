@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKV;
 import dev.logkv.Options;
-import dev.logkv.engine.store.checkpoint.StoredState;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreOpener;
-import dev.logkv.testkit.fs.SimulatedFileSystem;
+import dev.logkv.engine.store.checkpoint.StoredState;
 import dev.logkv.testkit.SimulatedScheduler;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
+import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.tests.support.Interception;
 import java.io.IOException;
 import java.lang.foreign.Arena;

@@ -1,7 +1,7 @@
 package dev.logkv.tests.transaction;
 
-import dev.logkv.testkit.model.RandomKeys;
 import dev.logkv.testkit.VirtualClock;
+import dev.logkv.testkit.model.RandomKeys;
 import dev.logkv.tests.transaction.TransactionHistory.Pair;
 import dev.logkv.tests.transaction.TransactionModel.Write;
 import java.util.ArrayList;

@@ -1,17 +1,17 @@
 package dev.logkv.testkit.crash;
 
-import dev.logkv.testkit.fs.CrashImage;
-import dev.logkv.testkit.fs.CrashOptions;
-import dev.logkv.testkit.SimulatedAdmin;
-import dev.logkv.testkit.SimulatedStore;
-import dev.logkv.testkit.StoreFiles;
-import dev.logkv.testkit.StoreLocation;
-import dev.logkv.testkit.VirtualClock;
 import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.FileSystem;
+import dev.logkv.testkit.SimulatedAdmin;
+import dev.logkv.testkit.SimulatedStore;
+import dev.logkv.testkit.StoreFiles;
+import dev.logkv.testkit.StoreLocation;
+import dev.logkv.testkit.VirtualClock;
+import dev.logkv.testkit.fs.CrashImage;
+import dev.logkv.testkit.fs.CrashOptions;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;

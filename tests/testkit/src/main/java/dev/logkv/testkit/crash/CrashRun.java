@@ -1,11 +1,11 @@
 package dev.logkv.testkit.crash;
 
+import dev.logkv.Durability;
+import dev.logkv.testkit.VirtualClock;
 import dev.logkv.testkit.fs.Boundary;
 import dev.logkv.testkit.fs.CrashImage;
 import dev.logkv.testkit.fs.Page;
 import dev.logkv.testkit.fs.SimulatedFileSystem;
-import dev.logkv.testkit.VirtualClock;
-import dev.logkv.Durability;
 import java.lang.foreign.Arena;
 import java.util.ArrayList;
 import java.util.HashSet;

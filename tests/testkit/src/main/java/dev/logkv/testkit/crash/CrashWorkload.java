@@ -1,9 +1,9 @@
 package dev.logkv.testkit.crash;
 
-import dev.logkv.testkit.fs.CrashOptions;
-import dev.logkv.testkit.fs.FsyncReach;
 import dev.logkv.Options;
 import dev.logkv.engine.tree.compaction.TreeShape;
+import dev.logkv.testkit.fs.CrashOptions;
+import dev.logkv.testkit.fs.FsyncReach;
 import java.util.List;
 
 /**

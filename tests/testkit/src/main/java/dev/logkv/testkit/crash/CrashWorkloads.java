@@ -1,10 +1,10 @@
 package dev.logkv.testkit.crash;
 
-import dev.logkv.testkit.fs.FsyncReach;
 import static dev.logkv.Durability.BUFFERED;
 import static dev.logkv.Durability.SYNC;
 
 import dev.logkv.Options;
+import dev.logkv.testkit.fs.FsyncReach;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package dev.logkv.testkit.crash;
 
-import dev.logkv.testkit.StoreLocation;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.DiskFileSystem;
 import dev.logkv.engine.base.fs.FileSystem;
+import dev.logkv.testkit.StoreLocation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 package dev.logkv.testkit.crash;
 
+import dev.logkv.engine.base.fs.FileSystem;
+import dev.logkv.testkit.SimulatedStore;
+import dev.logkv.testkit.StoreLocation;
 import dev.logkv.testkit.fs.Boundary;
 import dev.logkv.testkit.fs.CrashImage;
 import dev.logkv.testkit.fs.SimulatedFileSystem;
-import dev.logkv.testkit.SimulatedStore;
-import dev.logkv.testkit.StoreLocation;
-import dev.logkv.engine.base.fs.FileSystem;
 import java.nio.file.Path;
 
 /** A {@link StoreLocation} on a simulated file system. */

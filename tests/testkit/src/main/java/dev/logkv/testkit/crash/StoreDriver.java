@@ -1,9 +1,5 @@
 package dev.logkv.testkit.crash;
 
-import dev.logkv.testkit.Compressed;
-import dev.logkv.testkit.SimulatedStore;
-import dev.logkv.testkit.StoreLocation;
-import dev.logkv.testkit.VirtualClock;
 import static java.util.Objects.requireNonNull;
 
 import dev.logkv.Durability;
@@ -11,8 +7,12 @@ import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.Range;
-import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.engine.memtable.MemoryAllocator;
+import dev.logkv.engine.tree.compaction.TreeShape;
+import dev.logkv.testkit.Compressed;
+import dev.logkv.testkit.SimulatedStore;
+import dev.logkv.testkit.StoreLocation;
+import dev.logkv.testkit.VirtualClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

@@ -1,13 +1,13 @@
 package dev.logkv.testkit.crash;
 
-import dev.logkv.testkit.Compressed;
-import dev.logkv.testkit.fs.FsyncReach;
 import static dev.logkv.Durability.BUFFERED;
 import static dev.logkv.Durability.SYNC;
 
 import dev.logkv.Durability;
 import dev.logkv.Options;
 import dev.logkv.engine.tree.compaction.TreeShape;
+import dev.logkv.testkit.Compressed;
+import dev.logkv.testkit.fs.FsyncReach;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

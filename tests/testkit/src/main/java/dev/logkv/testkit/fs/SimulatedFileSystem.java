@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * leave.
  *
  * <p>For each file and directory it keeps the durable state, the current state, and the ordered
- * list of pending operations between the two. {@link dev.logkv.engine.base.fs.StoreFile#fsync} makes one
- * file's content durable, and {@link Directory#sync} one directory's entries. Neither implies the
- * other.
+ * list of pending operations between the two. {@link dev.logkv.engine.base.fs.StoreFile#fsync}
+ * makes one file's content durable, and {@link Directory#sync} one directory's entries. Neither
+ * implies the other.
  *
  * <p>A <em>boundary</em> (crash point) precedes every mutating call, and a test driver can add more
  * with {@link #boundary}. At each one, the {@link CrashListener} may request {@linkplain

@@ -1,9 +1,9 @@
 package dev.logkv.testkit.golden;
 
-import dev.logkv.testkit.Compressed;
 import dev.logkv.Bucket;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
+import dev.logkv.testkit.Compressed;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

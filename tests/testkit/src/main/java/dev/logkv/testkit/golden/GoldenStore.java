@@ -1,15 +1,15 @@
 package dev.logkv.testkit.golden;
 
-import dev.logkv.testkit.Compressed;
-import dev.logkv.testkit.VirtualClock;
 import dev.logkv.Compression;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.Verification;
 import dev.logkv.engine.base.fs.DiskFileSystem;
+import dev.logkv.engine.base.task.ThreadScheduler;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreOpener;
-import dev.logkv.engine.base.task.ThreadScheduler;
+import dev.logkv.testkit.Compressed;
+import dev.logkv.testkit.VirtualClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.foreign.Arena;

@@ -1,7 +1,7 @@
 package dev.logkv.testkit.model;
 
-import dev.logkv.testkit.fs.Page;
 import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.testkit.fs.Page;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Arrays;

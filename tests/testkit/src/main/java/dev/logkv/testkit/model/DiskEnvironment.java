@@ -1,13 +1,13 @@
 package dev.logkv.testkit.model;
 
-import dev.logkv.testkit.VirtualClock;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
-import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.engine.base.fs.DiskFileSystem;
+import dev.logkv.engine.base.task.ThreadScheduler;
 import dev.logkv.engine.store.Environment;
 import dev.logkv.engine.store.StoreOpener;
-import dev.logkv.engine.base.task.ThreadScheduler;
+import dev.logkv.engine.tree.compaction.TreeShape;
+import dev.logkv.testkit.VirtualClock;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.util.SplittableRandom;

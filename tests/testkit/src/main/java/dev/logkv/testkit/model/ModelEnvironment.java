@@ -1,8 +1,8 @@
 package dev.logkv.testkit.model;
 
-import dev.logkv.testkit.VirtualClock;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
+import dev.logkv.testkit.VirtualClock;
 
 /**
  * The environment of a store in a model test: its file system, scheduler and clock, simulated or

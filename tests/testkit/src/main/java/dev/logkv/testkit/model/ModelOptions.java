@@ -1,10 +1,10 @@
 package dev.logkv.testkit.model;
 
-import dev.logkv.testkit.Compressed;
 import dev.logkv.Compression;
 import dev.logkv.Durability;
 import dev.logkv.Options;
 import dev.logkv.engine.tree.compaction.TreeShape;
+import dev.logkv.testkit.Compressed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

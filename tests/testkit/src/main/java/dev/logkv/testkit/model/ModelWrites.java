@@ -1,11 +1,11 @@
 package dev.logkv.testkit.model;
 
-import dev.logkv.testkit.Compressed;
 import dev.logkv.Batch;
 import dev.logkv.Bucket;
 import dev.logkv.Durability;
 import dev.logkv.Entry;
 import dev.logkv.Load;
+import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.model.ModelSession.Handle;
 import dev.logkv.testkit.model.StoreOperation.Change;
 import dev.logkv.testkit.model.StoreOperation.Safety;

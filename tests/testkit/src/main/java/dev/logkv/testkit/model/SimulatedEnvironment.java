@@ -1,18 +1,18 @@
 package dev.logkv.testkit.model;
 
+import dev.logkv.Durability;
+import dev.logkv.LogKV;
+import dev.logkv.Options;
+import dev.logkv.engine.store.Environment;
+import dev.logkv.engine.store.StoreOpener;
+import dev.logkv.engine.tree.compaction.TreeShape;
+import dev.logkv.testkit.SimulatedScheduler;
+import dev.logkv.testkit.VirtualClock;
 import dev.logkv.testkit.fs.Boundary;
 import dev.logkv.testkit.fs.CrashImage;
 import dev.logkv.testkit.fs.CrashListener;
 import dev.logkv.testkit.fs.CrashOptions;
 import dev.logkv.testkit.fs.SimulatedFileSystem;
-import dev.logkv.testkit.SimulatedScheduler;
-import dev.logkv.testkit.VirtualClock;
-import dev.logkv.Durability;
-import dev.logkv.LogKV;
-import dev.logkv.Options;
-import dev.logkv.engine.tree.compaction.TreeShape;
-import dev.logkv.engine.store.Environment;
-import dev.logkv.engine.store.StoreOpener;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.util.ArrayList;

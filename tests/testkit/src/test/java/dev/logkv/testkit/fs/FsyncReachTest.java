@@ -1,11 +1,11 @@
 package dev.logkv.testkit.fs;
 
-import dev.logkv.testkit.SimulationFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.StoreFile;
+import dev.logkv.testkit.SimulationFixture;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

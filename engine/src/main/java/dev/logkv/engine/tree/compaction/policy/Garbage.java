@@ -1,8 +1,8 @@
 package dev.logkv.engine.tree.compaction.policy;
 
+import dev.logkv.engine.tree.compaction.Plan.TableOfRun;
 import dev.logkv.engine.tree.compaction.Relocation;
 import dev.logkv.engine.tree.compaction.Tree;
-import dev.logkv.engine.tree.compaction.Plan.TableOfRun;
 import dev.logkv.engine.tree.version.TableMeta;
 import dev.logkv.engine.tree.version.Version;
 import java.util.List;

@@ -1,8 +1,5 @@
 package dev.logkv.engine.tree.compaction.policy;
 
-import dev.logkv.engine.tree.compaction.Quarantine;
-import dev.logkv.engine.tree.compaction.Tree;
-import dev.logkv.engine.tree.compaction.WorkControl;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.base.encoding.MappedReads;
 import dev.logkv.engine.base.entry.SampledEntry;
@@ -12,6 +9,9 @@ import dev.logkv.engine.memtable.MemtableSampler;
 import dev.logkv.engine.table.Table;
 import dev.logkv.engine.table.TableSampler;
 import dev.logkv.engine.table.TableSampler.Sample;
+import dev.logkv.engine.tree.compaction.Quarantine;
+import dev.logkv.engine.tree.compaction.Tree;
+import dev.logkv.engine.tree.compaction.WorkControl;
 import dev.logkv.engine.tree.version.Run;
 import dev.logkv.engine.tree.version.TableMeta;
 import dev.logkv.engine.tree.version.Version;

@@ -1,14 +1,13 @@
 package dev.logkv.engine.tree.compaction.policy;
 
+import dev.logkv.LogKVException;
+import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.table.Table;
+import dev.logkv.engine.table.TableProperties;
+import dev.logkv.engine.tree.compaction.Plan.TableOfRun;
 import dev.logkv.engine.tree.compaction.RunLookup;
 import dev.logkv.engine.tree.compaction.Stripes;
 import dev.logkv.engine.tree.compaction.Tree;
-import dev.logkv.LogKVException;
-import dev.logkv.engine.tree.compaction.Plan.TableOfRun;
-import dev.logkv.engine.base.entry.BucketKey;
-import dev.logkv.engine.base.entry.RangeDeletion;
-import dev.logkv.engine.table.Table;
-import dev.logkv.engine.table.TableProperties;
 import dev.logkv.engine.tree.version.Run;
 import dev.logkv.engine.tree.version.TableMeta;
 import dev.logkv.engine.tree.version.Version;

@@ -1,17 +1,17 @@
 package dev.logkv.engine.tree.compaction.policy;
 
-import dev.logkv.engine.tree.compaction.Quarantine;
-import dev.logkv.engine.tree.compaction.RunLookup;
-import dev.logkv.engine.tree.compaction.Stripes;
-import dev.logkv.engine.tree.compaction.Tree;
 import dev.logkv.engine.base.encoding.KeyHash;
-import dev.logkv.engine.tree.compaction.policy.TableGarbage.Bytes;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.SampledEntry;
 import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.table.Table;
 import dev.logkv.engine.table.TableProperties;
 import dev.logkv.engine.table.TableSampler;
+import dev.logkv.engine.tree.compaction.Quarantine;
+import dev.logkv.engine.tree.compaction.RunLookup;
+import dev.logkv.engine.tree.compaction.Stripes;
+import dev.logkv.engine.tree.compaction.Tree;
+import dev.logkv.engine.tree.compaction.policy.TableGarbage.Bytes;
 import dev.logkv.engine.tree.version.Run;
 import dev.logkv.engine.tree.version.TableMeta;
 import dev.logkv.engine.tree.version.Version;

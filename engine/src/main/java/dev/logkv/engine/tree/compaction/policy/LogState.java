@@ -1,7 +1,7 @@
 package dev.logkv.engine.tree.compaction.policy;
 
-import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.engine.log.SegmentSizes;
+import dev.logkv.engine.tree.compaction.TreeShape;
 
 /**
  * The state of the unflushed log, from which the {@link Picker} decides whether to flush.

@@ -1,13 +1,13 @@
 package dev.logkv.engine.tree.compaction.policy;
 
 import dev.logkv.engine.tree.compaction.Plan;
+import dev.logkv.engine.tree.compaction.Plan.Target;
 import dev.logkv.engine.tree.compaction.RangeCompaction;
 import dev.logkv.engine.tree.compaction.Tree;
+import dev.logkv.engine.tree.compaction.Tree.Compaction;
 import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.engine.tree.compaction.TreeTools;
 import dev.logkv.engine.tree.compaction.ValueSettings;
-import dev.logkv.engine.tree.compaction.Plan.Target;
-import dev.logkv.engine.tree.compaction.Tree.Compaction;
 import dev.logkv.engine.tree.version.Run;
 import dev.logkv.engine.tree.version.TableMeta;
 import dev.logkv.engine.tree.version.Version;

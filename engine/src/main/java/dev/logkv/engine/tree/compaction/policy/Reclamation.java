@@ -1,9 +1,9 @@
 package dev.logkv.engine.tree.compaction.policy;
 
+import dev.logkv.engine.base.entry.ValueReference;
 import dev.logkv.engine.tree.compaction.Plan;
 import dev.logkv.engine.tree.compaction.Relocation;
 import dev.logkv.engine.tree.compaction.Tree;
-import dev.logkv.engine.base.entry.ValueReference;
 import dev.logkv.engine.tree.version.Run;
 import dev.logkv.engine.tree.version.SegmentMeta;
 import dev.logkv.engine.tree.version.TableMeta;

@@ -3,12 +3,12 @@ package dev.logkv.engine.store.read;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import dev.logkv.engine.log.Segment;
-import dev.logkv.engine.log.values.ValueSegments;
-import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.base.task.Events;
 import dev.logkv.engine.base.task.OverlapGuard;
 import dev.logkv.engine.base.task.Signal;
+import dev.logkv.engine.log.Segment;
+import dev.logkv.engine.log.values.ValueSegments;
+import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.tree.version.Version;
 import dev.logkv.testkit.SimulatedScheduler;
 import dev.logkv.testkit.VirtualClock;

@@ -1,6 +1,5 @@
 package dev.logkv.engine.tree.compaction;
 
-import dev.logkv.engine.tree.compaction.policy.PickerInput;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -12,6 +11,7 @@ import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.KeySpan;
 import dev.logkv.engine.base.entry.RangeDeletion;
 import dev.logkv.engine.table.TableProperties;
+import dev.logkv.engine.tree.compaction.policy.PickerInput;
 import dev.logkv.engine.tree.version.TableMeta;
 import dev.logkv.engine.tree.version.Version;
 import dev.logkv.tests.support.Seeds;

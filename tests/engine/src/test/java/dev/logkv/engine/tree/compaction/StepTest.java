@@ -1,12 +1,12 @@
 package dev.logkv.engine.tree.compaction;
 
-import dev.logkv.engine.tree.compaction.policy.PickerInput;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.RangeDeletion;
+import dev.logkv.engine.tree.compaction.policy.PickerInput;
 import dev.logkv.engine.tree.version.Run;
 import dev.logkv.engine.tree.version.TableMeta;
 import dev.logkv.engine.tree.version.Version;

@@ -1,11 +1,5 @@
 package dev.logkv.engine.tree.compaction;
 
-import dev.logkv.engine.tree.compaction.policy.Garbage;
-import dev.logkv.engine.tree.compaction.policy.GarbageSurvey;
-import dev.logkv.engine.tree.compaction.policy.LogState;
-import dev.logkv.engine.tree.compaction.policy.Picker;
-import dev.logkv.engine.tree.compaction.policy.PickerInput;
-import dev.logkv.engine.tree.compaction.policy.Pressure;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,6 +17,12 @@ import dev.logkv.engine.table.Table;
 import dev.logkv.engine.table.TableCursor;
 import dev.logkv.engine.table.TableFiles;
 import dev.logkv.engine.table.TableSettings;
+import dev.logkv.engine.tree.compaction.policy.Garbage;
+import dev.logkv.engine.tree.compaction.policy.GarbageSurvey;
+import dev.logkv.engine.tree.compaction.policy.LogState;
+import dev.logkv.engine.tree.compaction.policy.Picker;
+import dev.logkv.engine.tree.compaction.policy.PickerInput;
+import dev.logkv.engine.tree.compaction.policy.Pressure;
 import dev.logkv.engine.tree.version.Run;
 import dev.logkv.engine.tree.version.TableMeta;
 import dev.logkv.engine.tree.version.Version;

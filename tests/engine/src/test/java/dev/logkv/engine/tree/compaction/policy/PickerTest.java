@@ -1,16 +1,16 @@
 package dev.logkv.engine.tree.compaction.policy;
 
-import dev.logkv.engine.tree.compaction.ManualCompaction;
-import dev.logkv.engine.tree.compaction.Plan;
-import dev.logkv.engine.tree.compaction.Source;
-import dev.logkv.engine.tree.compaction.TreeFixture;
-import dev.logkv.engine.tree.compaction.Written;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.DOUBLE;
 
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.RangeDeletion;
+import dev.logkv.engine.tree.compaction.ManualCompaction;
+import dev.logkv.engine.tree.compaction.Plan;
+import dev.logkv.engine.tree.compaction.Source;
+import dev.logkv.engine.tree.compaction.TreeFixture;
+import dev.logkv.engine.tree.compaction.Written;
 import dev.logkv.engine.tree.version.Version;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,0 +1,5 @@
+/** Measures what a small, quiet store costs its machine. */
+@NullMarked
+package dev.logkv.benchmarks.quiet;
+
+import org.jspecify.annotations.NullMarked;
