@@ -13,10 +13,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
@@ -247,34 +245,6 @@ final class Content {
     /** Returns the entries with hashed keys, including expired kept ones, in lazily read pages. */
     Iterable<List<Entry>> hashedPages() {
         return pages(StoredKey.hashedIds(), () -> 0);
-    }
-
-    /** Returns the entries whose ids have a tag, including expired kept ones. */
-    List<Entry> tagged(int tag) {
-        List<Entry> entries = new ArrayList<>();
-        scanHashed(
-                StoredKey.idsWith(tag),
-                cursor -> entries.add(new Entry(cursor.key(), cursor.value(), cursor.expiry())));
-        return entries;
-    }
-
-    /** Returns the tags of all entries with hashed keys, including expired kept ones. */
-    int[] sortedTags() {
-        IntStream.Builder tags = IntStream.builder();
-        scanHashed(StoredKey.hashedIds(), cursor -> tags.add(StoredKey.tag(cursor.key())));
-        return tags.build().sorted().toArray();
-    }
-
-    private void scanHashed(Range range, Consumer<Cursor> action) {
-        run(() -> {
-            try (Cursor cursor = bucket.scan(range)) {
-                while (cursor.next()) {
-                    if (StoredKey.isHashed(cursor.key())) {
-                        action.accept(cursor);
-                    }
-                }
-            }
-        });
     }
 
     private Iterable<List<Entry>> pages(Range range, LongSupplier nowMillis) {

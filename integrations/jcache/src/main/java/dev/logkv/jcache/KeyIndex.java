@@ -28,9 +28,6 @@ final class KeyIndex {
     /** The fewest additions between two scans for entries that are gone. */
     private static final int PRUNE_INTERVAL_MIN = 4_096;
 
-    /** The most entries that such a scan reads for each addition. */
-    private static final int SCANNED_PER_ADDITION_MAX = 8;
-
     /** The most writes through other class loaders that are remembered. More cause a rebuild. */
     private static final int FOREIGN_WRITES_MAX = 4_096;
 
@@ -56,8 +53,8 @@ final class KeyIndex {
 
     /** Returns the id of the entry whose key equals {@code key}, or else the key's own id. */
     byte[] find(Object key, StoredKey encoded, Serialization codec) {
-        int[] tags = tagsOf(KeyEquality.hashCodeOf(key), codec);
-        if (tags.length == 0 || (tags.length == 1 && tags[0] == StoredKey.tag(encoded.id()))) {
+        List<byte[]> ids = idsOf(KeyEquality.hashCodeOf(key), codec);
+        if (ids.isEmpty() || (ids.size() == 1 && Arrays.equals(ids.getFirst(), encoded.id()))) {
             return encoded.id();
         }
         Stored own = content.find(encoded.id());
@@ -66,20 +63,15 @@ final class KeyIndex {
                         StoredKey.read(encoded.id(), own.value()).bytes(), encoded.bytes())) {
             return encoded.id();
         }
-        for (int tag : tags) {
-            Object known = colliding.get(tag);
-            if (known != null && !KeyEquality.areEqual(key, known)) {
-                continue;
+        for (byte[] id : ids) {
+            Object known = colliding.get(id);
+            Object stored =
+                    known == null || KeyEquality.areEqual(key, known) ? read(id, codec) : null;
+            if (stored != null && KeyEquality.areEqual(key, stored)) {
+                return id;
             }
-            List<Entry> entries = content.tagged(tag);
-            for (Entry entry : entries) {
-                Object stored = decode(entry.key(), entry.value(), codec);
-                if (KeyEquality.areEqual(key, stored)) {
-                    return entry.key();
-                }
-                if (stored != null && entries.size() == 1) {
-                    colliding.put(tag, stored);
-                }
+            if (stored != null) {
+                colliding.put(id, stored);
             }
         }
         return encoded.id();
@@ -87,12 +79,16 @@ final class KeyIndex {
 
     /** Lists an entry. This must follow its write, or a concurrent scan would drop it again. */
     synchronized void add(int hash, byte[] id) {
-        table.add(hash, StoredKey.tag(id));
-        colliding.forget(StoredKey.tag(id));
-        if (table.size() >= pruneSize) {
-            int[] stored = content.sortedTags();
-            table.retain(tag -> Arrays.binarySearch(stored, tag) >= 0);
-            schedulePruning(stored.length);
+        try {
+            table.add(hash, id);
+            colliding.forget(id);
+            if (table.size() >= pruneSize) {
+                table.retain(listed -> content.find(listed) != null);
+                schedulePruning();
+            }
+        } catch (RuntimeException | Error failure) {
+            isComplete = false;
+            throw failure;
         }
     }
 
@@ -103,7 +99,7 @@ final class KeyIndex {
         }
     }
 
-    private synchronized int[] tagsOf(int hash, Serialization codec) {
+    private synchronized List<byte[]> idsOf(int hash, Serialization codec) {
         try {
             if (!isComplete) {
                 build(codec);
@@ -119,7 +115,7 @@ final class KeyIndex {
             isComplete = false;
             throw failure;
         }
-        return table.tagsOf(hash);
+        return table.idsOf(hash);
     }
 
     private void build(Serialization codec) {
@@ -127,27 +123,24 @@ final class KeyIndex {
         isComplete = true; // before the scan, so that an overflow during it is not forgotten
         table = new HashTable();
         Set<Integer> shared = new HashSet<>();
-        long scanned = 0;
         for (List<Entry> page : content.hashedPages()) {
             for (Entry entry : page) {
                 Integer hash = hashCodeOf(entry.key(), entry.value(), codec);
                 if (hash != null) {
-                    if (table.tagsOf(hash).length > 0) {
+                    if (!table.idsOf(hash).isEmpty()) {
                         shared.add(hash);
                     }
-                    table.add(hash, StoredKey.tag(entry.key()));
-                    colliding.forget(StoredKey.tag(entry.key()));
+                    table.add(hash, entry.key());
+                    colliding.forget(entry.key());
                 }
             }
-            scanned += page.size();
         }
-        schedulePruning(scanned);
-        shared.forEach(hash -> removeDuplicates(table.tagsOf(hash), codec));
+        schedulePruning();
+        shared.forEach(hash -> removeDuplicates(table.idsOf(hash), codec));
     }
 
-    private void schedulePruning(long entries) {
-        long interval = Math.max(table.size(), entries / SCANNED_PER_ADDITION_MAX);
-        pruneSize = table.size() + Math.max(interval, PRUNE_INTERVAL_MIN);
+    private void schedulePruning() {
+        pruneSize = (long) table.size() + Math.max(table.size(), PRUNE_INTERVAL_MIN);
     }
 
     /**
@@ -183,21 +176,24 @@ final class KeyIndex {
      * Removes the entries whose keys are equal, which earlier releases could store. It is unknown
      * which value is the latest.
      */
-    private void removeDuplicates(int[] tags, Serialization codec) {
+    private void removeDuplicates(List<byte[]> colliders, Serialization codec) {
         Map<KeyEquality.Wrapper, List<byte[]>> idsByKey = new HashMap<>();
-        for (int tag : tags) {
-            for (Entry entry : content.tagged(tag)) {
-                Object key = decode(entry.key(), entry.value(), codec);
-                if (key != null) {
-                    idsByKey.computeIfAbsent(
-                                    new KeyEquality.Wrapper(key, 0), _ -> new ArrayList<>())
-                            .add(entry.key());
-                }
+        for (byte[] id : colliders) {
+            Object key = read(id, codec);
+            if (key != null) {
+                idsByKey.computeIfAbsent(new KeyEquality.Wrapper(key, 0), _ -> new ArrayList<>())
+                        .add(id);
             }
         }
         idsByKey.values().stream()
                 .filter(ids -> ids.size() > 1)
                 .forEach(ids -> ids.forEach(content::delete));
+    }
+
+    /** Returns the key of an entry, or null if the entry is gone or unreadable. */
+    private @Nullable Object read(byte[] id, Serialization codec) {
+        Stored stored = content.find(id);
+        return stored == null ? null : decode(id, stored.value(), codec);
     }
 
     /** Returns null for a key that this class loader cannot read, and so has no equal of. */

@@ -34,7 +34,8 @@ record StoredKey(byte[] id, byte[] bytes, boolean isComplete, boolean isSettled)
     /** The prefix of a hashed key's id. On disk: never change. */
     private static final byte[] MARK = {(byte) 0xff, 'j', 'c', 'a', 'c', 'h', 'e', 2};
 
-    private static final int DIGEST_BYTES = 24;
+    /** The length of the digest that follows the prefix. On disk: never change. */
+    static final int DIGEST_BYTES = 24;
 
     /**
      * Returns a direct key unless the bytes are too long or look like a hashed key's id, in which
@@ -54,8 +55,7 @@ record StoredKey(byte[] id, byte[] bytes, boolean isComplete, boolean isSettled)
     static StoredKey hashed(byte[] identity, byte[] bytes) {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(identity);
-            ByteBuffer id = ByteBuffer.allocate(MARK.length + DIGEST_BYTES);
-            return new StoredKey(id.put(MARK).put(digest, 0, DIGEST_BYTES).array(), bytes);
+            return new StoredKey(idOf(digest, 0), bytes);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JVM has SHA-256", e);
         }
@@ -77,21 +77,11 @@ record StoredKey(byte[] id, byte[] bytes, boolean isComplete, boolean isSettled)
         return Range.prefix(MARK);
     }
 
-    /**
-     * Returns the tag of a hashed key's id: the first 31 bits of its digest, followed by a 1. A tag
-     * is enough to find an entry, although a few entries may share it.
-     */
-    static int tag(byte[] id) {
-        return ByteBuffer.wrap(id).getInt(MARK.length) | 1;
-    }
-
-    /** Returns the range that contains the ids with a tag. */
-    static Range idsWith(int tag) {
-        ByteBuffer first = ByteBuffer.allocate(MARK.length + Integer.BYTES).put(MARK);
-        byte[] last = new byte[MARK.length + DIGEST_BYTES];
-        Arrays.fill(last, (byte) 0xff);
-        ByteBuffer.wrap(last).put(MARK).putInt(tag);
-        return Range.from(first.putInt(tag & ~1).array()).through(last);
+    /** Returns the id of a hashed key whose digest starts at an offset of an array. */
+    static byte[] idOf(byte[] digests, int offset) {
+        byte[] id = Arrays.copyOf(MARK, MARK.length + DIGEST_BYTES);
+        System.arraycopy(digests, offset, id, MARK.length, DIGEST_BYTES);
+        return id;
     }
 
     /** Returns this key with the id under which its entry is or will be stored. */
