@@ -38,7 +38,7 @@ class GzipInputTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 7, 19, 30, 1_000})
     void read_ofOtherDataAfterAMember_fails(int readBytes) throws IOException {
-        for (String other : new String[] {"\n", "\0\0", "<html>404 Not Found</html>"}) {
+        for (String other : new String[] {"\n", "\0\0x", "<html>404 Not Found</html>"}) {
             var stream = new ByteArrayOutputStream();
             stream.write(members("one"));
             stream.write(other.getBytes(UTF_8));
@@ -47,6 +47,14 @@ class GzipInputTest {
             stream.write(members("two"));
             assertFails(stream.toByteArray(), readBytes);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 7, 19, 30, 1_000})
+    void read_ofZerosAfterTheLastMember_ignoresThem(int readBytes) throws IOException {
+        byte[] both = members("one", "two");
+
+        assertThat(read(Arrays.copyOf(both, both.length + 512), readBytes)).isEqualTo("onetwo");
     }
 
     private static void assertFails(byte[] stream, int readBytes) {
