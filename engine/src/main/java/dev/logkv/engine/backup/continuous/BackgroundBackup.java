@@ -108,7 +108,11 @@ public final class BackgroundBackup implements ContinuousBackup {
     private @Nullable AutoCloseable unclosed;
 
     private boolean isFenced;
-    private boolean isRefused;
+    private boolean hasTried;
+
+    /** Whether the store's hold was a marker, and the backup has not begun yet. */
+    private boolean wasMarker;
+
     private boolean mustResume;
     private long pauseMillis;
 
@@ -169,6 +173,7 @@ public final class BackgroundBackup implements ContinuousBackup {
             cycle(true);
         }
         closeFollower();
+        restoreMarker();
     }
 
     private long cycle(boolean isLast) {
@@ -284,20 +289,32 @@ public final class BackgroundBackup implements ContinuousBackup {
 
     /**
      * Begins the backup. A restored store keeps its log from the first attempt on, so that a wait
-     * loses no point in time, but not after it was refused.
+     * loses no point in time, but not after it was refused, or the run has ended without a backup.
      */
     private BackupFollower begin() throws IOException {
-        if (!isRefused) {
-            places.hold(store).activate(clock.millis());
+        if (!hasTried) {
+            wasMarker = places.hold(store).activate(clock.millis());
+            hasTried = true;
         }
         try {
-            return takeOver();
+            BackupFollower begun = takeOver();
+            wasMarker = false;
+            return begun;
         } catch (Predecessor.Waiting | Ownership.Waiting waiting) {
             throw waiting;
         } catch (IllegalArgumentException refusal) {
-            isRefused = true;
-            Cleanup.after(refusal, () -> places.hold(store).suspend(clock.millis()));
+            restoreMarker();
             throw refusal;
+        }
+    }
+
+    private void restoreMarker() {
+        try {
+            if (wasMarker) {
+                places.hold(store).suspend(clock.millis());
+            }
+        } catch (IOException | LogKVException e) {
+            report(e);
         }
     }
 

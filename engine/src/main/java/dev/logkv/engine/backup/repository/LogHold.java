@@ -111,21 +111,21 @@ public final class LogHold {
         }
     }
 
-    /** Turns a marker into a hold. */
-    public void activate(long nowMillis) throws IOException {
+    /** Turns a marker into a hold, and returns false if there is no marker. */
+    public boolean activate(long nowMillis) throws IOException {
         Hold present = present();
-        if (present != null && present.isMarker()) {
-            begin(present.bytesMax(), nowMillis);
+        if (present == null || !present.isMarker()) {
+            return false;
         }
+        begin(present.bytesMax(), nowMillis);
+        return true;
     }
 
-    /** Turns a hold that no backup has moved into a marker. */
+    /** Turns the hold, if there is one, back into a marker. */
     public void suspend(long nowMillis) throws IOException {
-        Hold present = present();
-        if (present != null
-                && !present.isMarker()
-                && present.movedMillis() == present.createdMillis()) {
-            mark(present.bytesMax(), nowMillis);
+        long bytesMax = bytes();
+        if (bytesMax > 0) {
+            mark(bytesMax, nowMillis);
         }
     }
 

@@ -155,13 +155,16 @@ class TakeoverTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void restoredCopy_withoutABackupOrWithARefusedOne_keepsNoLog(boolean triesBackup)
-            throws IOException {
+    @ValueSource(ints = {0, 1, 100})
+    void restoredCopy_whoseBackupNeverBegins_keepsNoLog(int secondsOfBackup) throws IOException {
         BackgroundBackup production = start(production(remote, Kind.RESTORED_STORE), STORE);
         BackupRepository ofCopy = copy(remote, Kind.RESTORED_STORE);
-        if (triesBackup) {
-            run(100, production, start(ofCopy, COPY));
+        if (secondsOfBackup > 0) {
+            BackgroundBackup drill = start(ofCopy, COPY);
+            run(secondsOfBackup, production, drill);
+            if (drill.status().failures() == 0) {
+                stop(drill); // it is still waiting
+            }
         }
 
         try (LogKV store = site.open(COPY)) {
