@@ -177,8 +177,9 @@ public interface Query<Q, K, V> {
      *
      * <p>A range with one bound extends to the bucket's first or last key. That is ambiguous if the
      * bound names a group, such as a symbol before a time, so the deletion is refused if it would
-     * reach other groups. A whole key is not ambiguous if it is stored, or if it starts with a
-     * number and has no time. To delete the old records of one symbol, add {@link #prefix}:
+     * reach other groups. Two bounds are positions instead, and do reach them: {@link #through}
+     * with a stored key, and a whole key that starts with a {@code long} and has no time. To delete
+     * the old records of one symbol, add {@link #prefix}:
      *
      * <pre>{@code
      * trades.query().prefix(symbol).toPrefix(symbol, cutoff).delete();

@@ -149,10 +149,7 @@ public final class DeleteCommand implements Callable<Integer> {
             BucketText text = json.text(session.db(), bucket);
             Range range = selected.apply(text);
             String lone = bounds.lone();
-            Range group =
-                    lone == null
-                            ? null
-                            : text.groupOf(json.key(lone, hex), key -> exists(target, key));
+            Range group = lone == null ? null : text.groupOf(json.key(lone, hex));
             if (group != null
                     && Stream.of(target.first(range), target.first(range.reversed()))
                             .anyMatch(end -> end != null && !group.contains(end.key()))) {

@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -608,10 +607,10 @@ public final class BucketText {
     }
 
     /**
-     * Returns the group of keys that a bound names, such as those of one symbol. Returns null if it
-     * names none, or if it is a stored key, which marks a position in the bucket.
+     * Returns the group of keys that a bound names, such as those of one symbol, or null if it
+     * names none.
      */
-    public @Nullable Range groupOf(Field bound, Predicate<byte[]> isStored) {
+    public @Nullable Range groupOf(Field bound) {
         StoredCodecs known = isRaw(bound) ? null : codecs();
         if (known == null
                 || !known.keys().isCompositeKey()
@@ -622,8 +621,6 @@ public final class BucketText {
         int given = tree instanceof Map<?, ?> named ? named.size() : ((List<?>) tree).size();
         boolean isKey = given == known.keys().components().size();
         byte[] group = known.keys().groupOf(known.keys().encodeBound(tree), isKey);
-        return group.length == 0 || (isKey && isStored.test(key(bound, false)))
-                ? null
-                : Range.prefix(group);
+        return group.length == 0 ? null : Range.prefix(group);
     }
 }

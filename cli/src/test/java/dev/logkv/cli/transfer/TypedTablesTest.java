@@ -30,20 +30,11 @@ class TypedTablesTest extends TypedBucketCommands {
 
         assertThat(refused("delete --to [\"b\",\"2000-01-01T00:00:00Z\"]", ""))
                 .contains("add --prefix");
+        assertThat(refused("delete --to [\"b\",\"1970-01-01T00:00:00Z\"]", ""))
+                .contains("add --prefix");
         out("delete --prefix b --to [\"b\",\"2000-01-01T00:00:00Z\"]");
 
         assertThat(out("scan --json")).contains("'a'").doesNotContain("'b'");
-    }
-
-    @Test
-    void delete_upToAStoredKey_reachesOtherPrefixes() {
-        create(KeyCodec.ofRecord(LOOKUP, Visit.class), Codec.ofLong());
-        out("put [\"a\",\"1970-01-01T00:00:00Z\"] 1");
-        out("put [\"b\",\"1970-01-01T00:00:00Z\"] 2");
-
-        out("delete --to [\"b\",\"1970-01-01T00:00:00Z\"]");
-
-        assertThat(out("scan --json")).contains("'b'").doesNotContain("'a'");
     }
 
     @Test

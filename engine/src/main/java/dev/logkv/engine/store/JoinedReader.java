@@ -53,8 +53,7 @@ record JoinedReader(StoreTransaction transaction, Bucket bucket) implements Buck
     private void checkNotWritten(byte[] key) {
         if (transaction.hasWritten(bucket, key)) {
             throw new IllegalStateException(
-                    "this direct read of bucket '%s' would miss a write of the enclosing transaction: read through the transaction, as with bucket.in(tx) or tx.get(bucket, key). To read the old value on purpose, use a snapshot"
-                            .formatted(bucket.name()));
+                    "this direct read would miss a write of the enclosing transaction: read through the transaction, as with bucket.in(tx) or tx.get(bucket, key). To read the old value on purpose, use a snapshot");
         }
     }
 }

@@ -36,7 +36,7 @@ public final class UniqueIndexes {
         String unique = find(undeclared);
         if (unique != null) {
             throw new IllegalStateException(
-                    "bucket '%1$s' has the unique index '%2$s', which this program does not declare. To roll back to a program without it, or to rename it, first remove it: call db.dropIndex(\"%1$s\", \"%2$s\") before db.bucket, or run 'logkv delete DIR --bucket %1$s --drop-index %2$s'. A program that only reads or deletes can declare no indexes"
+                    "bucket '%1$s' has the unique index '%2$s', which this program does not declare. Declare it too, or open the store with LogKV.openReadOnly. To roll back to a program without it, or to rename it, first remove it: call db.dropIndex(\"%1$s\", \"%2$s\") before db.bucket, or run 'logkv delete DIR --bucket %1$s --drop-index %2$s'. A program that only reads or deletes can declare no indexes"
                             .formatted(bucket, unique));
         }
     }

@@ -46,13 +46,24 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
      */
     private final byte @Nullable [] position;
 
-    /** The most recent lower and upper bounds, kept to detect bounds given in the wrong order. */
-    private record Ends(@Nullable Bound lower, @Nullable Bound upper) {}
+    /**
+     * The most recent lower and upper bounds, kept to detect bounds that are in the wrong order, or
+     * ambiguous.
+     *
+     * @param isThrough whether the upper bound is inclusive
+     */
+    private record Ends(@Nullable Bound lower, @Nullable Bound upper, boolean isThrough) {}
 
     private final Ends ends;
 
     ViewQuery(BucketAccess<K, V> view, @Nullable IndexTrust trust) {
-        this(view, trust, Range.all(), new Conditions<>(null, null), null, new Ends(null, null));
+        this(
+                view,
+                trust,
+                Range.all(),
+                new Conditions<>(null, null),
+                null,
+                new Ends(null, null, false));
     }
 
     private ViewQuery(
@@ -148,7 +159,7 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
 
     private Query<Q, K, V> from(Bound bound) {
         return narrow(Range.from(bound.bytes()))
-                .ending(new Ends(bound, ends.upper), bound, order -> order >= 0);
+                .ending(new Ends(bound, ends.upper, ends.isThrough), bound, order -> order >= 0);
     }
 
     private Query<Q, K, V> to(Bound bound, boolean isInclusive) {
@@ -158,7 +169,7 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
                         : bound.bytes();
         return narrow(Range.to(end))
                 .ending(
-                        new Ends(ends.lower, bound),
+                        new Ends(ends.lower, bound, isInclusive),
                         bound,
                         order -> order < 0 || (isInclusive && order == 0));
     }
@@ -381,7 +392,8 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
 
     /**
      * Refuses a deletion whose only bound names a group, such as a symbol, and that would reach the
-     * records of other groups. A stored key is not ambiguous: it marks a position in the bucket.
+     * records of other groups. A deletion through a stored record is not ambiguous: that record
+     * marks a position, as in an outbox. A cutoff, in contrast, may equal a stored key by chance.
      */
     private void checkConfined(BucketAccess<K, V> where) {
         Bound lone = ends.lower == null ? ends.upper : ends.upper == null ? ends.lower : null;
@@ -393,7 +405,7 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
         ViewQuery<Q, K, V> outside =
                 narrow(ends.lower == null ? Range.to(group) : Range.of(after, null));
         try (Scan<K, V> scan = outside.open(where)) {
-            if (scan.next() && !(lone.isKey() && isStored(lone, where))) {
+            if (scan.next() && !(ends.isThrough && isStored(lone, where))) {
                 throw new IllegalArgumentException(
                         "this deletion has a bound at one end only, and would reach other leading components, such as those of the record %s. Add prefix(...) to stay within one. To delete across them, bound the other end too"
                                 .formatted(view.codecs.show(scan.encodedKey())));

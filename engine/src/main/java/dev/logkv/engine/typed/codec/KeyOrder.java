@@ -44,9 +44,6 @@ public final class KeyOrder<T> {
     private static final Set<String> TIMES =
             Set.of("instant", "date", "dateTime", "yearMonth", "offsetDateTime", "zonedDateTime");
 
-    private static final Set<String> NUMBERS =
-            Set.of("byte", "short", "int", "long", "float", "double", "bigInteger", "decimalKey");
-
     /** The number of components of a bound that is given as a key. */
     private static final int WHOLE_KEY = Integer.MAX_VALUE;
 
@@ -157,8 +154,8 @@ public final class KeyOrder<T> {
     /**
      * Returns the leading components of a bound that name a group of keys, such as the symbol
      * before a time. These are all but the bound's last component, up to the first time. The result
-     * is empty if there are none. A whole key that starts with a number and has no time names no
-     * group, because that number may be a time or a position.
+     * is empty if there are none. A whole key that starts with a {@code long} and has no time names
+     * no group, because that number may be a time or a position.
      */
     public byte[] groupOf(Bound bound) {
         KeyCodec<?> stored = codec;
@@ -167,7 +164,7 @@ public final class KeyOrder<T> {
         }
         boolean isPosition =
                 bound.isKey
-                        && leaves(schema).limit(1).allMatch(leaf -> NUMBERS.contains(leaf.kind()))
+                        && leaves(schema).limit(1).allMatch(leaf -> leaf.kind().equals("long"))
                         && !hasTime(schema);
         int end = 0;
         if (stored instanceof KeyTuple<?> tuple && bound.bytes.length > 0 && !isPosition) {

@@ -140,7 +140,11 @@ class SafeDefaultsTest {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> trades.query().to(new Trade("b", 5)).delete());
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> trades.query().toPrefix("b", 9L).delete());
+                    .isThrownBy(() -> trades.query().to(new Trade("b", 9)).delete());
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> trades.query().from(new Trade("b", 9)).delete());
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> trades.query().through(new Trade("b", 5)).delete());
             assertThat(trades.query().count()).isEqualTo(6);
 
             trades.query().prefix("b").toPrefix("b", 5L).delete();
@@ -151,7 +155,7 @@ class SafeDefaultsTest {
     }
 
     @Test
-    void deletionByQuery_upToAStoredKey_worksForAnyComponents() {
+    void deletionByQuery_throughAStoredKey_worksForAnyComponents() {
         List<KeyCodec<?>> firsts =
                 List.of(KeyCodec.ofLong(), KeyCodec.ofString(), KeyCodec.ofUuid());
         List<Function<Integer, Object>> values =
@@ -167,10 +171,9 @@ class SafeDefaultsTest {
 
                 outbox.query().through(all.get(2)).delete();
                 outbox.query().through(all.get(2)).delete();
-                assertThat(outbox.query().to(all.get(5)).deleteInSteps()).isEqualTo(2);
-                assertThat(outbox.query().from(all.get(7)).deleteAndCount()).isEqualTo(2);
+                assertThat(outbox.query().through(all.get(4)).deleteInSteps()).isEqualTo(2);
 
-                assertThat(outbox.query().keys()).isEqualTo(all.subList(5, 7));
+                assertThat(outbox.query().keys()).isEqualTo(all.subList(5, 9));
             }
         }
     }
@@ -178,17 +181,20 @@ class SafeDefaultsTest {
     @Test
     void deletionByQuery_upToAnAbsentKeyOfNumbers_works_butNotUpToASensorsTime() {
         try (LogKV db = LogKV.inMemory()) {
-            var outbox = db.bucket("outbox", KeyCodec.ofTuple(INTS, INTS), LONGS);
+            var outbox = db.bucket("outbox", KeyCodec.ofTuple(KeyCodec.ofLong(), INTS), LONGS);
             var readings =
-                    db.bucket("readings", KeyCodec.ofTuple(INTS, KeyCodec.ofInstant()), LONGS);
+                    db.bucket(
+                            "readings",
+                            KeyCodec.ofTuple(KeyCodec.ofLong(), KeyCodec.ofInstant()),
+                            LONGS);
             for (int i = 0; i < 9; i++) {
-                outbox.put(List.of(i, 1), 0L);
-                readings.put(List.of(i, Instant.EPOCH), 0L);
+                outbox.put(List.of((long) i, 1), 0L);
+                readings.put(List.of((long) i, Instant.EPOCH), 0L);
             }
 
-            assertThat(outbox.query().to(List.of(4, 0)).deleteAndCount()).isEqualTo(4);
+            assertThat(outbox.query().to(List.of(4L, 0)).deleteAndCount()).isEqualTo(4);
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> readings.query().to(List.of(4, EXPIRY)).delete());
+                    .isThrownBy(() -> readings.query().to(List.of(4L, EXPIRY)).delete());
         }
     }
 
