@@ -12,15 +12,15 @@ public enum Compression {
 
     /**
      * The built-in LZ4 compression, with dictionaries that each table samples from its own entries.
-     * JSON and similar records take a quarter to a half of the space. A get decompresses only a few
-     * entries, and data that does not shrink is stored as it is.
+     * JSON and similar records take about a quarter to a half of the space. A get decompresses only
+     * a few entries, and data that does not shrink is stored as it is.
      */
     LZ4(1),
 
     /**
      * Zstandard compression, with dictionaries that each table trains on its own entries. JSON and
-     * similar records take about three fifths of the space that they take with {@link #LZ4}, and a
-     * get takes a few microseconds longer.
+     * similar records take about half of the space that they take with {@link #LZ4}, and a get
+     * takes a few microseconds longer.
      *
      * <p>Writing or reading such tables needs {@code dev.logkv:logkv-zstd}, which uses a native
      * library. Releases before 0.7.0 cannot read them.

@@ -96,7 +96,7 @@ public interface Transaction extends Batch, AutoCloseable {
     /** Returns copies of the values of several keys; see {@link Bucket#getAll}. */
     List<byte @Nullable []> getAll(Bucket bucket, List<byte[]> keys);
 
-    /** Reads a value without copying it; see {@link Bucket#read(byte[], Function)}. */
+    /** Applies a function to a value; see {@link Bucket#read(byte[], Function)}. */
     <R extends @Nullable Object> @Nullable R read(
             Bucket bucket, byte[] key, Function<? super MemorySegment, ? extends R> reader);
 

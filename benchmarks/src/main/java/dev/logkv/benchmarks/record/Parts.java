@@ -15,8 +15,8 @@ import java.util.List;
 
 /**
  * The parts of the record, in report order. Sizes and peers are chosen so that every store is
- * filled completely and the estimates add up to at most 90 minutes. A slow host or repeated rounds
- * take longer.
+ * filled completely. The estimates set the timeouts, and a part can take much longer than its
+ * estimate. The files in {@code docs/benchmarks/results} have the measured durations.
  */
 final class Parts {
 

@@ -1,10 +1,15 @@
 /**
  * The caches and disk access methods of the read path.
  *
- * <p>While all files fit into the page cache, reads use the mappings. Otherwise memory is
- * <i>scarce</i> ({@link dev.logkv.engine.base.cache.Residency}), and a page fault is too expensive:
- * it reads ahead, maps pages that the kernel must soon unmap, and delays safepoints. Each part of a
- * file then has its own method:
+ * <p>While all files fit into the page cache, reads use the mappings. The {@code BlockCache} then
+ * keeps only what is costly to produce again: decompressed large values and Zstandard blocks, and
+ * verified blocks that cursors keep reading. The {@code DictionaryCache} keeps the tables'
+ * compression dictionaries.
+ *
+ * <p>If the files do not fit, memory is <i>scarce</i> ({@link
+ * dev.logkv.engine.base.cache.Residency}), and a page fault is too expensive: it reads ahead, maps
+ * pages that the kernel must soon unmap, and delays safepoints. Each part of a file then has its
+ * own method:
  *
  * <ul>
  *   <li>A get, or the start of a scan, copies its block or value with a positional read, and keeps

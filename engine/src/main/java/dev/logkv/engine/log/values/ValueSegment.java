@@ -28,9 +28,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A memory-mapped file of the value log: a flushed log segment or a {@code .values} file. Each
- * value's checksum is verified on its first read. Thread-safe. Access after the arena is closed
- * throws {@link IllegalStateException}.
+ * A memory-mapped file of the value log: a flushed log segment or a {@code .values} file. A value's
+ * checksum is verified each time it is read from the file, except by {@code offsetOf}, which
+ * verifies it at most once. Thread-safe. Access after the arena is closed throws {@link
+ * IllegalStateException}.
  */
 public final class ValueSegment {
 
