@@ -6,8 +6,9 @@ import dev.logkv.engine.base.encoding.Segments;
 import java.lang.foreign.MemorySegment;
 
 /**
- * The lines of a locator of version 4. A key's slot has a tag byte, and a number with the file
- * offset of its {@link Piece} below more bits of the hash.
+ * The lines of a locator of version 4. Each key has a slot, which consists of a tag byte from the
+ * key's hash and a 32-bit number. The number's low bits are the file offset of the key's {@link
+ * Piece}, and its high bits are further bits of the hash.
  *
  * <pre>
  * line := 12 tags u8, 12 numbers u32, checksum and overflow bit u32

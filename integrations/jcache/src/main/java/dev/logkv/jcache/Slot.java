@@ -123,8 +123,9 @@ final class Slot<K, V> implements AutoCloseable {
             write(value, Content.NEVER);
             return true;
         }
-        // Decoding the old value is costly, and only decides between the expiry of a new and an
-        // updated entry.
+        // An unreadable old value counts as absent, but finding that out takes a costly decode.
+        // Without listeners, it only decides whether the expiry for creation or for update applies,
+        // so skip the decode until the cache has met an unreadable value.
         Stored old = stored(!entries.listeners().isEmpty() || entries.values().hasMissed());
         long now = now();
         long end = old == null ? Content.GONE : endOfUpdated(old, now);

@@ -18,7 +18,10 @@ import java.util.function.Consumer;
  */
 public record KeyRebuild(Keyspace old, Keyspace next) {
 
-    /** Visits all stored keys, even expired ones, whatever seed has placed them. */
+    /**
+     * Visits all stored keys, including expired ones and those that were stored under an earlier
+     * hash seed, which a lookup by name would miss.
+     */
     public void forEachKey(Consumer<Item> visitor) {
         for (int index = 0; index < Keyspace.DATABASES; index++) {
             Database database = old.database(index);

@@ -44,7 +44,10 @@ public final class Predecessor {
     /** Whether the last check has passed. If another follows, the claim has failed. */
     private boolean hasPassed;
 
-    /** Whether a claim has failed, perhaps for a lack of room that also silences the writer. */
+    /**
+     * Whether a claim has failed. The repository may then be full, which would also stop a running
+     * writer's heartbeats, so their absence does not prove that the writer is gone.
+     */
     private boolean mayBeFull;
 
     /** Thrown while the repository's writer may be alive. A later attempt may succeed. */

@@ -122,7 +122,10 @@ final class Edits {
         return text.count(Place.ROOT) + childChanges.getOrDefault(0, 0);
     }
 
-    /** Returns the tail of the changed text, whose root must not be replaced. */
+    /**
+     * Returns the {@link Tail} that the text has after the changes. The changes must not replace
+     * the root.
+     */
     Tail tail() {
         settle();
         var tail = new Tail();
@@ -135,8 +138,9 @@ final class Edits {
                     shift += (int) splice.addedBytes() - (splice.to() - splice.from());
                 } else if (!place.isRoot()
                         && (splice.from() <= place.value() || splice.from() >= end)) {
-                    return tail; // it is replaced, removed or no longer the last, and so are those
-                    // inside it
+                    // This container is replaced, removed or no longer the last child, so neither
+                    // it nor the containers inside it belong to the new tail.
+                    return tail;
                 }
             }
             byte[] nameMax =

@@ -52,8 +52,8 @@ final class Work {
     }
 
     /**
-     * Lets a document raise the limit again, because a write that needs the earlier ones rescans
-     * it.
+     * Lets the next {@link #open(Item)} of a document raise the scan limit again. A write that
+     * depends on the command's earlier writes to that document must scan it again.
      */
     void noteRewrite(Bytes key) {
         opened.remove(key);
