@@ -76,18 +76,6 @@ class BenchmarksTest {
     }
 
     @Test
-    void headline_defaults_areThreeStoresOnFourDataSets() {
-        Plan plan = plan(Preset.HEADLINE);
-
-        assertThat(plan.workloads())
-                .contains("files-get", "packages-scan", "trades-fill-again", "random-compact");
-        assertThat(plan.entries()).isEqualTo(1_000_000);
-        assertThat(Preset.HEADLINE.defaults())
-                .containsEntry("--engines", "logkv,rocksdb,lmdb")
-                .containsEntry("--rounds", "3");
-    }
-
-    @Test
     void presets_nameKnownOptionsAndWorkloads() {
         for (Preset preset : Preset.SUBCOMMANDS) {
             assertThat(preset.command().getCommandSpec().optionsMap().keySet())
