@@ -235,7 +235,7 @@ public interface Bucket extends BucketReader {
      * feed or a backup needs it. Other threads can read and write during a load. Writers stall for
      * a few milliseconds at its end.
      *
-     * <p>A {@link ChangeFeed} returns a load in pieces. Points in time between a load and the next
+     * <p>A {@link ChangeFeed} returns a load in parts. Points in time between a load and the next
      * backup cannot be restored.
      *
      * @param source supplies the entries, on the calling thread. If it throws, the load is aborted

@@ -14,7 +14,7 @@ import java.util.List;
  * @param time when the batch was written
  * @param changes the changes in write order; the last change to a key wins
  * @param isContinued whether the next batch continues this one. Only {@linkplain Bucket#load bulk
- *     loads} are split into pieces. Each piece has all puts for a subset of the keys, in key order
+ *     loads} are split into parts. Each part has all puts for a subset of the keys, in key order
  */
 public record ChangeBatch(long sequence, Instant time, List<Change> changes, boolean isContinued) {
 

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * atomically with the applied changes, and resume with {@link LogKV#changesAfter(String,
  * FeedPosition)}. No change is then repeated or skipped.
  *
- * <p>Unlike a sequence number, a position identifies its store, and differs for each piece of a
- * bulk load. Every other store rejects it, including a checkpoint and a restored or repaired store.
+ * <p>Unlike a sequence number, a position identifies its store, and differs for each part of a bulk
+ * load. Every other store rejects it, including a checkpoint and a restored or repaired store.
  *
  * <p>Immutable and thread-safe. Two positions are equal if they denote the same point in the same
  * store, even if their text forms differ.
@@ -64,7 +64,7 @@ public final class FeedPosition implements Comparable<FeedPosition> {
         return sequence;
     }
 
-    /** Returns whether this position is between two pieces of a bulk load. */
+    /** Returns whether this position is between two parts of a bulk load. */
     public boolean isInsideLoad() {
         return loadedEntries > 0;
     }

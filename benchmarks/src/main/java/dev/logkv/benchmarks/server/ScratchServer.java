@@ -17,7 +17,7 @@ final class ScratchServer implements Closeable {
 
     private static final int BACKLOG = 1_024;
 
-    /** Some replies are sent in two pieces, so that the client meets incomplete ones. */
+    /** Some replies are sent in two parts, so that the client meets incomplete ones. */
     private static final int REQUESTS_PER_SPLIT = 17;
 
     private final ServerSocket listener;

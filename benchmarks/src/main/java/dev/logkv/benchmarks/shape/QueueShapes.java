@@ -57,7 +57,7 @@ final class QueueShapes {
     }
 
     /**
-     * Serves {@value #QUEUES} short queues in turn, so that tombstones build up at the head of
+     * Serves {@value #QUEUES} short queues in turn, so that tombstones build up at the front of
      * each. From https://github.com/cockroachdb/pebble/pull/3744.
      */
     static IntConsumer manyQueues(Fixture store) {

@@ -179,8 +179,8 @@ public final class AppliedChanges {
     }
 
     /**
-     * Returns whether the input starts inside a bulk load whose earlier pieces have not been
-     * applied. This compares feed positions, because all pieces of a load have the same sequence
+     * Returns whether the input starts inside a bulk load whose earlier parts have not been
+     * applied. This compares feed positions, because all parts of a load have the same sequence
      * number.
      */
     private boolean lacksPiecesBefore(@Nullable FeedPosition start) {

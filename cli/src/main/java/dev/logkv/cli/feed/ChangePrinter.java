@@ -129,7 +129,7 @@ final class ChangePrinter {
             if (batch != null && isNew(batch)) {
                 printCreatedBuckets(batch.changes());
                 if (batch.isContinued()) {
-                    // Advance the consumer's sequence number now, because pieces of a bulk load do
+                    // Advance the consumer's sequence number now, because parts of a bulk load do
                     // not.
                     commitUpTo(batch.sequence());
                 }
@@ -203,7 +203,7 @@ final class ChangePrinter {
     }
 
     /**
-     * Returns whether a batch still has to be printed. The pieces of a bulk load carry the sequence
+     * Returns whether a batch still has to be printed. The parts of a bulk load carry the sequence
      * number of the preceding batch, so they count as new even if that number has been printed.
      */
     private boolean isNew(ChangeBatch batch) {

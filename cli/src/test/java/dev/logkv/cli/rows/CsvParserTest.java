@@ -41,7 +41,7 @@ class CsvParserTest {
         assertThat(rows.place()).isEqualTo("line 2");
     }
 
-    /** Reads in small pieces, as from a pipe, so that no read ends exactly at the limit. */
+    /** Reads in small parts, as from a pipe, so that no read ends exactly at the limit. */
     private static CsvParser rows(String text) {
         var in =
                 new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)) {

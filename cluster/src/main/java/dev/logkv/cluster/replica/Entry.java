@@ -33,8 +33,8 @@ public sealed interface Entry {
     record Round(Basis basis, long millis, List<Effects.Changes> changes) implements Entry {}
 
     /**
-     * A piece of an encoded round that is too large for one log entry. Each fragment's basis names
-     * the previous fragment, and applying the last fragment applies the whole round.
+     * Part of an encoded round that is too large for one log entry. Each fragment's basis names the
+     * previous fragment, and applying the last fragment applies the whole round.
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Fragment(Basis basis, int number, boolean isLast, byte[] bytes) implements Entry {}

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 final class BlockIndex {
 
     /**
-     * An open table's index keeps a checksum in memory for each small piece of its bytes. If the
-     * memory budget has no room for that many checksums, the piece size is shifted left by this
-     * many bits, at most twice.
+     * An open table's index keeps a checksum in memory for each granule of its bytes. If the memory
+     * budget has no room for that many checksums, the granule size is shifted left by this many
+     * bits, at most twice.
      */
     private static final int COARSER_BITS = 3;
 
@@ -41,7 +41,7 @@ final class BlockIndex {
     private final long pageChecksums;
     private final long separators;
 
-    /** The in-memory checksums of the index's pieces. Null if it is being salvaged. */
+    /** The in-memory checksums of the index's granules. Null if it is being salvaged. */
     private final @Nullable Sums sums;
 
     private record Sums(PieceSums pieces, int pieceBytes) {}
@@ -180,7 +180,7 @@ final class BlockIndex {
 
     /**
      * Loads a byte range of the index if memory is scarce. A verifying index extends the range to
-     * whole checksummed pieces.
+     * whole checksummed granules.
      */
     private void load(long at, int count) {
         if (pages != null) {
@@ -210,7 +210,7 @@ final class BlockIndex {
 
     /**
      * Verifies the bytes that decide how a key compares with the separators of one block or of two
-     * adjacent ones. Those mostly share their checksummed pieces.
+     * adjacent ones. Those mostly share their checksummed granules.
      */
     private void verifyComparisons(int first, int last, int bucket, long prefix) {
         verifyFences(first, last);

@@ -20,7 +20,7 @@ public final class CompressionTrial {
      */
     private static final int GAIN_MIN = 32;
 
-    /** The pieces of a second sample are centered 1/6 of a value's length from its ends. */
+    /** The two parts of a second sample are centered 1/6 of a value's length from its ends. */
     private static final int SIDE_PART = 6;
 
     /**
@@ -101,7 +101,7 @@ public final class CompressionTrial {
 
     /**
      * Returns whether a range of bytes shrinks. The first sample is from its middle. That may be a
-     * binary stretch in text, so a second sample combines a piece from each side.
+     * binary stretch in text, so a second sample combines a part from each side.
      */
     public boolean shrinks(MemorySegment bytes, long offset, long length) {
         int count = (int) Math.min(length, SAMPLE_BYTES);

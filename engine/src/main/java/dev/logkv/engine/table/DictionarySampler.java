@@ -54,7 +54,7 @@ final class DictionarySampler implements BlockSink {
     private long measuredBytes;
     private long measuredStoredBytes;
 
-    /** Whether any piece of the window has shrunk in a measurement or a probe. */
+    /** Whether any part of the window has shrunk in a measurement or a probe. */
     private boolean hasShrunk;
 
     DictionarySampler(FileOutput output, CompressionQueue queue) {

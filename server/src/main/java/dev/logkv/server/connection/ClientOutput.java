@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientOutput {
     /**
-     * At the minimum rate, TCP with its default buffers takes a piece of output only every five to
-     * twelve seconds.
+     * At the minimum rate, TCP with its default buffers takes more output only every five to twelve
+     * seconds.
      */
     private static final int PAUSED_TICKS = 150;
 
@@ -166,7 +166,7 @@ public final class ClientOutput {
         count(0, bytes);
     }
 
-    /** Sends a piece of the first large reply. */
+    /** Sends a part of the first large reply. */
     void writePiece(byte[] piece) {
         writtenBytes += piece.length;
         pass(piece, 0, piece.length);

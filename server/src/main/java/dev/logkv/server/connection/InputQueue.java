@@ -14,10 +14,10 @@ import java.util.SequencedMap;
  * The server therefore queues these clients, and stops reading some of their sockets. A client
  * keeps its place in the queue until its request or transaction has run.
  *
- * <p>The client at the head of the queue is always read, up to the per-client input limit, which
+ * <p>The client at the front of the queue is always read, up to the per-client input limit, which
  * rules out a deadlock. The other clients share the rest of the total limit: each is read only if
  * its buffered input and the rest of its current argument fit there. For example, with a total of
- * 100 MB and 80 MB per client, the clients behind the head share 20 MB.
+ * 100 MB and 80 MB per client, the other clients share 20 MB.
  *
  * <p>A client that stops sending is <i>stalled</i>. It loses its place, but is disconnected only if
  * its memory is needed. Timeouts count calls of {@link #tick}, ten per second.
@@ -34,13 +34,14 @@ final class InputQueue {
     /**
      * The largest socket read. This much of a waiting client's input does not count toward the
      * memory reserved for that client. Otherwise the first reads of many waiting clients would use
-     * up the shared memory, and only the head of the queue would ever be read.
+     * up the shared memory, and only the first client in the queue would ever be read.
      */
     private static final long READ_BYTES = 64 << 10;
 
     /**
      * The ticks within which a client that is being read must send {@link Clients#SMALL_BYTES}.
-     * Also the ticks after which the head of the queue may have to yield to waiting clients.
+     * Also the ticks after which the first client in the queue may have to yield to waiting
+     * clients.
      */
     private static final int TIMEOUT_TICKS = 10;
 
@@ -61,7 +62,7 @@ final class InputQueue {
         /** The ticks since the client's timeout last restarted. */
         private int idleTicks;
 
-        /** The ticks that the client has spent at the head while other clients waited. */
+        /** The ticks that the client has spent at the front while other clients waited. */
         private int firstTicks;
 
         Place(Client client) {
@@ -72,7 +73,7 @@ final class InputQueue {
 
     private final long scarceBytes;
 
-    /** The memory that the clients behind the head of the queue share. */
+    /** The memory that the clients behind the first one share. */
     private final long sharedBytes;
 
     private final SequencedMap<Client, Place> places = new LinkedHashMap<>();
@@ -80,7 +81,7 @@ final class InputQueue {
     /** Maps each stalled client to the total bytes that it had sent when it lost its place. */
     private final Map<Client, Long> stalled = new HashMap<>();
 
-    /** The total memory that is reserved for the queued clients, including the head. */
+    /** The total memory that is reserved for the queued clients, including the first. */
     private long claimedBytes;
 
     private boolean hasWaiting;
@@ -184,8 +185,8 @@ final class InputQueue {
                 leave(client);
             }
         }
-        // Move a slow client from the head of the queue to the back, so that it does not keep the
-        // head's higher memory limit while other clients wait. Do so only if all reserved memory
+        // Move a slow client from the front of the queue to the back, so that it does not keep the
+        // front's higher memory limit while other clients wait. Do so only if all reserved memory
         // totals at most 1.5 times the shared memory.
         Map.Entry<Client, Place> first = places.firstEntry();
         if (hasWaiting

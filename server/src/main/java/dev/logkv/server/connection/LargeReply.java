@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A reply that is too large to buffer, and is streamed from the snapshots of its {@link
- * DeferredRead}s. A producer thread from a pool writes it in fixed-size pieces, and stays a few
- * pieces ahead of the client. That thread uses only the reply's content and the thread-safe fields;
+ * DeferredRead}s. A producer thread from a pool writes it in fixed-size parts, and stays a few
+ * parts ahead of the client. That thread uses only the reply's content and the thread-safe fields;
  * all else is confined to the event loop.
  */
 public final class LargeReply {
@@ -42,11 +42,11 @@ public final class LargeReply {
     /** The unsent bytes in the transport above which the producer thread waits. */
     private static final long WINDOW_BYTES = 2L * ReplyPieces.PIECE_BYTES;
 
-    /** The number of pieces that may be in flight from the producer to the event loop. */
+    /** The number of parts that may be in flight from the producer to the event loop. */
     private static final int PIECES_AHEAD = 2;
 
     /**
-     * The memory of the producer's buffers and the pieces in flight. It exceeds the threshold of
+     * The memory of the producer's buffers and the parts in flight. It exceeds the threshold of
      * {@link Client#hasBacklog}, so the client's next requests wait for this reply.
      */
     public static final long BUFFER_BYTES = (PIECES_AHEAD + 3L) * ReplyPieces.PIECE_BYTES;
@@ -55,7 +55,7 @@ public final class LargeReply {
     private final List<Part> parts;
     private final ByteArrayOutputStream following = new ByteArrayOutputStream(0);
 
-    /** One permit for each piece that the producer may pass to the event loop. */
+    /** One permit for each part that the producer may pass to the event loop. */
     private final Semaphore room = new Semaphore(PIECES_AHEAD);
 
     private volatile boolean isCancelled;
@@ -143,7 +143,7 @@ public final class LargeReply {
         parts.forEach(part -> part.read().close());
     }
 
-    /** Writes the reply on its own thread, and passes the pieces to the event loop. */
+    /** Writes the reply on its own thread, and passes the parts to the event loop. */
     private final class Producer {
         private final Client client;
         private final Clients clients;
@@ -195,7 +195,7 @@ public final class LargeReply {
             } finally {
                 closeParts();
             }
-            // Send the last piece only after closing the snapshots, because sending may block until
+            // Send the last part only after closing the snapshots, because sending may block until
             // the client reads.
             send();
         }

@@ -63,7 +63,7 @@ final class Divisions {
     }
 
     /**
-     * Wakes the finished waiters at the head of the queue, and runs one step for the next waiter,
+     * Wakes the finished waiters at the front of the queue, and runs one step for the next waiter,
      * in round-robin order.
      */
     void step() {

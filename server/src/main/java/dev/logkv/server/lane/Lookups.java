@@ -99,7 +99,7 @@ final class Lookups {
     }
 
     /**
-     * Runs a batch for the clients at the head of the queue, unless the previous batch has covered
+     * Runs a batch for the clients at the front of the queue, unless the previous batch has covered
      * the first client. For an interrupted turn, the batch covers only that turn's next {@link
      * Pipeline#PART_REQUESTS_MAX} requests.
      */

@@ -31,8 +31,8 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
     private static final System.Logger LOG = System.getLogger(SocketTransport.class.getName());
 
     /**
-     * Output is handed to Netty one piece of this size at a time, so that its progress is reported,
-     * and its memory released, as it is sent. Netty's TLS handler would report several pieces only
+     * Output is handed to Netty one part of this size at a time, so that its progress is reported,
+     * and its memory released, as it is sent. Netty's TLS handler would report several parts only
      * together.
      */
     static final int PIECE_BYTES = 64 << 10;
@@ -55,7 +55,7 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
     private final DuplexChannel channel;
     private final Function<Transport, Receiver> connector;
 
-    /** The full pieces that wait for the write in progress. */
+    /** The full parts that wait for the write in progress. */
     private final ArrayDeque<ByteBuf> fullPieces = new ArrayDeque<>(0);
 
     private @Nullable Receiver client;
@@ -198,13 +198,13 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
 
     /**
      * Sends the buffered output, unless an earlier write is still in progress. While the socket is
-     * full, output accumulates in the current piece. Otherwise each small message would retain a
+     * full, output accumulates in the current part. Otherwise each small message would retain a
      * buffer and a promise, which the limits for output do not count.
      */
     @Override
     public void flush() {
         while (piecesInFlight == 0 && sendPiece()) {
-            // The socket has taken the piece at once.
+            // The socket has taken the part at once.
         }
     }
 
@@ -296,7 +296,7 @@ public final class SocketTransport extends ChannelInboundHandlerAdapter implemen
      */
     private void finishOutput(Runnable then) {
         while (sendPiece()) {
-            // The close follows the last piece.
+            // The close follows the last part.
         }
         closing = true;
         setReading(true);

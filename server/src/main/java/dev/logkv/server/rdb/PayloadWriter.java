@@ -17,7 +17,7 @@ public final class PayloadWriter {
 
     private long earliestDeadline = RdbValue.NO_DEADLINE;
 
-    /** Creates a writer that passes the payload on in pieces. */
+    /** Creates a writer that passes the payload on in parts. */
     public PayloadWriter(Consumer<byte[]> out) {
         this.out = out;
     }

@@ -131,7 +131,7 @@ final class RdbInput {
     }
 
     /**
-     * Reads a string, and passes it to {@code parts} in one or more pieces. All but the last have
+     * Reads a string, and passes it to {@code parts} in one or more parts. All but the last have
      * {@code partBytes} bytes.
      */
     void string(long partBytes, Consumer<byte[]> parts) {

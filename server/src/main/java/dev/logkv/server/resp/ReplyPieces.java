@@ -6,7 +6,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Runs a handler, and passes its reply on in pieces, so that a reply of any size takes bounded
+ * Runs a handler, and passes its reply on in parts, so that a reply of any size takes bounded
  * memory. Not thread-safe.
  *
  * <p>Some handlers insert a count before elements that they have already written. Output cannot be
@@ -18,7 +18,7 @@ public final class ReplyPieces {
     /** Receives the reply. */
     public interface Sink {
         /**
-         * Receives the next bytes of the reply. {@code count} is 0 for a piece that is discarded.
+         * Receives the next bytes of the reply. {@code count} is 0 for a part that is discarded.
          */
         void write(byte[] bytes, int from, int count);
     }
@@ -58,11 +58,11 @@ public final class ReplyPieces {
     }
 
     /**
-     * Sends a piece of the handler's output, unless counts are being collected or the first run has
+     * Sends a part of the handler's output, unless counts are being collected or the first run has
      * sent it.
      *
-     * @param offset the piece's position in the output
-     * @param awaitsCount whether a count must still be inserted in or before this piece
+     * @param offset the part's position in the output
+     * @param awaitsCount whether a count must still be inserted in or before this part
      */
     void take(long offset, byte[] bytes, int count, boolean awaitsCount) {
         writtenBytes = offset + count;

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a reply in pieces has the bytes of a buffered one. */
+/** Tests that a reply in parts has the bytes of a buffered one. */
 class ReplyPiecesTest {
     private static final byte[] PIECE = new byte[ReplyPieces.PIECE_BYTES];
 

@@ -60,7 +60,7 @@ public final class RequestFuzz {
         }
     }
 
-    /** Parses input that arrives in pieces, and checks the retained memory after each. */
+    /** Parses input that arrives in parts, and checks the retained memory after each. */
     static Parsed parse(byte[] input, boolean authenticated, IntSupplier pieceBytes) {
         var parser = new RequestParser(BULK_BYTES_MAX);
         var requests = new ArrayList<List<String>>();

@@ -10,7 +10,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests the parser with valid requests in arbitrary pieces, and with each kind of invalid one. */
+/** Tests the parser with valid requests in arbitrary parts, and with each kind of invalid one. */
 class RequestParserTest {
 
     @Test

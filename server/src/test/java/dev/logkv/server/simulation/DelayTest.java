@@ -153,7 +153,7 @@ class DelayTest {
     @Test
     void largeReply_whoseThreadIsSlow_isReported() {
         server.call("SETRANGE k 9999999 x");
-        send(List.of("GET k")); // the simulation never takes its pieces
+        send(List.of("GET k")); // the simulation never takes its parts
 
         server.runFor(2_000);
 

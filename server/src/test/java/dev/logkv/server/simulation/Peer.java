@@ -13,7 +13,7 @@ import java.util.function.Function;
 
 /**
  * A client and its socket, in simulated time. The socket buffers some output, and reports it to the
- * server in pieces, as a real one does. Of each reply, the client keeps the first line.
+ * server in parts, as a real one does. Of each reply, the client keeps the first line.
  */
 final class Peer implements Transport {
     static final long PAUSED = 0;

@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the decoder of replies, on a buffer and on streams that arrive in pieces. */
+/** Tests the decoder of replies, on a buffer and on streams that arrive in parts. */
 class ReplyReaderTest {
 
     @Test

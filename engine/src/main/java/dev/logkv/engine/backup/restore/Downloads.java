@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
 final class Downloads implements AutoCloseable {
 
     /**
-     * Receives the pieces of a file in order. The whole file has been verified when the last one
+     * Receives the parts of a file in order. The whole file has been verified when the last one
      * arrives.
      */
     @FunctionalInterface
@@ -48,7 +48,7 @@ final class Downloads implements AutoCloseable {
     }
 
     /**
-     * Starts to read a file, whose pieces follow those of the earlier files.
+     * Starts to read a file, whose parts follow those of the earlier files.
      *
      * @throws LogKVException.Corruption if this file or an earlier one is corrupt or missing
      */

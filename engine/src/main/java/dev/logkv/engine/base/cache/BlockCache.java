@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * first. There is no object per entry, so a high turnover leaves nothing to the garbage collector.
  * A hash table maps a key to its entry's <i>position</i> in the ring. A reader copies the entry,
  * and then checks that the ring has not wrapped over that position. A large entry is a chain of
- * pieces in several chunks.
+ * <i>fragments</i> in several chunks.
  *
  * <p>A <i>shared</i> entry is read in place. Its chunk is therefore never reused, but left to the
  * garbage collector after its eviction.
@@ -46,8 +46,8 @@ final class BlockCache {
 
     private static final int LANES_MAX = 2 * Runtime.getRuntime().availableProcessors();
 
-    // A piece: file i64, offset i64, position of the next piece i64, length of this and all
-    // following pieces i32, own length i32, bytes.
+    // A fragment: file i64, offset i64, position of the next fragment i64, length of this and all
+    // following fragments i32, own length i32, bytes.
     private static final int OFFSET_AT = 8;
     private static final int NEXT_AT = 16;
     private static final int REST_AT = 24;
@@ -79,7 +79,7 @@ final class BlockCache {
     private static final class Lane {
         byte @Nullable [] chunk;
 
-        /** The position of the next piece. */
+        /** The position of the next fragment. */
         long position;
 
         /** Whether the chunk has a shared entry. */
@@ -297,7 +297,7 @@ final class BlockCache {
      * #put}.
      */
     void share(long file, long offset, byte[] bytes) {
-        assert bytes.length <= SMALL_ENTRY_BYTES_MAX; // otherwise it may have several pieces
+        assert bytes.length <= SMALL_ENTRY_BYTES_MAX; // otherwise it may have several fragments
         publish(file, offset, append(file, offset, bytes, true), false);
     }
 
@@ -321,8 +321,8 @@ final class BlockCache {
     }
 
     /**
-     * Writes an entry's pieces, the last one first. Returns the position of the first piece, or 0
-     * if the cache has lost its capacity.
+     * Writes an entry's fragments, the last one first. Returns the position of the first fragment,
+     * or 0 if the cache has lost its capacity.
      */
     private long append(long file, long offset, byte[] bytes, boolean isShared) {
         Lane lane = ownLane();
@@ -331,7 +331,7 @@ final class BlockCache {
             int end = bytes.length;
             do {
                 int room = CHUNK_BYTES - HEADER_BYTES - offsetOf(lane.position);
-                // A small entry stays in one piece, which its own eviction of a chunk cannot hit.
+                // A small entry stays in one fragment, which its own eviction of a chunk cannot hit.
                 boolean fits = room >= Math.min(end, SMALL_ENTRY_BYTES_MAX);
                 if (lane.chunk == null || !fits || lane.position < tail) {
                     nextChunk(lane);

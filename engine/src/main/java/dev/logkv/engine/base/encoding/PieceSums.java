@@ -6,9 +6,10 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * In-memory checksums of the small pieces of a mapped range that has one stored checksum. Once the
- * range has matched that checksum, a reader can verify a few of its bytes without reading the rest.
- * Pieces are aligned in the mapping, so the first and the last may be short.
+ * In-memory checksums of a mapped range that has one stored checksum, one for each small
+ * <i>granule</i> of the range. Once the range has matched that checksum, a reader can verify a few
+ * of its bytes without reading the rest. Granules are aligned in the mapping, so the first and the
+ * last may be short.
  *
  * <p>Thread-safe: racing threads record the same sums, and a sum that is not yet visible only looks
  * like a mismatch.
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class PieceSums {
 
     /**
-     * The base-2 logarithm of the default piece size. A piece is then four cache lines, and the
+     * The base-2 logarithm of the default granule size. A granule is then four cache lines, and the
      * checksums take 1/64 of the range's size.
      */
     public static final int PIECE_BITS = 8;
@@ -40,7 +41,7 @@ public final class PieceSums {
     private final int pieceBits;
     private final int[] sums;
 
-    /** The index in {@link #sums} of the first piece. */
+    /** The index in {@link #sums} of the first granule. */
     private final int first;
 
     /**
@@ -58,7 +59,7 @@ public final class PieceSums {
     }
 
     /**
-     * Reads the range once, and records the checksums of its pieces if the bytes read match the
+     * Reads the range once, and records the checksums of its granules if the bytes read match the
      * range's stored checksum.
      *
      * @param isStored tests whether a CRC32C equals the stored checksum
@@ -88,7 +89,7 @@ public final class PieceSums {
     }
 
     /**
-     * Returns whether the pieces that overlap {@code [start, end)} match their checksums.
+     * Returns whether the granules that overlap {@code [start, end)} match their checksums.
      *
      * @param start an offset within the range
      * @param end the exclusive end offset, which may be past the end of the range
@@ -113,15 +114,16 @@ public final class PieceSums {
     }
 
     /**
-     * Returns a verified copy of the pieces that overlap the non-empty range {@code [start, end)},
-     * or null if a piece does not match its checksum. The copy begins at {@code startOf(start)}.
+     * Returns a verified copy of the granules that overlap the non-empty range {@code [start,
+     * end)}, or null if a granule does not match its checksum. The copy begins at {@code
+     * startOf(start)}.
      */
     public byte @Nullable [] copy(long start, long end) {
         byte[] copy = new byte[(int) (endOf(end - 1) - startOf(start))];
         return copyAndCompare(startOf(start), endOf(end - 1), copy) ? copy : null;
     }
 
-    /** Returns the start of the piece that contains an offset. */
+    /** Returns the start of the granule that contains an offset. */
     public long startOf(long offset) {
         return Math.max(from, offset >> pieceBits << pieceBits);
     }

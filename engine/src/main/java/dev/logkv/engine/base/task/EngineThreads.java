@@ -88,7 +88,7 @@ public final class EngineThreads {
     /** Workers that have a timer but no thread. Preallocated to fit all workers. */
     private final ArrayList<ThreadWorker> timed = new ArrayList<>();
 
-    /** The head of the list of idle threads, most recently idle first. */
+    /** The first in the list of idle threads, which is the most recently idle one. */
     private @Nullable EngineThread newestIdle;
 
     private int workers;
@@ -179,7 +179,7 @@ public final class EngineThreads {
         }
     }
 
-    /** Returns the thread to unpark for the queue's head, or null if no wake-up is needed. */
+    /** Returns the thread to unpark for the first queued task, or null if no wake-up is needed. */
     private @Nullable Thread whoTakesTheFirst(long now) {
         if (firstInQueue == null) {
             return null;

@@ -44,8 +44,8 @@ final class RangeCut {
     }
 
     /**
-     * Returns the range of a head map: the part of a range up to a key. The key is checked as in
-     * {@link #tail}.
+     * Returns the range of a {@code headMap}: the part of a range up to a key. The key is checked
+     * as in {@link #tail}.
      */
     static Range head(Range range, byte[] key, boolean inclusive) {
         return tail(range.reversed(), key, inclusive).reversed();

@@ -144,7 +144,7 @@ class BlockCacheTest {
         }
     }
 
-    /** The smallest ring has one lane, and the other has two, with entries in several pieces. */
+    /** The smallest ring has one lane, and the other has two, with entries in several fragments. */
     @ParameterizedTest
     @CsvSource({"131072, 8000, 100000", "4194304, 300000, 3000"})
     void get_whileOthersOverwriteTheRing_neverReturnsOtherBytes(

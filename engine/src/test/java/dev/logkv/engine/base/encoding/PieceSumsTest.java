@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Tests a range whose first and last pieces are short, and that spans several chunks. */
+/** Tests a range whose first and last granules are short, and that spans several chunks. */
 class PieceSumsTest {
     private static final int FROM = 255;
     private static final int TO = 5_122;

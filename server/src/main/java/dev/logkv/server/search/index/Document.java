@@ -19,11 +19,12 @@ public record Document(byte[] name, List<Slot> slots) {
      *
      * @param digest a hash of the field's values, which tells whether a write has changed them
      * @param words the length of a text
-     * @param heads the {@link Heads} of its postings. Those of a text have an entry of their own
+     * @param heads the {@linkplain Heads terms} of its postings. Those of a text have an entry of
+     *     their own
      */
     public record Slot(long digest, int words, int postings, List<String> heads) {}
 
-    /** Returns a field's heads, in the order of its values. */
+    /** Returns a field's terms, in the order of its values. */
     public List<String> heads(Field field) {
         return field.number() < slots.size() ? slots.get(field.number()).heads() : List.of();
     }

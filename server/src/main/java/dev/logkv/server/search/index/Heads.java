@@ -6,7 +6,7 @@ import dev.logkv.server.storage.Bytes;
 import java.nio.ByteBuffer;
 
 /**
- * Encodes <i>heads</i>. The key of an index's posting is a head, which names a field and a value,
+ * Encodes <i>terms</i>. The key of an index's posting is a term, which names a field and a value,
  * followed by the number of a document. On disk: never change.
  */
 public final class Heads {
@@ -22,29 +22,29 @@ public final class Heads {
 
     private Heads() {}
 
-    /** Returns the head of a tag, or of a word of a text. */
+    /** Returns the term of a tag, or of a word of a text. */
     public static String word(Field field, String word) {
         return wordsFrom(field, word) + '\0';
     }
 
-    /** Returns the start of the heads of all tags or words with a prefix. */
+    /** Returns the start of the terms of all tags or words with a prefix. */
     public static String wordsFrom(Field field, String prefix) {
         return start(WORD, field) + escape(prefix);
     }
 
-    /** Returns the head of the words that have a stem and differ from it. */
+    /** Returns the term of the words that have a stem and differ from it. */
     public static String stem(Field field, String stem) {
         return start(STEM, field) + escape(stem) + '\0';
     }
 
-    /** Returns the head of a number. These heads sort like their numbers. */
+    /** Returns the term of a number. These terms sort like their numbers. */
     public static String number(Field field, double number) {
         long bits = Double.doubleToLongBits(number + 0.0); // the addition turns -0 into 0
         return start(NUMBER, field)
                 + Text.of(Bytes.ofLong(bits < 0 ? ~bits : bits ^ Long.MIN_VALUE));
     }
 
-    /** Returns the number of a head, or NaN if it is of another kind. */
+    /** Returns the number of a term, or NaN if it is of another kind. */
     public static double numberOf(String head) {
         if (head.charAt(0) != NUMBER) {
             return Double.NaN;
@@ -66,7 +66,7 @@ public final class Heads {
                 new byte[] {(byte) kind, (byte) (field.number() >> 8), (byte) field.number()});
     }
 
-    /** Shortens a long word, and replaces the byte that ends a head. */
+    /** Shortens a long word, and replaces the byte that ends a term. */
     private static String escape(String word) {
         String stored =
                 Names.isLong(word.length()) ? Text.of(Names.stored(Text.bytes(word))) : word;

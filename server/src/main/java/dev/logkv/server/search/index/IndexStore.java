@@ -48,7 +48,7 @@ public final class IndexStore {
         return (long) LONG.get(posting, posting.length - Long.BYTES);
     }
 
-    /** Returns the head in a posting's key. */
+    /** Returns the term in a posting's key. */
     public static String headIn(byte[] posting) {
         return new String(posting, 0, posting.length - Long.BYTES, StandardCharsets.ISO_8859_1);
     }

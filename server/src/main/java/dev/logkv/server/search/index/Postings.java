@@ -28,7 +28,7 @@ final class Postings {
     /** The distance between the words of two values, which no phrase spans. */
     private static final int VALUE_GAP = 2;
 
-    /** The estimated heap size of a posting, without its head. */
+    /** The estimated heap size of a posting, without its term. */
     private static final int POSTING_BYTES = 128;
 
     private final Keyspace keyspace;
@@ -63,7 +63,7 @@ final class Postings {
         }
     }
 
-    /** Returns the postings' values by their heads. */
+    /** Returns the postings' values by their terms. */
     Map<String, byte[]> byHead() {
         return byHead;
     }

@@ -39,7 +39,7 @@ sealed interface Condition {
         return matches;
     }
 
-    /** The documents that have a posting under a head. */
+    /** The documents that have a posting under a term. */
     record Posted(String head) implements Condition {
         @Override
         public long cost(IndexReader index, long max) {
@@ -100,7 +100,7 @@ sealed interface Condition {
         }
     }
 
-    /** The documents in which the words of some heads are consecutive. */
+    /** The documents in which the words of some terms are consecutive. */
     record Phrase(List<String> heads) implements Condition {
         @Override
         public long cost(IndexReader index, long max) {

@@ -105,7 +105,7 @@ public final class IndexReader {
     }
 
     /**
-     * Visits the postings that some documents have under a head. It scans the head until that has
+     * Visits the postings that some documents have under a term. It scans the term until that has
      * cost about as much as asking for each document would, and then asks for the rest.
      *
      * @param block the documents' numbers in ascending order
@@ -143,7 +143,7 @@ public final class IndexReader {
         }
     }
 
-    /** Returns the first {@code countMax} heads that have a start. */
+    /** Returns the first {@code countMax} terms that have a start. */
     List<String> headsFrom(String start, int countMax) {
         var heads = new ArrayList<String>();
         Range rest = rangeOf(start);

@@ -23,10 +23,10 @@ final class Planner {
     /** The most words or tags that one prefix may match in a field. */
     private static final int EXPANSIONS_MAX = 1000;
 
-    /** The most heads that a query may read, with all its fields, stems and expansions. */
+    /** The most index terms that a query may read, with all its fields, stems and expansions. */
     private static final int HEADS_MAX = 2 * QueryParser.TERMS_MAX;
 
-    /** The estimated heap size of a condition on a head, without the head. */
+    /** The estimated heap size of a condition on an index term, without that term. */
     private static final int HEAD_BYTES = 96;
 
     private static final Condition NOTHING = new Condition.Or(List.of());
@@ -173,7 +173,7 @@ final class Planner {
         return new Condition.Or(parts);
     }
 
-    /** Returns the heads of the words or tags that a term matches. */
+    /** Returns the index terms of the words or tags that a query term matches. */
     private List<String> expand(Field field, Query.Term term) {
         if (!term.isPrefix()) {
             return List.of(Heads.word(field, term.text()));

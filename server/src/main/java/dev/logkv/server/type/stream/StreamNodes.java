@@ -11,9 +11,9 @@ import java.util.ArrayList;
 /**
  * Counts the entries of a stream by <i>nodes</i>, which are runs of consecutive entries. A trim can
  * thus find its end without reading what it removes, and an approximate trim can wait until it can
- * remove a whole node. Entries are added to the tail node. The tail and the head (the oldest other
- * node) are stored in the key's own entry, so that a queue rarely touches the stored nodes between
- * them. No node is empty. Not thread-safe.
+ * remove a whole node. Entries are added to the tail node. The tail and the <i>front</i> (the
+ * oldest other node) are stored in the key's own entry, so that a queue rarely touches the stored
+ * nodes between them. No node is empty. Not thread-safe.
  */
 final class StreamNodes {
 
@@ -148,7 +148,7 @@ final class StreamNodes {
     }
 
     /**
-     * Makes the next stored node the head, and repeats that while the selector drops the head.
+     * Makes the next stored node the front, and repeats that while the selector drops the front.
      * Deletes the stored record of each node that it takes.
      */
     private void advanceHead(Selector selector) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the reads of a table that gets all, some or none of the arrays that speed them up. */
 class SideArraysTest {
 
-    /** Enough blocks for an index of several coarse pieces. */
+    /** Enough blocks for an index of several coarse granules. */
     private static final List<Entry> ENTRIES =
             IntStream.range(0, 3_000)
                     .mapToObj(i ->

@@ -274,7 +274,7 @@ class BucketMapTest {
         assertThat(part.lastEntry()).isEqualTo(expected.lastEntry());
     }
 
-    /** A submap, head map, tail map or descending view to take of a map. */
+    /** A {@code subMap}, {@code headMap}, {@code tailMap} or descending view to take of a map. */
     private record Cut<K>(int kind, K from, boolean fromInclusive, K to, boolean toInclusive) {
 
         /** Returns the view, or null if the map rejects the bounds. */

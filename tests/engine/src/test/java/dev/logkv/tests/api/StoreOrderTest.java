@@ -204,7 +204,7 @@ class StoreOrderTest {
         }
     }
 
-    /** Fills and drains a queue alternately, and occasionally puts an entry back at its head. */
+    /** Fills and drains a queue alternately, and occasionally puts an entry back at its front. */
     @Test
     void takeFirst_entriesComeAgain_areTakenInOrder() {
         int next = 0;

@@ -113,7 +113,7 @@ class QueueThreadsTest {
         int head = counter(transaction.get(key(queue, HEAD)));
         int end = head + count;
         for (; head < end; head++) {
-            // Scanning from the queue's start crosses the dead slots before the head.
+            // Scanning from the queue's start crosses the dead slots before the front.
             Range upToHead = Range.of(key(queue, 0), key(queue, head % SLOTS + 1));
             if (!items(transaction::scan, upToHead).contains(head)) {
                 assertThat(transaction.get(key(queue, head % SLOTS))).isNull();

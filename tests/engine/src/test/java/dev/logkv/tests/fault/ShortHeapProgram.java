@@ -199,7 +199,7 @@ final class ShortHeapProgram {
             try {
                 ballast = new Object[] {ballast, new byte[bytes]};
             } catch (OutOfMemoryError full) {
-                // Not only at 0: with a full collection for each piece, that may take a minute.
+                // Not only at 0: with a full collection for each array, that may take a minute.
                 if (bytes <= 1 << 12) {
                     end = Math.min(end, System.nanoTime() + SHORTAGE_NANOS);
                 }

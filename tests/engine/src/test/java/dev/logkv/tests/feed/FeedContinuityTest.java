@@ -406,7 +406,7 @@ public class FeedContinuityTest {
         db.sync();
     }
 
-    /** Bulk-loads enough data for a feed to return it in three pieces. */
+    /** Bulk-loads enough data for a feed to return it in three parts. */
     private void load(int prefix) {
         db.load(load -> {
             for (byte i = 0; i < 3; i++) {

@@ -143,7 +143,7 @@ class FeedModelTest {
             written.put(db.stats().sequence(), FeedWords.words(changes));
         }
 
-        /** A bulk load is one batch, even if the feed returns it in several pieces. */
+        /** A bulk load is one batch, even if the feed returns it in several parts. */
         private void load() {
             Bucket bucket = store.db().bucket(BUCKETS.get(random.nextInt(BUCKETS.size())));
             NavigableMap<byte[], byte[]> entries = new TreeMap<>(Arrays::compareUnsigned);

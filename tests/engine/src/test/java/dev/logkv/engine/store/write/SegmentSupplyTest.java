@@ -47,7 +47,7 @@ class SegmentSupplyTest {
             assertThat(supply.lag(1.0 / 8)).isZero();
             assertThat(supply.lag(1)).isEqualTo(1);
 
-            // Allocating the third of four pieces fails once.
+            // Allocating the third of four parts fails once.
             runFailingAt(supply, FileOperation.ALLOCATE, 3);
             assertThat(supply.lag(1)).isEqualTo(0.5);
             assertThat(supply.lag(7.0 / 8)).isCloseTo(6.0 / 7 - 0.5, within(1e-9));
