@@ -331,7 +331,7 @@ final class BlockCache {
             int end = bytes.length;
             do {
                 int room = CHUNK_BYTES - HEADER_BYTES - offsetOf(lane.position);
-                // A small entry stays in one fragment, which its own eviction of a chunk cannot hit.
+                // A small entry is one fragment, which its own eviction of a chunk cannot hit.
                 boolean fits = room >= Math.min(end, SMALL_ENTRY_BYTES_MAX);
                 if (lane.chunk == null || !fits || lane.position < tail) {
                     nextChunk(lane);
