@@ -15,8 +15,7 @@ import java.util.List;
 
 /**
  * The parts of the record, in report order. Sizes and peers are chosen so that every store is
- * filled completely. The estimates set the timeouts, and a part can take much longer than its
- * estimate. The files in {@code docs/benchmarks/results} have the measured durations.
+ * filled completely. The estimates are the published durations, rounded, and set the timeouts.
  */
 final class Parts {
 
@@ -33,7 +32,7 @@ final class Parts {
                     new Part(
                             "headline",
                             "Headline results",
-                            510,
+                            650,
                             List.of(DEBIAN_INDEXES),
                             "headline",
                             SUITE_TRIAL,
@@ -54,7 +53,7 @@ final class Parts {
                     new Part(
                             "classic",
                             "Classic workloads",
-                            290,
+                            310,
                             List.of(),
                             "--engines logkv,rocksdb,lmdb --entries 1000000 --warm-up 1 --seconds 2 --rest 5"
                                     + " --workloads fillseq,fillrandom,readrandom,readrandom-2,readmissing,"
@@ -84,7 +83,7 @@ final class Parts {
                     new Part(
                             "compressible",
                             "Compressible data",
-                            130,
+                            180,
                             List.of(),
                             "compressible --rounds 1",
                             SUITE_TRIAL,
@@ -102,7 +101,7 @@ final class Parts {
                     new Part(
                             "values",
                             "Large values",
-                            140,
+                            150,
                             List.of(),
                             "--engines logkv,rocksdb-blob,lmdb --entries 2000000 --warm-up 1 --seconds 1"
                                     + " --rest 3 --workloads values-1k,4k-fill,4k-read,4k-overwrite,"
@@ -117,7 +116,7 @@ final class Parts {
                     new Part(
                             "larger",
                             "Larger than memory",
-                            240,
+                            250,
                             List.of(MEMORY_LIMIT),
                             "--engines logkv,rocksdb --memory-limit 1024 --memory-multiple 2 --seconds 6"
                                     + " --workloads larger-fill,larger-get,larger-get-32",
@@ -130,7 +129,7 @@ final class Parts {
                     new Part(
                             "sustained",
                             "Sustained overwrites",
-                            270,
+                            280,
                             List.of(),
                             "--engines logkv,rocksdb --sustained 45 --rest 65 --workloads sustained",
                             SUITE_TRIAL + " --sustained 1",
@@ -155,7 +154,7 @@ final class Parts {
                     new Part(
                             "threads",
                             "One and two threads",
-                            170,
+                            180,
                             List.of(),
                             "--engines logkv,rocksdb-optimistic,lmdb --entries 20000 --rounds 3"
                                     + " --operations 100000000 --warm-up 0.4 --seconds 0.4 --workloads threads",
@@ -172,7 +171,7 @@ final class Parts {
                     new Part(
                             "indexes",
                             "Typed buckets with indexes",
-                            100,
+                            90,
                             List.of(),
                             "indexes --records 150000 --rounds 1",
                             "--records 1000",
@@ -186,7 +185,7 @@ final class Parts {
                     new Part(
                             "shapes",
                             "Application shapes",
-                            220,
+                            230,
                             List.of(),
                             "--engines logkv,lmdb,rocksdb-tombstones --steps 20000,200000 --warm-up 1"
                                     + " --cpu-seconds 1 --workloads shapes",
@@ -199,7 +198,7 @@ final class Parts {
                     new Part(
                             "application",
                             "A whole application",
-                            100,
+                            120,
                             List.of(),
                             "application --rounds 1",
                             "--blocks 50",
@@ -225,7 +224,7 @@ final class Parts {
                     new Part(
                             "server-rates",
                             "Server: rates",
-                            290,
+                            370,
                             List.of(LAUNCHER, VALKEY, KVROCKS, REDIS_BENCHMARK),
                             "server mix --servers logkv,valkey,kvrocks --pipelines 1,16 --keys 500000",
                             RATES_TRIAL,
@@ -242,7 +241,7 @@ final class Parts {
                     new Part(
                             "server-commands",
                             "Server: all commands",
-                            380,
+                            360,
                             List.of(LAUNCHER, VALKEY),
                             "server commands --seconds 0.15 --warm-up 0.8",
                             "--sizes 20 --steps GET --warm-up 0 --seconds 0.05",
@@ -254,7 +253,7 @@ final class Parts {
                     new Part(
                             "server-json",
                             "Server: JSON",
-                            135,
+                            160,
                             List.of(LAUNCHER, KVROCKS),
                             "server json",
                             "--seconds 0.1 --rounds 1 --warm-up-rounds 0",
@@ -266,7 +265,7 @@ final class Parts {
                     new Part(
                             "server-search",
                             "Server: search",
-                            240,
+                            490,
                             List.of(LAUNCHER, KVROCKS),
                             "server search --timeout 300",
                             "--documents 5000 --vectors 1000 --seconds 0.1",
@@ -278,7 +277,7 @@ final class Parts {
                     new Part(
                             "server-latency",
                             "Server: latency",
-                            200,
+                            480,
                             List.of(LAUNCHER, REDIS),
                             "server latency --seconds 30 --window 5",
                             LATENCY_TRIAL,
@@ -292,7 +291,7 @@ final class Parts {
                     new Part(
                             "server-synced",
                             "Server: synced writes",
-                            50,
+                            70,
                             List.of(LAUNCHER, REDIS, REDIS_BENCHMARK),
                             "server synced --seconds 1.5 --rounds 3 --warm-up-rounds 2",
                             RATES_TRIAL + " --requests 1600",
@@ -300,7 +299,7 @@ final class Parts {
                     new Part(
                             "server-bullmq",
                             "Server: BullMQ",
-                            80,
+                            100,
                             List.of(LAUNCHER, REDIS, NODE, NPM),
                             "server bullmq --jobs 40000 --rounds 2",
                             "--jobs 100 --warm-up 20 --rounds 1",
@@ -312,7 +311,7 @@ final class Parts {
                     new Part(
                             "server-cold",
                             "Server: beside Kvrocks, beyond memory",
-                            340,
+                            380,
                             List.of(LAUNCHER, REDIS_BENCHMARK, KVROCKS, MEMORY_LIMIT),
                             "server beyond-memory --data strings,zstd --rounds 3 --seconds 2 --rest 36",
                             "--data large --memory-limit 256 --times 1 --rounds 1 --seconds 0.2 --rest 1",
@@ -324,7 +323,7 @@ final class Parts {
                     new Part(
                             "server-large",
                             "Server: more data than memory",
-                            480,
+                            820,
                             List.of(LAUNCHER, REDIS_BENCHMARK, MEMORY_LIMIT),
                             "server large --keys 30000000 --value-bytes 500 --memory-limit 2935"
                                     + " --load-seconds 3000 --seconds 10 --rest 90 --restarts 1",
@@ -352,7 +351,7 @@ final class Parts {
                     new Part(
                             "cluster-rates",
                             "Cluster: beside etcd",
-                            170,
+                            190,
                             List.of(LAUNCHER, ETCD),
                             "cluster rates --keys 20000 --seconds 1 --warm-up-rounds 6",
                             RATES_TRIAL + " --seconds 0.1",
@@ -365,7 +364,7 @@ final class Parts {
                     new Part(
                             "cluster-latency",
                             "Cluster: latency",
-                            150,
+                            160,
                             List.of(LAUNCHER),
                             "cluster latency --seconds 40 --rounds 2",
                             LATENCY_TRIAL,
@@ -378,7 +377,7 @@ final class Parts {
                     new Part(
                             "cluster-failover",
                             "Cluster: failover",
-                            55,
+                            60,
                             List.of(LAUNCHER),
                             "cluster failover --rounds 2",
                             "--rounds 1 --seconds 0.2",

@@ -38,8 +38,8 @@ class RecorderTest {
     }
 
     @Test
-    void parts_estimates_addUpToAtMostNinetyMinutes() {
-        assertThat(Parts.ALL.stream().mapToInt(Part::seconds).sum()).isLessThanOrEqualTo(90 * 60);
+    void parts_estimates_addUpToAtMostTwoHours() {
+        assertThat(Parts.ALL.stream().mapToInt(Part::seconds).sum()).isLessThanOrEqualTo(120 * 60);
     }
 
     @Test

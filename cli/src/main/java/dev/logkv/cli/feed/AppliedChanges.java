@@ -153,7 +153,7 @@ public final class AppliedChanges {
         if (isPlain && lacksPiecesBefore(commit.position())) {
             throw BadRecordException.finalAt(
                     place,
-                    "these changes start inside a bulk load whose earlier pieces are missing; continue with 'changes --from %s'"
+                    "these changes start inside a bulk load whose earlier parts are missing; continue with 'changes --from %s'"
                             .formatted(last()));
         }
         if (isSnapshot && !SNAPSHOT.equals(partial)) {

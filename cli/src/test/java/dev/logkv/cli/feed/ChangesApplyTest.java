@@ -258,7 +258,7 @@ class ChangesApplyTest {
         Cli.Result rest = changes("--name", "copy", "--from", inside);
 
         assertThat(rest.out()).contains("small").doesNotContain("large");
-        assertThat(applyText(rest.out()).err()).contains("earlier pieces are missing");
+        assertThat(applyText(rest.out()).err()).contains("earlier parts are missing");
         assertThat(applyText(firstPiece).err()).contains("inside a bulk load", inside);
         assertThat(apply(rest).out()).startsWith("1 operations");
         assertThat(Cli.run("changes", copy, "--from", inside).err()).contains("belongs to store");
