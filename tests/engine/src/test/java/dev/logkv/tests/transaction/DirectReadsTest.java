@@ -110,7 +110,7 @@ class DirectReadsTest {
                     .isThrownBy(() ->
                             db.update(tx -> {
                                 write.accept(tx);
-                                read.of.apply(this);
+                                var _ = read.of.apply(this);
                             }))
                     .withMessageContaining("bucket.in(tx)");
         }
@@ -134,7 +134,8 @@ class DirectReadsTest {
         db.update(tx -> {
             accounts.in(tx).put(7, new Account("eve", 0));
             try (Cursor cursor = raw.scan(Range.all())) {
-                assertThat(cursor.next() && cursor.next()).isTrue();
+                assertThat(cursor.next()).isTrue();
+                assertThat(cursor.next()).isTrue();
                 assertThatIllegalStateException().isThrownBy(cursor::next);
             }
             assertThatIllegalStateException().isThrownBy(() -> accounts.query(BY_OWNER).count());
