@@ -22,7 +22,6 @@ import java.util.function.Consumer;
  * @param eventListener see {@link Builder#eventListener}
  * @param resources see {@link Builder#resources}
  * @param expiryClock see {@link Builder#expiryClock}
- * @param verifyReads see {@link Builder#verifyReads}
  * @param scrubBytesPerSecond see {@link Builder#scrubBytesPerSecond}
  * @param diskBytesMax see {@link Builder#diskBytesMax}
  * @param logClock see {@link Builder#logClock}
@@ -40,7 +39,6 @@ public record Options(
         Consumer<? super Event> eventListener,
         Resources resources,
         InstantSource expiryClock,
-        boolean verifyReads,
         long scrubBytesPerSecond,
         long diskBytesMax,
         InstantSource logClock) {
@@ -139,7 +137,7 @@ public record Options(
         return ("Options[durability=%s, syncInterval=%s, segmentBytes=%s, memoryBudget=%s,"
                         + " tableBytes=%s, valueSeparationBytes=%s, compression=%s,"
                         + " freeSpaceFloor=%s, stallTimeout=%s, eventListener=%s, resources=%s,"
-                        + " expiryClock=%s, verifyReads=%s, scrubBytesPerSecond=%s,"
+                        + " expiryClock=%s, scrubBytesPerSecond=%s,"
                         + " diskBytesMax=%s, logClock=%s]")
                 .formatted(
                         durability,
@@ -154,7 +152,6 @@ public record Options(
                         eventListener,
                         resources,
                         expiryClock,
-                        verifyReads,
                         scrubBytesPerSecond,
                         diskBytesMax,
                         logClock);
@@ -181,7 +178,6 @@ public record Options(
         private Resources resources = Resources.shared();
         private InstantSource expiryClock = InstantSource.system();
         private InstantSource logClock = InstantSource.system();
-        private boolean verifyReads = true;
         private long scrubBytesPerSecond = SCRUB_BYTES_PER_SECOND;
         private long diskBytesMax;
 
@@ -367,20 +363,6 @@ public record Options(
         }
 
         /**
-         * Sets whether every read verifies the checksums of the stored bytes that it uses. A read
-         * then returns the right result or throws {@link LogKVException.Corruption}, no matter when
-         * the bytes were corrupted. The default is true. With false, reads of recent writes are
-         * faster, because they trust what this process has written to the log. Tables are always
-         * verified.
-         *
-         * <p>Read-modify-write operations and transactions verify under either setting.
-         */
-        public Builder verifyReads(boolean verifyReads) {
-            this.verifyReads = verifyReads;
-            return this;
-        }
-
-        /**
          * Sets the rate limit of the background scrub, which verifies all tables and large values
          * and lists the corrupt files in {@link Stats#corruptFiles}. The default is 1 MiB per
          * second, and zero disables the scrub.
@@ -435,7 +417,6 @@ public record Options(
                     eventListener,
                     resources,
                     expiryClock,
-                    verifyReads,
                     scrubBytesPerSecond,
                     diskBytesMax,
                     logClock);

@@ -93,7 +93,6 @@ final class Option<T> {
     // divides DISK_BYTES_MAX among its shards.
     static final Option<Durability> DURABILITY = of(Durability.BUFFERED);
     static final Option<Compression> COMPRESSION = new Option<>();
-    static final Option<Boolean> VERIFY_READS = of(true);
     static final Option<Long> SCRUB_BYTES_PER_SECOND = of(Options.defaults().scrubBytesPerSecond());
     static final Option<Long> DISK_BYTES_MAX = of(0L);
     static final Option<EvictionPolicy> EVICTION_POLICY = of(EvictionPolicy.NOEVICTION);

@@ -91,7 +91,7 @@ public final class ServerOptions {
      * Returns new store options that suit this server: memtables take at most half as much memory
      * as {@link Builder#memoryBytes}, and a stalled write fails after ten seconds. The options also
      * include the {@linkplain Builder#compression compression}, if one was set, and the settings
-     * for {@linkplain Builder#verifyReads verification}, the scrub and the disk bound.
+     * for the scrub and the disk bound.
      */
     public Options.Builder storeOptions() {
         long memoryBytes = get(Option.MEMORY_BYTES);
@@ -100,7 +100,6 @@ public final class ServerOptions {
                 .segmentBytes(Math.min(segmentBytes, Options.defaults().segmentBytes()))
                 .memoryBudget(Math.min(memoryBytes / 2, Options.defaults().memoryBudget()))
                 .compression(Objects.requireNonNullElse(find(Option.COMPRESSION), Compression.AUTO))
-                .verifyReads(get(Option.VERIFY_READS))
                 .diskBytesMax(get(Option.DISK_BYTES_MAX))
                 .scrubBytesPerSecond(get(Option.SCRUB_BYTES_PER_SECOND))
                 .stallTimeout(STALL_TIMEOUT);
@@ -417,15 +416,6 @@ public final class ServerOptions {
          */
         public Builder compression(Compression compression) {
             return set(Option.COMPRESSION, compression);
-        }
-
-        /**
-         * Sets {@link Options.Builder#verifyReads} for the stores that the server opens; true by
-         * default. Without verification, a command such as {@code APPEND} can read a corrupt value
-         * and write it back with a valid checksum.
-         */
-        public Builder verifyReads(boolean enabled) {
-            return set(Option.VERIFY_READS, enabled);
         }
 
         /**

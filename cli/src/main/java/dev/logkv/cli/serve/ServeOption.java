@@ -47,10 +47,6 @@ enum ServeOption {
             toggle().sets(() -> ServerOptions.Builder::sync),
             "Fsync writes before acknowledging them. Without this, an acknowledged write survives a process crash immediately, but a power loss only after about a second. A cluster always fsyncs."),
     COMPRESSION(shared(CompressionArgument::new)),
-    VERIFY_READS(
-            toggle().with(option -> option.negatable(true))
-                    .sets(() -> ServerOptions.Builder::verifyReads),
-            "Verify the log's checksums on every read, as those of tables always are. Default: yes."),
     SCRUB_RATE(
             size().sets(() -> ServerOptions.Builder::scrubBytesPerSecond),
             "Bytes per second that the background scrub verifies in each store; 0 turns it off. Default: 1 MiB."),

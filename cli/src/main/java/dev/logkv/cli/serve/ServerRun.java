@@ -12,7 +12,6 @@ import static dev.logkv.cli.serve.ServeOption.SCRIPTS;
 import static dev.logkv.cli.serve.ServeOption.SYNC;
 import static dev.logkv.cli.serve.ServeOption.TLS_KEY;
 import static dev.logkv.cli.serve.ServeOption.UNIX_SOCKET;
-import static dev.logkv.cli.serve.ServeOption.VERIFY_READS;
 import static dev.logkv.cli.serve.ServeOption.WARM_UP;
 
 import dev.logkv.Backup;
@@ -176,8 +175,7 @@ final class ServerRun {
     }
 
     private ServerOptions.Builder scratchOptions() {
-        ServerOptions.Builder options =
-                ServerOptions.builder().verifyReads(given.orElse(VERIFY_READS, true));
+        ServerOptions.Builder options = ServerOptions.builder();
         Optional.ofNullable(given.find(IO_THREADS, Integer.class)).ifPresent(options::ioThreads);
         given.get(COMPRESSION, CompressionArgument.class).given().ifPresent(options::compression);
         return options;

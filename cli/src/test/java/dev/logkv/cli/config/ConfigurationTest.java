@@ -65,11 +65,11 @@ class ConfigurationTest {
     @Test
     void flag_overridesVariable_whichOverridesFile() throws IOException {
         apply(
-                "port 1\nhttp-port 1\nraft-port 1\nsync yes\nscripts\nverify-reads yes\nhttp-host a",
+                "port 1\nhttp-port 1\nraft-port 1\nsync yes\nscripts\nwarm-up yes\nhttp-host a",
                 "PORT=unchecked HTTP_PORT=2 RAFT_PORT= SCRIPTS=0 HTTP_HOST=b,c",
                 "--port=3",
                 "--sync=false",
-                "--no-verify-reads");
+                "--no-warm-up");
 
         assertThat(
                         List.of(
@@ -78,7 +78,7 @@ class ConfigurationTest {
                                 "raft-port",
                                 "sync",
                                 "scripts",
-                                "verify-reads",
+                                "warm-up",
                                 "http-host"))
                 .map(ConfigurationTest::value)
                 .containsExactly(3, 2, 1, false, false, false, List.of("b", "c"));
@@ -89,9 +89,9 @@ class ConfigurationTest {
 
     @Test
     void negatedName_invertsTheSwitch() throws IOException {
-        apply("no-verify-reads", "");
-        assertThat(value("verify-reads")).isEqualTo(false);
-        assertThatThrownBy(() -> apply("", "NO_VERIFY_READS=1 VERIFY_READS=1"))
+        apply("no-warm-up", "");
+        assertThat(value("warm-up")).isEqualTo(false);
+        assertThatThrownBy(() -> apply("", "NO_WARM_UP=1 WARM_UP=1"))
                 .hasMessageContaining("contradicts");
     }
 
@@ -284,7 +284,7 @@ class ConfigurationTest {
                         "password # standard input:2",
                         "debug yes",
                         "# the command line",
-                        "# verify-reads: yes")
+                        "# warm-up: yes")
                 .doesNotContain("hunter2");
         assertThat(temp.resolve("store")).doesNotExist();
         assertThat(check(result.out()).err()).contains("password needs a value").hasLineCount(1);

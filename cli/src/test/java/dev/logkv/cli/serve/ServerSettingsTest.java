@@ -38,16 +38,11 @@ class ServerSettingsTest {
     @TempDir Path temp;
 
     @Test
-    void verification_flags_reachTheStoreOptions() throws IOException {
+    void scrubRate_flag_reachesTheStoreOptions() throws IOException {
         Options defaults = settings().options().storeOptions().build();
-        Options off =
-                settings("--no-verify-reads", "--scrub-rate", "0").options().storeOptions().build();
-        Options on =
-                settings("--verify-reads", "--scrub-rate", "8M").options().storeOptions().build();
+        Options off = settings("--scrub-rate", "0").options().storeOptions().build();
+        Options on = settings("--scrub-rate", "8M").options().storeOptions().build();
 
-        assertThat(List.of(defaults, off, on))
-                .map(Options::verifyReads)
-                .containsExactly(true, false, true);
         assertThat(List.of(defaults, off, on))
                 .map(Options::scrubBytesPerSecond)
                 .containsExactly(1L << 20, 0L, 8L << 20);

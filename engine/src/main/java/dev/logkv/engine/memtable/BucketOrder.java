@@ -52,8 +52,9 @@ final class BucketOrder {
     private volatile Tree tree = EMPTY;
 
     /**
-     * True once a reader that verifies checksums has sorted. Readers that do not verify must then
-     * extend the tree instead of rebuilding it from unverified keys. Guarded by this.
+     * True once a reader that verifies checksums has sorted. A conflict check, which does not
+     * verify, must then extend the tree instead of rebuilding it from unverified keys. Guarded by
+     * this.
      */
     private boolean hasVerified;
 

@@ -194,8 +194,9 @@ public final class Memtable implements AutoCloseable {
     }
 
     /**
-     * Finds the newest visible operation on a key, ignoring range deletions. Thread-safe. Locks and
-     * allocates only if the key has versions that are too new.
+     * Finds the newest visible operation on a key, ignoring range deletions and without verifying
+     * it, for conflict checks and compactions. Thread-safe. Locks and allocates only if the key has
+     * versions that are too new.
      *
      * @param hash the hash of the bucket and key, with this memtable's seed
      * @param sequenceMax the newest sequence number to see, which must be published
@@ -206,7 +207,7 @@ public final class Memtable implements AutoCloseable {
     }
 
     /**
-     * Like {@link #findSequence(long, int, byte[], long)}, with optional checksum verification.
+     * Like {@link #findSequence(long, int, byte[], long)}, with checksum verification.
      *
      * @param verifier verifies each operation before its key is compared; null to trust the log
      */
@@ -238,8 +239,8 @@ public final class Memtable implements AutoCloseable {
         return view.at(log, offsetOfNumber(sequence - firstSequence));
     }
 
-    /** Verifies the operation with a published sequence number, if there is a verifier. */
-    public void verify(long sequence, @Nullable LogVerifier verifier) {
+    /** Verifies the operation with a published sequence number. */
+    public void verify(long sequence, LogVerifier verifier) {
         table(verifier).verify((int) (sequence - firstSequence), true);
     }
 
@@ -324,7 +325,7 @@ public final class Memtable implements AutoCloseable {
     /**
      * Returns a {@link TreeCursor} over a range, or null if the range's bucket has no entries.
      * First sorts the entries that were written to the bucket since its last scan. Thread-safe, and
-     * never blocks the writer.
+     * never blocks the writer. It verifies nothing, and serves conflict checks.
      *
      * @param sequenceMax the newest sequence number to see, which must be published
      */
@@ -333,7 +334,7 @@ public final class Memtable implements AutoCloseable {
     }
 
     /**
-     * Like {@link #scan(KeyRange, long)}, with optional checksum verification.
+     * Like {@link #scan(KeyRange, long)}, with checksum verification.
      *
      * @param verifier verifies each operation that is sorted, compared or returned; null to trust
      *     the log
@@ -355,10 +356,7 @@ public final class Memtable implements AutoCloseable {
      * @return false if no bucket needed sorting
      */
     public boolean sortAhead(
-            IntPredicate isWanted,
-            int unsortedMax,
-            long sequenceMax,
-            @Nullable LogVerifier verifier) {
+            IntPredicate isWanted, int unsortedMax, long sequenceMax, LogVerifier verifier) {
         int numberEnd = numberEnd(sequenceMax);
         for (BucketOrder order : orders.all()) {
             if (isWanted.test(order.bucket) && order.unsorted(numberEnd) > unsortedMax) {

@@ -308,8 +308,7 @@ final class StoreAssembly {
                                 environment.expiryClock(options),
                                 measures,
                                 tables.residency(),
-                                manifest.hashSeed(),
-                                options.verifyReads()),
+                                manifest.hashSeed()),
                         writePath,
                         groupCommit,
                         new Checkpointer(

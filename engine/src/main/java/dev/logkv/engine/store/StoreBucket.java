@@ -72,10 +72,6 @@ class StoreBucket implements ServingBucket {
     private final WritePath writePath;
     private final GroupCommit groupCommit;
     private final ReadPath readPath;
-
-    /** The read path of read-modify-write operations, which always verifies checksums. */
-    private final ReadPath verified;
-
     private final TransactionScope transacting;
     private final Transactions transactions;
     private final StarvationGuard starvationGuard;
@@ -133,7 +129,6 @@ class StoreBucket implements ServingBucket {
         this.writePath = parts.writePath();
         this.groupCommit = parts.groupCommit();
         this.readPath = parts.readPath();
-        this.verified = readPath.verifying();
         this.transacting = parts.isolation().scope();
         this.transactions = new Transactions(parts);
         this.starvationGuard = parts.isolation().starvationGuard();
@@ -634,7 +629,7 @@ class StoreBucket implements ServingBucket {
                 OperationKind.DELETE_RANGE,
                 Arguments.lowerBound(range),
                 Arguments.upperBound(range));
-        Take take = new Take(verified, this::checkWritable, id, range, condition);
+        Take take = new Take(readPath, this::checkWritable, id, range, condition);
         groupCommit.write(take, durability);
         return take.taken();
     }
@@ -666,7 +661,7 @@ class StoreBucket implements ServingBucket {
                 expiry.equals(Expiry.never())
                         ? null
                         : present -> Arguments.expiryMillis(expiry, present, clock.millis());
-        Update update = new Update(verified, this::checkWritable, id, key, rule, expiryRule);
+        Update update = new Update(readPath, this::checkWritable, id, key, rule, expiryRule);
         groupCommit.write(update, durability);
         return update;
     }

@@ -123,7 +123,6 @@ public final class StoreOpener {
                 options.eventListener(),
                 options.resources(),
                 options.expiryClock(),
-                options.verifyReads(),
                 0, // no disk to scrub
                 options.diskBytesMax(),
                 options.logClock());

@@ -69,10 +69,7 @@ final class StoreTransaction implements Transaction {
     private final StoreParts parts;
     private final InstantSource clock;
     private final Pin beginning;
-
-    /** Always verifies checksums, because the transaction could write corrupt data back. */
     private final ReadPath readPath;
-
     private final ReadSet reads = new ReadSet();
     private final OwnWrites writes = new OwnWrites();
     private final BatchBuilder batch;
@@ -120,10 +117,10 @@ final class StoreTransaction implements Transaction {
         this.invitation = invitation;
         this.batch = new BatchBuilder(parts.writePath(), clock, writes);
         this.isCallers = isCallers;
-        ReadPath verifying = parts.readPath().verifying();
-        this.beginning = verifying.snapshot(clock, invitation == null ? 0 : invitation.sequence());
+        this.beginning =
+                parts.readPath().snapshot(clock, invitation == null ? 0 : invitation.sequence());
         try {
-            this.readPath = verifying.of(beginning);
+            this.readPath = parts.readPath().of(beginning);
             if (isCallers) {
                 parts.leaks().watch(this, KIND, beginning);
             }

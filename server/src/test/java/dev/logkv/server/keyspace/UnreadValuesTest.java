@@ -19,11 +19,12 @@ class UnreadValuesTest {
     /** Nearly the longest inline string. */
     private static final String VALUE = "v".repeat(8_000);
 
-    @RegisterExtension final TestServer server = new TestServer().unverified();
+    @RegisterExtension final TestServer server = new TestServer();
 
+    /** A scan of the log copies each entry once to verify it. The server must add no copy. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void listing_ofLargeValues_copiesNone(boolean expiring) {
+    void listing_ofLargeValues_addsNoCopy(boolean expiring) {
         for (int i = 0; i < KEYS; i++) {
             server.expect("SET k" + i + " " + VALUE + (expiring ? " EX 100" : ""), "+OK");
             server.expect("HSET h f" + i + " " + VALUE, ":1");
@@ -37,7 +38,7 @@ class UnreadValuesTest {
                         "SCAN 0 COUNT 100 TYPE string",
                         "HKEYS h",
                         "HSCAN h 0 COUNT 100 MATCH none")) {
-            assertThat(allocatedBytes(command)).as(command).isLessThan(KEYS * VALUE.length() / 4);
+            assertThat(allocatedBytes(command)).as(command).isLessThan(KEYS * VALUE.length() * 5 / 4);
         }
         assertThat(allocatedBytes("RANDOMKEY")).isLessThan(8L * VALUE.length());
     }

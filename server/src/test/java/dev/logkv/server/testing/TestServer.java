@@ -2,7 +2,6 @@ package dev.logkv.server.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.Compression;
 import dev.logkv.Cursor;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
@@ -40,7 +39,6 @@ public final class TestServer implements BeforeEachCallback, AfterEachCallback {
     private LogKV store;
     private LogKVServer server;
     private RespClient client;
-    private boolean verifiesReads = true;
 
     public TestServer() {
         this(_ -> {});
@@ -50,21 +48,9 @@ public final class TestServer implements BeforeEachCallback, AfterEachCallback {
         this.settings = settings;
     }
 
-    /** Turns off the verification of reads, which copies the bytes that it checks. */
-    public TestServer unverified() {
-        verifiesReads = false;
-        return this;
-    }
-
     @Override
     public void beforeEach(ExtensionContext context) {
-        store =
-                LogKV.inMemory(
-                        Options.builder()
-                                .verifyReads(verifiesReads)
-                                .compression(verifiesReads ? Compression.AUTO : Compression.NONE)
-                                .expiryClock(() -> Instant.EPOCH)
-                                .build());
+        store = LogKV.inMemory(Options.builder().expiryClock(() -> Instant.EPOCH).build());
         start();
     }
 

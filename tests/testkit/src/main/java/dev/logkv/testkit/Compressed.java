@@ -26,7 +26,6 @@ public final class Compressed {
                 options.eventListener(),
                 options.resources(),
                 options.expiryClock(),
-                options.verifyReads(),
                 options.scrubBytesPerSecond(),
                 options.diskBytesMax(),
                 options.logClock());

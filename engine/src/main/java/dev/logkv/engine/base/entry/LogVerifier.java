@@ -2,7 +2,7 @@ package dev.logkv.engine.base.entry;
 
 import java.util.function.IntToLongFunction;
 
-/** Verifies single operations of a log segment, for readers that always verify. Thread-safe. */
+/** Verifies single operations of a log segment. Thread-safe. */
 public interface LogVerifier {
 
     /**

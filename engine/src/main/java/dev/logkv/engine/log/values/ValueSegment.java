@@ -22,22 +22,20 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.util.Arrays;
 import java.util.Locale;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A memory-mapped file of the value log: a flushed log segment or a {@code .values} file. A value's
- * checksum is verified each time it is read from the file, except by {@code offsetOf}, which
- * verifies it at most once. Thread-safe. Access after the arena is closed throws {@link
+ * A memory-mapped file of the value log: a flushed log segment or a {@code .values} file. Every
+ * read verifies the value's checksum. Thread-safe. Access after the arena is closed throws {@link
  * IllegalStateException}.
  */
 public final class ValueSegment {
 
     /**
-     * The size of a <em>granule</em>, the part of the file that one bit of {@link #verified}
-     * covers. It is the minimum length of a value, so no two values start in the same granule.
+     * The size of a <em>granule</em>, the part of the file that one bit of {@link #loaded} covers.
+     * It is the minimum length of a value, so no two values start in the same granule.
      */
     private static final int GRANULE_BYTES = ValuePointer.VALUE_BYTES_MIN;
 
@@ -49,10 +47,12 @@ public final class ValueSegment {
     private final Arena arena;
     private final CachedFile file;
     private final ColdPages cold;
-    private volatile boolean fresh;
 
-    /** One bit per granule: whether the value that starts in it has been verified. */
-    private final long[] verified;
+    /** Whether this process has just written or scanned the file, so that it is in memory. */
+    private final boolean fresh;
+
+    /** One bit per granule: whether the value that starts in it has been read from the disk. */
+    private final long[] loaded;
 
     private ValueSegment(
             long id,
@@ -67,7 +67,7 @@ public final class ValueSegment {
         this.file = new CachedFile(residency, name, bytes);
         this.cold = new ColdPages(file);
         this.fresh = fresh;
-        this.verified =
+        this.loaded =
                 new long[Math.ceilDiv((int) (bytes.byteSize() / GRANULE_BYTES) + 1, Long.SIZE)];
     }
 
@@ -183,12 +183,6 @@ public final class ValueSegment {
         return SegmentHeader.read(bytes, name, id);
     }
 
-    /** Makes reads verify each value again, because the segment has turned out to be corrupt. */
-    public void distrust() {
-        fresh = false;
-        Arrays.fill(verified, 0);
-    }
-
     public long id() {
         return id;
     }
@@ -209,28 +203,32 @@ public final class ValueSegment {
     }
 
     /**
-     * Returns the offset of a value in {@link #bytes}, verifying the value if necessary.
+     * Returns the offset of a value in {@link #bytes}, after verifying the value.
      *
      * @param operation an operation whose value pointer refers to this segment
      * @param alone true if neighboring values will not be read next, so readahead is useless
      * @throws LogKVException.Corruption if the value does not match its checksum
      */
     public long offsetOf(Operation operation, boolean alone) {
-        return offsetOf(operation, alone, Check.ONCE);
+        return offsetOf(operation, alone, false);
     }
 
     /**
-     * Returns the offset of a value that will be copied to another file, and always verifies the
-     * value. The copy gets new checksums, which would hide corruption that has occurred since an
-     * earlier verification.
+     * Like {@link #offsetOf(Operation, boolean)}, for a value that will be copied to another file.
+     * It loads the value into the page cache even if it was read before.
      */
     public long offsetForCopy(Operation operation) {
-        return offsetOf(operation, false, Check.ALWAYS_AFTER_LOAD);
+        return offsetOf(operation, false, true);
     }
 
-    /** Like {@link #offsetOf(Operation, boolean)}, but always verifies the value. */
-    long verifiedOffsetOf(Operation operation, boolean alone) {
-        return offsetOf(operation, alone, Check.ALWAYS);
+    /** Brings a value into the page cache for a later read, which verifies it. */
+    void load(Operation operation) {
+        long offset = offsetWithinFile(operation);
+        if (isFirstRead(offset)) {
+            offsetOf(operation, true); // the checksum reads every page
+        } else {
+            load(offset, operation.valueBytes(), true, false);
+        }
     }
 
     /** Returns a copy of a value. It verifies the copy, which saves reading the value twice. */
@@ -246,20 +244,9 @@ public final class ValueSegment {
             throw StoredChecksum.mismatch(name, offset, "value", expected, actual);
         }
         if (isFirstRead) {
-            markVerified(offset);
+            markLoaded(offset);
         }
         return copy;
-    }
-
-    /** When a value is verified. */
-    private enum Check {
-        ONCE,
-        ALWAYS,
-        /**
-         * Like {@link #ALWAYS}, but first loads the value into the page cache, even if it was read
-         * before.
-         */
-        ALWAYS_AFTER_LOAD
     }
 
     /**
@@ -277,7 +264,7 @@ public final class ValueSegment {
         if (value == null) {
             // Either the read call has failed or the value is corrupt. Verify it in the mapping,
             // which throws if it is corrupt.
-            offsetOf(operation, true, Check.ALWAYS);
+            offsetOf(operation, true);
         }
         return value;
     }
@@ -298,38 +285,35 @@ public final class ValueSegment {
         return offset;
     }
 
-    private long offsetOf(Operation operation, boolean alone, Check check) {
+    private long offsetOf(Operation operation, boolean alone, boolean alwaysLoads) {
         long pointer = operation.valueOffset();
         long offset = offsetWithinFile(operation);
         int length = operation.valueBytes();
-        boolean unverified = check == Check.ALWAYS_AFTER_LOAD || isFirstRead(offset);
-        load(offset, length, alone, unverified);
-        if (unverified || check == Check.ALWAYS) {
-            StoredChecksum.check(
-                    bytes,
-                    offset,
-                    length,
-                    ValuePointer.checksum(operation.bytes(), pointer),
-                    name,
-                    "value");
-            MappedReads.settle(); // the pointer was read from a mapping, too
-        }
-        if (unverified) {
-            markVerified(offset);
+        boolean loads = alwaysLoads || isFirstRead(offset);
+        load(offset, length, alone, loads);
+        StoredChecksum.check(
+                bytes,
+                offset,
+                length,
+                ValuePointer.checksum(operation.bytes(), pointer),
+                name,
+                "value");
+        MappedReads.settle(); // the pointer was read from a mapping, too
+        if (loads) {
+            markLoaded(offset);
         }
         return offset;
     }
 
-    /** Returns whether a value may come from the disk, and has not been verified since. */
+    /** Returns whether a value may come from the disk, because it has not been read yet. */
     private boolean isFirstRead(long offset) {
         int granule = (int) (offset / GRANULE_BYTES);
-        return (!fresh || file.isScarce())
-                && (verified[granule / Long.SIZE] & (1L << granule)) == 0;
+        return (!fresh || file.isScarce()) && (loaded[granule / Long.SIZE] & (1L << granule)) == 0;
     }
 
-    private void markVerified(long offset) {
+    private void markLoaded(long offset) {
         int granule = (int) (offset / GRANULE_BYTES);
-        WORD.getAndBitwiseOr(verified, granule / Long.SIZE, 1L << granule);
+        WORD.getAndBitwiseOr(loaded, granule / Long.SIZE, 1L << granule);
     }
 
     /** Brings a value into the page cache, unless it is probably there. */

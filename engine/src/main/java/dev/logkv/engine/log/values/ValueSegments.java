@@ -30,21 +30,10 @@ public final class ValueSegments {
     /** Detects log segments that the writer has recycled. Null unless the store is read-only. */
     private final @Nullable RecycleGuard guard;
 
-    /** The result of {@link #verifying()}, or null if this instance already verifies every read. */
-    private final @Nullable ValueSegments verifying;
-
     private ValueSegments(ValueSegment[] segments, @Nullable RecycleGuard guard) {
         this.guard = guard;
         this.segments = segments;
         this.ids = Arrays.stream(segments).mapToLong(ValueSegment::id).toArray();
-        this.verifying = new ValueSegments(ids, segments, guard);
-    }
-
-    private ValueSegments(long[] ids, ValueSegment[] segments, @Nullable RecycleGuard guard) {
-        this.guard = guard;
-        this.segments = segments;
-        this.ids = ids;
-        this.verifying = null;
     }
 
     public static ValueSegments of(Collection<ValueSegment> segments) {
@@ -61,11 +50,6 @@ public final class ValueSegments {
      */
     public ValueSegments guardedWith(Segment[] log) {
         return new ValueSegments(segments, new RecycleGuard(log));
-    }
-
-    /** Returns these segments for a reader that verifies a value each time it reads it. */
-    public ValueSegments verifying() {
-        return verifying == null ? this : verifying;
     }
 
     /** Returns the segment with an id, or null. */
@@ -135,12 +119,6 @@ public final class ValueSegments {
         return segment;
     }
 
-    private long offsetIn(ValueSegment segment, Operation operation, boolean alone) {
-        return verifying == null
-                ? segment.verifiedOffsetOf(operation, alone)
-                : segment.offsetOf(operation, alone);
-    }
-
     /**
      * Returns an operation's value, inline or separated, as a slice of the mapping or of a copy.
      * All of its pages are touched first, because the recipient cannot handle a fault on an
@@ -158,7 +136,7 @@ public final class ValueSegments {
                 }
                 return MappedReads.touched(
                         segment.bytes(),
-                        offsetIn(segment, operation, alone),
+                        segment.offsetOf(operation, alone),
                         operation.valueBytes());
             } finally {
                 checkNotRecycled(segment);
@@ -177,7 +155,7 @@ public final class ValueSegments {
             ValueSegment segment = of(operation);
             try {
                 if (segment.cachedCopy(operation) == null) {
-                    var ignored = segment.offsetOf(operation, true);
+                    segment.load(operation);
                 }
             } finally {
                 checkNotRecycled(segment);

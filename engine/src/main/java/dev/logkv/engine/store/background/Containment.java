@@ -62,13 +62,7 @@ final class Containment {
      */
     CorruptFiles.Known update(Version version) {
         files.retain(context.tables());
-        CorruptFiles.Known before = known;
         known = files.examine(version, context.tables()::table);
-        for (long id : known.segments().keySet()) {
-            if (!before.segments().containsKey(id) && context.tables().listsSegment(id)) {
-                context.tables().segment(id).distrust();
-            }
-        }
         return known;
     }
 

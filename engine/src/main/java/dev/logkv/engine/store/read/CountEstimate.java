@@ -71,7 +71,7 @@ final class CountEstimate {
             Memtable memtable = view.memtables[i];
             // Verify keys as a scan would: the estimate may sort the memtable, and later scans
             // reuse that order.
-            LogVerifier verifier = view.verifier(i, readPath.verifies());
+            LogVerifier verifier = view.verifier(i);
             entries +=
                     uncovered(
                             memtable.lastSequence(),

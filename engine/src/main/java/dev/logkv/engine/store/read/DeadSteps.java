@@ -71,11 +71,7 @@ public final class DeadSteps {
         long hash = KeyHash.of(reader.hashSeed(), key.bucket(), key.key());
         boolean isInLog =
                 active.findSequence(
-                                hash,
-                                key.bucket(),
-                                key.key(),
-                                reader.visible(),
-                                view.verifier(0, reader.verifies()))
+                                hash, key.bucket(), key.key(), reader.visible(), view.verifier(0))
                         >= 0;
         if (count(isInLog ? active.firstSequence() : -1, key, steps)) {
             listener.run();

@@ -67,7 +67,7 @@ final class FirstEntries {
      * Returns null if it stops early without any entry.
      */
     static @Nullable FirstEntries read(LiveEntries.Reader reader, KeyRange range, int count) {
-        LiveEntries scan = LiveEntries.open(reader.verifying(), range, Overlay.NONE);
+        LiveEntries scan = LiveEntries.open(reader, range, Overlay.NONE);
         scan.giveUpAfter(DEAD_KEYS_MAX);
         List<Operation> entries = new ArrayList<>(count);
         boolean hasMore = true;
@@ -106,7 +106,7 @@ final class FirstEntries {
         Operation last = edge;
         Operation written = new Operation();
         for (long next = sequence + 1; next <= visible; next++) {
-            view.active().verify(next, view.verifier(0, true));
+            view.active().verify(next, view.verifier(0));
             if (view.active().operation(next, written).bucket() != range.bucket()) {
                 continue;
             }

@@ -32,28 +32,17 @@ final class KeySearch {
 
     private KeySearch() {}
 
-    /**
-     * Returns the newest visible operation on a key, or null where there is none.
-     *
-     * @param verifies whether to verify the bytes that are used, even if they were verified earlier
-     */
-    static @Nullable Operation find(
-            View view, long hash, int bucket, byte[] key, long sequence, boolean verifies) {
-        return find(view, hash, bucket, key, sequence, verifies, new Operation());
+    /** Returns the newest visible operation on a key, or null where there is none. */
+    static @Nullable Operation find(View view, long hash, int bucket, byte[] key, long sequence) {
+        return find(view, hash, bucket, key, sequence, new Operation());
     }
 
     /** Like the other {@code find}, but positions and returns a given operation. */
     static @Nullable Operation find(
-            View view,
-            long hash,
-            int bucket,
-            byte[] key,
-            long sequence,
-            boolean verifies,
-            Operation operation) {
+            View view, long hash, int bucket, byte[] key, long sequence, Operation operation) {
         int result = OPEN;
         for (int i = 0; i < view.memtables.length && result == OPEN; i++) {
-            result = inMemtable(view, i, hash, bucket, key, sequence, verifies, operation);
+            result = inMemtable(view, i, hash, bucket, key, sequence, operation);
         }
         long prefix = Keys.prefix(key);
         TableRun[] runs = view.runs;
@@ -87,14 +76,12 @@ final class KeySearch {
             int bucket,
             byte[] key,
             long sequence,
-            boolean verifies,
             Operation operation) {
         Memtable memtable = view.memtables[index];
         if (memtable.entries() == 0 || memtable.firstSequence() > sequence) {
             return OPEN; // its segment is new, or newer than the reader's snapshot
         }
-        long written =
-                memtable.findSequence(hash, bucket, key, sequence, view.verifier(index, verifies));
+        long written = memtable.findSequence(hash, bucket, key, sequence, view.verifier(index));
         long newerThan = Math.max(written, RangeDeletions.NOT_COVERED);
         if (memtable.hasRangeDeletions()
                 && memtable.rangeDeletions().covering(bucket, key, newerThan, sequence)

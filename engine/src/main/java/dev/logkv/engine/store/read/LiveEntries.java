@@ -51,7 +51,6 @@ final class LiveEntries {
     private final long visible;
     private final long nowMillis;
     private final long hashSeed;
-    private final boolean verifies;
     private final MergingCursor merge;
     private final int sourceCount;
     private final GapTracker gaps;
@@ -108,25 +107,15 @@ final class LiveEntries {
      * @param gaps the known gaps, read from {@code hints} before the view was pinned
      */
     record Reader(
-            View view,
-            long visible,
-            long nowMillis,
-            SkipHints hints,
-            Gaps gaps,
-            long hashSeed,
-            boolean verifies) {
+            View view, long visible, long nowMillis, SkipHints hints, Gaps gaps, long hashSeed) {
 
         Reader withoutGaps() {
-            return new Reader(view, visible, nowMillis, hints, Gaps.NONE, hashSeed, verifies);
-        }
-
-        Reader verifying() {
-            return new Reader(view, visible, nowMillis, hints, gaps, hashSeed, true);
+            return new Reader(view, visible, nowMillis, hints, Gaps.NONE, hashSeed);
         }
 
         /** Returns a copy of this reader that uses other skip hints, and their current gaps. */
         Reader with(SkipHints fork) {
-            return new Reader(view, visible, nowMillis, fork, fork.gaps(), hashSeed, verifies);
+            return new Reader(view, visible, nowMillis, fork, fork.gaps(), hashSeed);
         }
     }
 
@@ -148,7 +137,6 @@ final class LiveEntries {
         this.visible = reader.visible();
         this.nowMillis = reader.nowMillis();
         this.hashSeed = reader.hashSeed();
-        this.verifies = reader.verifies();
         this.deletions = view.hasRangeDeletions() ? all : null;
         this.sourceCount = sources.length;
         this.merge = MergingCursor.ofSkipping(sources, reversed);
@@ -186,7 +174,6 @@ final class LiveEntries {
     static LiveEntries open(Reader reader, KeyRange keys, Overlay overlay) {
         View view = reader.view();
         long visible = reader.visible();
-        boolean verifies = reader.verifies();
         BucketKey from = keys.first();
         BucketKey to = keys.end();
         ScanDeletions deletions = new ScanDeletions(view, visible, keys.reversed());
@@ -196,7 +183,7 @@ final class LiveEntries {
         for (int i = 0; i < count; i++) {
             int source = i;
             if (i < memtables) {
-                sources[i] = view.memtables[i].scan(keys, visible, view.verifier(i, verifies));
+                sources[i] = view.memtables[i].scan(keys, visible, view.verifier(i));
             } else if (view.runs[i - memtables].sequenceMin() <= visible) {
                 sources[i] =
                         new TableRunCursor(
@@ -394,7 +381,7 @@ final class LiveEntries {
     private long lookUp() {
         BucketKey key = BucketKey.of(current);
         long hash = KeyHash.of(hashSeed, key.bucket(), key.key());
-        Operation found = KeySearch.find(view, hash, key.bucket(), key.key(), visible, verifies);
+        Operation found = KeySearch.find(view, hash, key.bucket(), key.key(), visible);
         seekPastKey();
         if (found == null) {
             return INVISIBLE;

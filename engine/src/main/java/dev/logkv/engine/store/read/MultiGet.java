@@ -45,7 +45,6 @@ final class MultiGet {
     private final int bucket;
     private final long sequence;
     private final long nowMillis;
-    private final boolean verifies;
     private final boolean isMemoryScarce;
     private final Receiver receiver;
 
@@ -61,7 +60,6 @@ final class MultiGet {
             int bucket,
             long sequence,
             long nowMillis,
-            boolean verifies,
             boolean isMemoryScarce,
             Receiver receiver) {
         this.view = view;
@@ -70,7 +68,6 @@ final class MultiGet {
         this.bucket = bucket;
         this.sequence = sequence;
         this.nowMillis = nowMillis;
-        this.verifies = verifies;
         this.isMemoryScarce = isMemoryScarce;
         this.receiver = receiver;
     }
@@ -102,7 +99,7 @@ final class MultiGet {
         List<byte[]> batch = keys.subList(from, from + left.length());
         try {
             @Nullable Operation[] found =
-                    new StagedSearches(view, hashSeed, bucket, batch, sequence, verifies).run();
+                    new StagedSearches(view, hashSeed, bucket, batch, sequence).run();
             for (int i = 0; i < found.length; i++) {
                 receive(i, found[i]);
             }
@@ -117,7 +114,7 @@ final class MultiGet {
             try {
                 byte[] key = keys.get(from + i);
                 long hash = KeyHash.of(hashSeed, bucket, key);
-                receive(i, KeySearch.find(view, hash, bucket, key, sequence, verifies));
+                receive(i, KeySearch.find(view, hash, bucket, key, sequence));
             } catch (CacheMiss miss) {
                 misses.add(miss);
             }

@@ -11,7 +11,6 @@ import dev.logkv.engine.base.entry.SkippingCursor;
 import dev.logkv.engine.base.measure.Measures;
 import dev.logkv.engine.base.measure.Meter;
 import dev.logkv.engine.base.measure.Recorded;
-import dev.logkv.engine.log.values.ValueSegments;
 import dev.logkv.engine.serving.CacheMiss;
 import dev.logkv.engine.serving.CacheOnly;
 import dev.logkv.engine.serving.Peek;
@@ -29,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * The entry point for gets, multi-gets and scans. A get searches the memtables and then the sorted
  * runs, newest first, for the newest visible operation on the key, and reads it in place.
  * Thread-safe. A read never waits for a writer. It takes a lock only to build or extend a
- * memtable's index of key order, range deletions or old versions.
+ * memtable's index of key order, range deletions or old versions. Every read verifies the bytes
+ * that it uses.
  *
  * <p>A read may use a sequence number above the visible one, if those operations are already in the
  * memtable. Read-modify-write operations use this to see the writes of a pending group commit.
@@ -53,9 +53,6 @@ public final class ReadPath {
     private final Residency residency;
     private final long hashSeed;
 
-    /** Whether reads verify the bytes that they use, even if those were verified earlier. */
-    private final boolean verifies;
-
     /** The hints of a snapshot or transaction, or null to use the store's. */
     private final @Nullable SkipHints fork;
 
@@ -70,9 +67,7 @@ public final class ReadPath {
             InstantSource clock,
             Measures measures,
             Residency residency,
-            long hashSeed,
-            boolean verifies) {
-        this.verifies = verifies;
+            long hashSeed) {
         this.state = state;
         this.reads = state.readers().pointReads();
         this.health = health;
@@ -87,9 +82,7 @@ public final class ReadPath {
         this.owner = null;
     }
 
-    private ReadPath(
-            ReadPath other, @Nullable Pin owner, @Nullable SkipHints fork, boolean verifies) {
-        this.verifies = verifies;
+    private ReadPath(ReadPath other, @Nullable Pin owner, @Nullable SkipHints fork) {
         this.owner = owner;
         this.state = other.state;
         this.reads = other.reads;
@@ -132,16 +125,7 @@ public final class ReadPath {
 
     /** Returns a read path that uses the skip hints of a {@link #snapshot}, and its view if any. */
     public ReadPath of(Pin snapshot) {
-        return new ReadPath(
-                this, snapshot.view == null ? null : snapshot, snapshot.hints, verifies);
-    }
-
-    /**
-     * Returns a read path that verifies checksums on every read. A caller that writes back what it
-     * reads must use it, or corrupt bytes would get a new, valid checksum.
-     */
-    public ReadPath verifying() {
-        return verifies ? this : new ReadPath(this, owner, fork, true);
+        return new ReadPath(this, snapshot.view == null ? null : snapshot, snapshot.hints);
     }
 
     private View view() {
@@ -150,10 +134,6 @@ public final class ReadPath {
 
     private Pin pin() {
         return state.readers().pinView(owner);
-    }
-
-    boolean verifies() {
-        return verifies;
     }
 
     public void checkOpen() {
@@ -303,7 +283,6 @@ public final class ReadPath {
                             bucket,
                             visible(sequence),
                             clock.millis(),
-                            verifies,
                             residency.isScarce(),
                             receiver)
                     .run(loader);
@@ -378,7 +357,7 @@ public final class ReadPath {
             Operation found = find(view, bucket, key, sequence, new Operation());
             MemorySegment value = null;
             if (found != null && found.isLiveAt(nowMillis) && (!checksClock || isLive(found))) {
-                value = values(view).value(found, true);
+                value = view.values.value(found, true);
                 if (reads != null) {
                     reads.expiresAt(found.expiryMillis());
                 }
@@ -425,12 +404,8 @@ public final class ReadPath {
         return found.isLiveAt(found.expiryMillis() == Operation.NEVER ? 0 : clock.millis());
     }
 
-    private ValueSegments values(View view) {
-        return verifies ? view.values.verifying() : view.values;
-    }
-
     private byte[] copyOfValue(Operation found, View view) {
-        return found.isSeparated() ? values(view).copyOfValue(found, true) : found.copyOfValue();
+        return found.isSeparated() ? view.values.copyOfValue(found, true) : found.copyOfValue();
     }
 
     /** Resolves {@link #LATEST}. Call it after taking the view, see {@link ReadState}. */
@@ -445,7 +420,7 @@ public final class ReadPath {
     private @Nullable Operation find(
             View view, int bucket, byte[] key, long sequence, Operation operation) {
         long hash = KeyHash.of(hashSeed, bucket, key);
-        return KeySearch.find(view, hash, bucket, key, visible(sequence), verifies, operation);
+        return KeySearch.find(view, hash, bucket, key, visible(sequence), operation);
     }
 
     /** Returns a cursor over a range as it was at a sequence number. */
@@ -486,7 +461,7 @@ public final class ReadPath {
         health.checkReadable();
         int measured = leaks == null ? 0 : measures.scans().next();
         long began = measured == 0 ? 0 : System.nanoTime();
-        sorter.beforeScan(keys.bucket(), verifies);
+        sorter.beforeScan(keys.bucket());
         SkipHints hints = fork == null ? state.view().hints : fork;
         Gaps gaps = hints.gaps();
         Pin pin = pin();
@@ -502,9 +477,7 @@ public final class ReadPath {
             if (visible > state.visibleSequence()) {
                 hints = hints.detached();
             }
-            var reader =
-                    new LiveEntries.Reader(
-                            view, visible, nowMillis, hints, gaps, hashSeed, verifies);
+            var reader = new LiveEntries.Reader(view, visible, nowMillis, hints, gaps, hashSeed);
             // Use the scan cache only if there are skip hints; otherwise scans are cheap enough.
             boolean usesCache = !gaps.isEmpty() && overlay.hidden().isEmpty();
             boolean mayEvict = measured != 0 || leaks == null;
@@ -523,7 +496,7 @@ public final class ReadPath {
             return new StoreCursor(
                     scan,
                     new Navigator(scan, keys, limit),
-                    values(view),
+                    view.values,
                     health,
                     leaks,
                     measures,

@@ -52,11 +52,6 @@ public final class ScanSorter implements Task {
     private final AtomicLong lastUntil = new AtomicLong();
 
     /**
-     * Whether any scan has verified checksums. If so, this task verifies the keys that it sorts.
-     */
-    private volatile boolean verifies;
-
-    /**
      * Creates the task.
      *
      * @param signal wakes this task
@@ -70,10 +65,7 @@ public final class ScanSorter implements Task {
      * Starts or extends the background sorting of a bucket. A scan calls this before it sorts, so
      * that the task can share the work of even the first scan.
      */
-    void beforeScan(int bucket, boolean isVerifying) {
-        if (isVerifying && !verifies) {
-            verifies = true;
-        }
+    void beforeScan(int bucket) {
         long visible = state.visibleSequence();
         long known = sortsUntil[bucket & (SLOTS - 1)];
         long until = Math.max(known, visible) + CREDIT_PER_SCAN;
@@ -109,7 +101,7 @@ public final class ScanSorter implements Task {
                         bucket -> visible < sortsUntil[bucket & (SLOTS - 1)],
                         UNSORTED_MAX,
                         visible,
-                        view.verifier(i, verifies))) {
+                        view.verifier(i))) {
                     return 0;
                 }
             }

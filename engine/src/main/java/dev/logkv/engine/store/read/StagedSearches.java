@@ -23,7 +23,6 @@ final class StagedSearches {
     private final View view;
     private final int bucket;
     private final long sequence;
-    private final boolean verifies;
     private final List<byte[]> keys;
     private final @Nullable Operation[] results;
 
@@ -42,18 +41,11 @@ final class StagedSearches {
     /** The object that the next successful search fills in and keeps as its result. */
     private Operation operation = new Operation();
 
-    StagedSearches(
-            View view,
-            long hashSeed,
-            int bucket,
-            List<byte[]> keys,
-            long sequence,
-            boolean verifies) {
+    StagedSearches(View view, long hashSeed, int bucket, List<byte[]> keys, long sequence) {
         this.view = view;
         this.bucket = bucket;
         this.keys = keys;
         this.sequence = sequence;
-        this.verifies = verifies;
         count = keys.size();
         results = new Operation[count];
         indexes = new int[count];
@@ -87,7 +79,7 @@ final class StagedSearches {
             byte[] key = keys.get(indexes[i]);
             int result =
                     KeySearch.inMemtable(
-                            view, memtable, hashes[i], bucket, key, sequence, verifies, operation);
+                            view, memtable, hashes[i], bucket, key, sequence, operation);
             kept = note(i, result, kept);
         }
         count = kept;

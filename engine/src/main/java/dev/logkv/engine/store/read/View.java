@@ -202,9 +202,9 @@ public final class View {
         return Arrays.stream(memtables).mapToLong(Memtable::memoryBytes).sum() + hints.bytes();
     }
 
-    /** Returns the verifier of a memtable's log, or null if the reader does not verify. */
-    @Nullable LogVerifier verifier(int memtable, boolean verifies) {
-        return verifies ? segments[memtable].verifier() : null;
+    /** Returns the verifier of a memtable's log. */
+    LogVerifier verifier(int memtable) {
+        return segments[memtable].verifier();
     }
 
     boolean hasRangeDeletions() {

@@ -50,13 +50,7 @@ public final class StoreAccess {
         StoreParts parts = ((Store) db).parts();
         return submit(
                 db,
-                new Update(
-                        parts.readPath().verifying(),
-                        () -> {},
-                        CatalogLayout.DEFAULT_ID,
-                        key,
-                        rule,
-                        null));
+                new Update(parts.readPath(), () -> {}, CatalogLayout.DEFAULT_ID, key, rule, null));
     }
 
     /** Queues the durable removal of the default bucket's first entry, which a consumer sees. */
@@ -69,12 +63,7 @@ public final class StoreAccess {
                 };
         return submit(
                 db,
-                new Take(
-                        parts.readPath().verifying(),
-                        () -> {},
-                        CatalogLayout.DEFAULT_ID,
-                        Range.all(),
-                        any));
+                new Take(parts.readPath(), () -> {}, CatalogLayout.DEFAULT_ID, Range.all(), any));
     }
 
     private static QueuedWrite submit(LogKV db, Mutation mutation) {

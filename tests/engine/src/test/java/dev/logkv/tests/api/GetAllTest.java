@@ -14,9 +14,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that {@code getAll} returns the same values as single gets, whether the newest version is
@@ -32,16 +31,14 @@ class GetAllTest {
 
     private final SplittableRandom random = new SplittableRandom(3);
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void keysInLogAndTables_giveWhatSingleGetsGive(boolean verifies) {
+    @Test
+    void keysInLogAndTables_giveWhatSingleGetsGive() {
         Options options =
                 Options.builder()
                         .freeSpaceFloor(0)
                         .segmentBytes(1 << 20)
                         .tableBytes(1 << 20)
                         .memoryBudget(8 << 20)
-                        .verifyReads(verifies)
                         .build();
         try (LogKV db = LogKV.open(temp.resolve("store"), options)) {
             change(db, KEYS * 2);

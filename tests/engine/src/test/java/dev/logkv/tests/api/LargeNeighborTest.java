@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -37,13 +37,13 @@ final class LargeNeighborTest {
 
     /** The second case has so little memory that gets search by the index. */
     @ParameterizedTest
-    @CsvSource({"false, false", "false, true", "true, false"})
-    void read_besideLargeValues_decompressesNone(boolean verifies, boolean isScarce) {
+    @ValueSource(booleans = {false, true})
+    void read_besideLargeValues_decompressesNone(boolean isScarce) {
         try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory()) {
             if (isScarce) {
                 fs.memory(0);
             }
-            try (LogKV db = open(fs, verifies)) {
+            try (LogKV db = open(fs)) {
                 Bucket before = db.bucket("before");
                 Bucket mixed = db.bucket("mixed");
                 Bucket after = db.bucket("after");
@@ -89,11 +89,10 @@ final class LargeNeighborTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void scan_largeValues_returnsThemOnRequest(boolean verifies) {
+    @Test
+    void scan_largeValues_returnsThemOnRequest() {
         try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
-                LogKV db = open(fs, verifies)) {
+                LogKV db = open(fs)) {
             for (int i = 0; i < 4; i++) {
                 db.put(key(i), large(i), Duration.ofDays(1));
                 db.flush();
@@ -113,9 +112,8 @@ final class LargeNeighborTest {
         }
     }
 
-    private static LogKV open(SimulatedFileSystem fs, boolean verifies) {
-        Options options =
-                Options.builder().compression(Compression.LZ4).verifyReads(verifies).build();
+    private static LogKV open(SimulatedFileSystem fs) {
+        Options options = Options.builder().compression(Compression.LZ4).build();
         return SimulatedStore.open(fs, options, 1, new VirtualClock()).db();
     }
 

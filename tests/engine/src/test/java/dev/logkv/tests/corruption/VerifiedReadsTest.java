@@ -205,23 +205,21 @@ final class VerifiedReadsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void readModifyWrite_withoutTheOption_verifies(boolean flushed) throws IOException {
+    void readModifyWrite_bitFlippedAfterFirstRead_throws(boolean flushed) throws IOException {
         try (FlippableStore store =
-                new FlippableStore(
-                        Options.builder().verifyReads(false).compression(Compression.NONE))) {
+                new FlippableStore(Options.builder().compression(Compression.NONE))) {
             LogKV db = store.db();
             putCounter(store, flushed);
             assertThat(db.add(key(2), 0)).isZero();
             assertThat(db.get(KEY)).isEqualTo(COUNTER);
             store.flipIn(COUNTER);
-            byte[] corrupt = flushed ? COUNTER : db.get(KEY); // a table is always verified
             Expiry later = Expiry.after(Duration.ofDays(1));
 
             List<Runnable> updates =
                     List.of(
                             () -> db.add(KEY, 1),
                             () -> db.compute(KEY, value -> value, later),
-                            () -> db.compareAndSet(KEY, corrupt, corrupt, later),
+                            () -> db.compareAndSet(KEY, COUNTER, COUNTER, later),
                             () -> db.putIfAbsent(KEY, KEY),
                             () -> db.takeFirst(Range.all()),
                             () -> inTransaction(db, transaction -> transaction.get(db, KEY)),
@@ -238,7 +236,7 @@ final class VerifiedReadsTest {
 
     @Test
     void flush_bitFlippedInAYoungSegment_neverStoresIt() throws IOException {
-        try (FlippableStore store = new FlippableStore(Options.builder().verifyReads(false))) {
+        try (FlippableStore store = new FlippableStore(Options.builder())) {
             putCounter(store, false);
             store.flipIn(COUNTER);
             assertThatThrownBy(store.db()::flush).isInstanceOf(LogKVException.class);
@@ -248,7 +246,7 @@ final class VerifiedReadsTest {
     @Test
     void compact_bitFlippedAfterFirstRead_neverStoresIt() throws IOException {
         for (int round = 0; round < 40; round++) {
-            try (FlippableStore store = new FlippableStore(Options.builder().verifyReads(false))) {
+            try (FlippableStore store = new FlippableStore(Options.builder())) {
                 LogKV db = store.db();
                 model.clear();
                 write(db, KEYS / 2);

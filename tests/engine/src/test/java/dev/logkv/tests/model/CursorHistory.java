@@ -66,7 +66,6 @@ public final class CursorHistory implements AutoCloseable {
                         .memoryBudget(4 << 20)
                         .valueSeparationBytes(Options.VALUE_SEPARATION_BYTES_MIN)
                         .compression(compression)
-                        .verifyReads(seed % 2 == 0)
                         .build();
         store = SimulatedStore.open(fs, options, new TreeShape(4 << 10, 3, 3, 512), seed, clock);
         db = store.db();
@@ -78,7 +77,7 @@ public final class CursorHistory implements AutoCloseable {
                 SimulatedStore.openReadOnly(new SimulatedLocation(fs), options, seed, clock).db();
     }
 
-    /** Runs a history. With an even seed, all reads are verified. */
+    /** Runs a history. */
     public static void run(long seed, Compression compression, int steps) {
         try (var history = new CursorHistory(seed, compression)) {
             history.run(steps);
