@@ -1,6 +1,7 @@
 /**
  * The LogKV store. Programs use only the package {@code dev.logkv}. The other packages are for the
- * test kit, the server and the command line of the same release, and change without notice.
+ * test kit, the server, the command line and {@code logkv-zstd} of the same release, and change
+ * without notice.
  */
 @SuppressWarnings("module") // the modules to which packages are exported are built later
 module dev.logkv {
@@ -12,7 +13,7 @@ module dev.logkv {
 
     uses dev.logkv.BackupCipherProvider;
     uses dev.logkv.BackupStorageProvider;
-    uses dev.logkv.BlockCompressor;
+    uses dev.logkv.engine.base.compression.BlockCompressor;
 
     exports dev.logkv;
     exports dev.logkv.engine.store.admin to
@@ -21,6 +22,9 @@ module dev.logkv {
             dev.logkv.testkit;
     exports dev.logkv.engine.base.cache to
             dev.logkv.testkit;
+    exports dev.logkv.engine.base.compression to
+            dev.logkv.testkit,
+            dev.logkv.zstd;
     exports dev.logkv.engine.base.encoding to
             dev.logkv.testkit;
     exports dev.logkv.engine.tree.compaction to

@@ -7,6 +7,6 @@ module dev.logkv.zstd {
     requires dev.logkv;
     requires static org.jspecify;
 
-    provides dev.logkv.BlockCompressor with
+    provides dev.logkv.engine.base.compression.BlockCompressor with
             dev.logkv.zstd.ZstdBlockCompressor;
 }

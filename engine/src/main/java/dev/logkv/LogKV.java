@@ -73,8 +73,8 @@ public interface LogKV extends Bucket, AutoCloseable {
      * @throws LogKVException.Io if an I/O error occurs, if an {@linkplain #repairInPlace in-place
      *     repair} was interrupted and must be run again, or if the directory contains a RocksDB,
      *     LevelDB or LMDB database, backups or restored shards instead of a store
-     * @throws IllegalStateException if the options or the tables need a {@link BlockCompressor}
-     *     that is not on the class path or module path; the message names it
+     * @throws IllegalStateException if the options or the tables need a compressor that is missing
+     *     or cannot run, such as that of {@link Compression#ZSTD}; the message has the remedy
      */
     static LogKV open(Path directory, Options options) {
         return StoreOpener.open(directory, options);

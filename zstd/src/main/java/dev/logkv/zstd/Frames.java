@@ -95,7 +95,7 @@ final class Frames {
         return nativeBytes;
     }
 
-    /** See {@link dev.logkv.BlockCompressor#compress}. */
+    /** See {@link dev.logkv.engine.base.compression.BlockCompressor#compress}. */
     @SuppressWarnings("ReferenceEquality") // identity is meant
     int compress(
             byte[] source, int sourceBytes, byte[] target, @Nullable ZstdDictCompress dictionary) {
@@ -131,7 +131,7 @@ final class Frames {
         return length;
     }
 
-    /** See {@link dev.logkv.BlockCompressor#decompress}. */
+    /** See {@link dev.logkv.engine.base.compression.BlockCompressor#decompress}. */
     void decompress(
             byte[] source,
             int sourceBytes,

@@ -1,9 +1,8 @@
 package dev.logkv.zstd;
 
 import dev.logkv.Compression;
-import dev.logkv.DictionaryCompressor;
+import dev.logkv.engine.base.compression.DictionaryCompressor;
 import java.util.List;
-import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,13 +34,6 @@ public final class ZstdBlockCompressor implements DictionaryCompressor {
     @Override
     public void decompress(byte[] source, int sourceBytes, byte[] target, int targetBytes) {
         frames().decompress(source, sourceBytes, target, targetBytes, null);
-    }
-
-    @Override
-    public IntUnaryOperator decompressOnDemand(
-            byte[] source, int sourceBytes, byte[] target, int targetBytes) {
-        decompress(source, sourceBytes, target, targetBytes); // needs no cleared target
-        return ignored -> targetBytes;
     }
 
     @Override

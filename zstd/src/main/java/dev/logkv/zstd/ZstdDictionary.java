@@ -3,7 +3,7 @@ package dev.logkv.zstd;
 import com.github.luben.zstd.ZstdDictCompress;
 import com.github.luben.zstd.ZstdDictDecompress;
 import dev.logkv.Compression;
-import dev.logkv.DictionaryCompressor;
+import dev.logkv.engine.base.compression.DictionaryCompressor;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;

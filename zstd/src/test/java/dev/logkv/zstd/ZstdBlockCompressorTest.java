@@ -4,8 +4,8 @@ import static dev.logkv.build.Utf8.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.logkv.BlockCompressor;
-import dev.logkv.DictionaryCompressor.Dictionary;
+import dev.logkv.engine.base.compression.BlockCompressor;
+import dev.logkv.engine.base.compression.DictionaryCompressor.Dictionary;
 import dev.logkv.testkit.Compressed;
 import java.util.Arrays;
 import java.util.Collections;

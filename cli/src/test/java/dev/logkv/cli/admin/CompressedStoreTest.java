@@ -137,7 +137,7 @@ class CompressedStoreTest {
             assertThat(result.exitCode()).as("%s: %s", command[0], result.err()).isEqualTo(4);
             assertThat(result.err())
                     .contains(table.getFileName() + " is compressed with algorithm 70")
-                    .contains("add a module with its BlockCompressor");
+                    .contains("which this release does not know");
         }
     }
 }

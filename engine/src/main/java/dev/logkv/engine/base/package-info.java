@@ -1,6 +1,6 @@
 /**
  * What every layer of the engine builds on: files, encodings, background tasks, measurements, the
- * block cache and the data model. Only its subpackages have classes.
+ * block cache, the compressors' interfaces and the data model. Only its subpackages have classes.
  */
 @NullMarked
 package dev.logkv.engine.base;

@@ -1,7 +1,7 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.BlockCompressor;
-import dev.logkv.DictionaryCompressor;
+import dev.logkv.engine.base.compression.BlockCompressor;
+import dev.logkv.engine.base.compression.DictionaryCompressor;
 import dev.logkv.engine.base.encoding.Bytes;
 import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.engine.base.encoding.Varint;

@@ -1,10 +1,10 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.BlockCompressor;
-import dev.logkv.DictionaryCompressor;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.base.cache.CachedFile;
 import dev.logkv.engine.base.cache.SharedDictionary;
+import dev.logkv.engine.base.compression.BlockCompressor;
+import dev.logkv.engine.base.compression.DictionaryCompressor;
 
 /**
  * Opens the packed blocks of one table, each with the dictionary that it names. A block's checksum

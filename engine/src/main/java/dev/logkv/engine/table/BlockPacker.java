@@ -1,7 +1,7 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.BlockCompressor;
 import dev.logkv.engine.base.cache.SharedDictionary;
+import dev.logkv.engine.base.compression.BlockCompressor;
 import dev.logkv.engine.base.encoding.Varint;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.BlockCompressor;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.base.cache.CachedFile;
 import dev.logkv.engine.base.cache.Preloader;
+import dev.logkv.engine.base.compression.BlockCompressor;
 import dev.logkv.engine.base.encoding.Bytes;
 import dev.logkv.engine.base.encoding.Envelope;
 import dev.logkv.engine.base.encoding.Layouts;

@@ -1,10 +1,10 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.BlockCompressor;
-import dev.logkv.DictionaryCompressor;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.base.cache.CachedFile;
 import dev.logkv.engine.base.cache.Preloader;
+import dev.logkv.engine.base.compression.BlockCompressor;
+import dev.logkv.engine.base.compression.DictionaryCompressor;
 import dev.logkv.engine.base.encoding.Bytes;
 import dev.logkv.engine.base.encoding.MappedReads;
 import dev.logkv.engine.base.encoding.ScratchArrays;

@@ -1,12 +1,11 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.BlockCompressor;
 import dev.logkv.Compression;
-import dev.logkv.DictionaryCompressor;
 import dev.logkv.engine.base.cache.CompressorMemory;
+import dev.logkv.engine.base.compression.BlockCompressor;
+import dev.logkv.engine.base.compression.DictionaryCompressor;
 import dev.logkv.engine.table.lz4.Lz4;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
@@ -87,14 +86,14 @@ public final class Compressors {
                         : compressor;
             }
         }
-        Compression known = withId(id);
-        String module =
-                known == null
-                        ? "a module with its BlockCompressor"
-                        : "dev.logkv:logkv-" + known.name().toLowerCase(Locale.ROOT);
+        if (id != Compression.ZSTD.id()) {
+            throw new Missing(
+                    reason + ", which this release does not know: use the release that wrote it",
+                    null);
+        }
         throw new Missing(
-                "%s: add %s to the class path or module path. If a fat jar contains it, merge the modules' files META-INF/services/%s"
-                        .formatted(reason, module, BlockCompressor.class.getName()),
+                "%s: add dev.logkv:logkv-zstd to the class path or module path. If a fat jar contains it, merge the modules' files META-INF/services/%s"
+                        .formatted(reason, BlockCompressor.class.getName()),
                 null);
     }
 

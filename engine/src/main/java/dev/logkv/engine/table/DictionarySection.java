@@ -1,9 +1,9 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.DictionaryCompressor.Dictionary;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.base.cache.CachedFile;
 import dev.logkv.engine.base.cache.SharedDictionary;
+import dev.logkv.engine.base.compression.DictionaryCompressor.Dictionary;
 import dev.logkv.engine.base.encoding.Bytes;
 import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.engine.base.encoding.MappedReads;

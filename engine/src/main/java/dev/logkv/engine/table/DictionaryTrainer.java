@@ -1,7 +1,7 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.DictionaryCompressor;
 import dev.logkv.engine.base.cache.SharedDictionary;
+import dev.logkv.engine.base.compression.DictionaryCompressor;
 import dev.logkv.engine.base.fs.FileOutput;
 import java.io.IOException;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.BlockCompressor;
+import dev.logkv.engine.base.compression.BlockCompressor;
 import dev.logkv.engine.base.encoding.Varint;
 import dev.logkv.engine.base.entry.Operation;
 import dev.logkv.engine.base.entry.OperationKind;

@@ -1,9 +1,9 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.BlockCompressor;
 import dev.logkv.engine.base.cache.CachedFile;
 import dev.logkv.engine.base.cache.ColdPages;
 import dev.logkv.engine.base.cache.Preloader;
+import dev.logkv.engine.base.compression.BlockCompressor;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,8 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.BlockCompressor;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.base.cache.CachedFile;
+import dev.logkv.engine.base.compression.BlockCompressor;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.EntryCursor;
 import dev.logkv.engine.base.entry.Loss;

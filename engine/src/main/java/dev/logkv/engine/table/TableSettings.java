@@ -1,6 +1,6 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.BlockCompressor;
+import dev.logkv.engine.base.compression.BlockCompressor;
 import dev.logkv.engine.table.lz4.Lz4;
 import java.util.Locale;
 import java.util.UUID;

@@ -22,7 +22,7 @@ class CompressorsTest {
                 .hasMessage(
                         "the options ask for ZSTD compression: add dev.logkv:logkv-zstd to the"
                                 + " class path or module path. If a fat jar contains it, merge the"
-                                + " modules' files META-INF/services/dev.logkv.BlockCompressor");
+                                + " modules' files META-INF/services/dev.logkv.engine.base.compression.BlockCompressor");
     }
 
     @Test

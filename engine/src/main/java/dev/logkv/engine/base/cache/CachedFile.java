@@ -1,7 +1,7 @@
 package dev.logkv.engine.base.cache;
 
-import dev.logkv.BlockCompressor;
-import dev.logkv.DictionaryCompressor.Dictionary;
+import dev.logkv.engine.base.compression.BlockCompressor;
+import dev.logkv.engine.base.compression.DictionaryCompressor.Dictionary;
 import dev.logkv.engine.base.encoding.StoredChecksum;
 import dev.logkv.engine.base.fs.PageSize;
 import dev.logkv.engine.serving.CacheMiss;

@@ -1,6 +1,6 @@
 package dev.logkv.engine.base.cache;
 
-import dev.logkv.DictionaryCompressor;
+import dev.logkv.engine.base.compression.DictionaryCompressor;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 

@@ -1,6 +1,6 @@
 package dev.logkv.engine.base.cache;
 
-import dev.logkv.DictionaryCompressor.Dictionary;
+import dev.logkv.engine.base.compression.DictionaryCompressor.Dictionary;
 import dev.logkv.engine.base.encoding.ThreadStripes;
 import java.util.ArrayDeque;
 import java.util.Iterator;

@@ -1,7 +1,7 @@
 package dev.logkv.engine.base.cache;
 
-import dev.logkv.BlockCompressor;
-import dev.logkv.DictionaryCompressor.Dictionary;
+import dev.logkv.engine.base.compression.BlockCompressor;
+import dev.logkv.engine.base.compression.DictionaryCompressor.Dictionary;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**

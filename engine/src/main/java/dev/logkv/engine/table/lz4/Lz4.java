@@ -1,7 +1,7 @@
 package dev.logkv.engine.table.lz4;
 
 import dev.logkv.Compression;
-import dev.logkv.DictionaryCompressor.Dictionary;
+import dev.logkv.engine.base.compression.DictionaryCompressor.Dictionary;
 import java.util.Arrays;
 import java.util.function.IntUnaryOperator;
 

@@ -3,15 +3,14 @@ package dev.logkv.kafka.streams;
 import static dev.logkv.kafka.streams.LogKVDslStoreSuppliers.COMPRESSION_CONFIG;
 import static dev.logkv.kafka.streams.LogKVDslStoreSuppliers.MEMORY_BYTES_CONFIG;
 
-import dev.logkv.BlockCompressor;
 import dev.logkv.Compression;
+import dev.logkv.LogKV;
 import dev.logkv.Options;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -34,6 +33,9 @@ final class Settings {
      */
     private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
 
+    /** Whether {@link #probe} has succeeded. */
+    private static volatile boolean hasZstd;
+
     private Settings() {}
 
     /**
@@ -42,13 +44,11 @@ final class Settings {
      * @throws ConfigException if a value cannot be used
      */
     static Options options(Map<String, ?> configuration) {
-        // The engine looks for compressors with this class loader, too.
-        return options(
-                configuration,
-                ServiceLoader.load(BlockCompressor.class, BlockCompressor.class.getClassLoader()));
+        return options(configuration, Settings::probe);
     }
 
-    static Options options(Map<String, ?> configuration, Iterable<BlockCompressor> compressors) {
+    /** Like the other {@code options}, with a check that throws if a compression cannot run. */
+    static Options options(Map<String, ?> configuration, Consumer<Compression> probe) {
         configuration.keySet().forEach(Settings::warnIfUnknown);
         Options.Builder options = Options.builder();
         apply(
@@ -58,7 +58,11 @@ final class Settings {
         apply(
                 configuration,
                 COMPRESSION_CONFIG,
-                text -> options.compression(available(compression(text), compressors)));
+                text -> {
+                    Compression compression = compression(text);
+                    probe.accept(compression);
+                    options.compression(compression);
+                });
         return options.build();
     }
 
@@ -106,20 +110,16 @@ final class Settings {
                 "must be one of " + Arrays.toString(Compression.values()).toLowerCase(Locale.ROOT));
     }
 
-    private static Compression available(
-            Compression compression, Iterable<BlockCompressor> compressors) {
-        if (compression != Compression.ZSTD) {
-            return compression;
-        }
-        for (BlockCompressor compressor : compressors) {
-            if (compressor.id() == compression.id()) {
-                return compression;
+    /** Opens a store in memory, once, to find out whether Zstandard is installed and can run. */
+    private static void probe(Compression compression) {
+        if (compression == Compression.ZSTD && !hasZstd) {
+            try {
+                LogKV.inMemory(Options.builder().compression(compression).build()).close();
+            } catch (IllegalStateException e) {
+                throw new IllegalArgumentException(e.getMessage(), e);
             }
+            hasZstd = true;
         }
-        throw new IllegalArgumentException(
-                "add dev.logkv:logkv-"
-                        + compression.name().toLowerCase(Locale.ROOT)
-                        + " to the class path or module path");
     }
 
     /** Whether stores buffer their writes until Kafka Streams commits. */

@@ -2,10 +2,7 @@ package dev.logkv.kafka.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.when;
 
-import dev.logkv.BlockCompressor;
 import dev.logkv.Compression;
 import dev.logkv.Options;
 import java.nio.file.Path;
@@ -19,12 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests how the {@code logkv.} settings of Kafka Streams are validated and become options. */
 class SettingsTest {
 
-    private static Options withLz4(Map<String, ?> configuration) {
-        BlockCompressor lz4 = mock(BlockCompressor.class);
-        when(lz4.id()).thenReturn(Compression.LZ4.id());
-        return Settings.options(configuration, List.of(lz4));
-    }
-
     @Test
     void zstd_withoutItsArtifact_isRefused(@TempDir Path instance) {
         TaskFixture task = new TaskFixture(instance, "0_0", "logkv.compression", "zstd");
@@ -32,7 +23,8 @@ class SettingsTest {
         assertThatThrownBy(() ->
                         new LogKVDslStoreSuppliers().configure(Map.of("logkv.compression", "zstd")))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("logkv.compression is zstd: add dev.logkv:logkv-zstd");
+                .hasMessageStartingWith("logkv.compression is zstd: ")
+                .hasMessageContaining("add dev.logkv:logkv-zstd");
         assertThatThrownBy(() -> task.open(LogKVStores.keyValueStore("store").get()))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("dev.logkv:logkv-zstd");
@@ -41,12 +33,10 @@ class SettingsTest {
     @Test
     void zstd_needsItsOwnArtifact() {
         Map<String, String> configuration = Map.of("logkv.compression", "zstd");
-        BlockCompressor zstd = mock(BlockCompressor.class);
-        when(zstd.id()).thenReturn(Compression.ZSTD.id());
 
-        assertThat(Settings.options(configuration, List.of(zstd)).compression())
+        assertThat(Settings.options(configuration, _ -> {}).compression())
                 .isEqualTo(Compression.ZSTD);
-        assertThatThrownBy(() -> withLz4(configuration))
+        assertThatThrownBy(() -> Settings.options(configuration))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("add dev.logkv:logkv-zstd");
     }
@@ -54,7 +44,8 @@ class SettingsTest {
     @Test
     void options_followTheConfiguration() {
         Options options =
-                withLz4(Map.of("logkv.memory.bytes", "33554432", "logkv.compression", "lz4"));
+                Settings.options(
+                        Map.of("logkv.memory.bytes", "33554432", "logkv.compression", "lz4"));
 
         assertThat(options.memoryBudget()).isEqualTo(32 << 20);
         assertThat(options.compression()).isEqualTo(Compression.LZ4);
@@ -85,7 +76,7 @@ class SettingsTest {
             assertThat(Settings.options(Map.of("logkv.memory.bytes", bytes)).memoryBudget())
                     .isEqualTo(32 << 20);
         }
-        assertThat(withLz4(Map.of("logkv.compression", Compression.LZ4)).compression())
+        assertThat(Settings.options(Map.of("logkv.compression", Compression.LZ4)).compression())
                 .isEqualTo(Compression.LZ4);
         for (String name : List.of("logkv.memory.bytes", "logkv.compression")) {
             for (Object value : List.of(true, 33_554_432.5, "", List.of("lz4"), String.class)) {

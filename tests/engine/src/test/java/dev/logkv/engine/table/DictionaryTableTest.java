@@ -3,11 +3,11 @@ package dev.logkv.engine.table;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.logkv.BlockCompressor;
 import dev.logkv.Compression;
-import dev.logkv.DictionaryCompressor;
 import dev.logkv.LogKVException.Corruption;
 import dev.logkv.engine.base.cache.CompressorMemory;
+import dev.logkv.engine.base.compression.BlockCompressor;
+import dev.logkv.engine.base.compression.DictionaryCompressor;
 import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.crash.Change;
 import java.io.IOException;
@@ -231,6 +231,11 @@ final class DictionaryTableTest {
         public byte @Nullable [] train(List<byte[]> samples, int bytesMax) {
             trainings++;
             return null;
+        }
+
+        @Override
+        public byte[] pad(byte[] content, int paddingBytes) {
+            throw new AssertionError();
         }
 
         @Override

@@ -1,8 +1,8 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.BlockCompressor;
 import dev.logkv.engine.base.cache.ReadResources;
 import dev.logkv.engine.base.cache.Residency;
+import dev.logkv.engine.base.compression.BlockCompressor;
 import dev.logkv.engine.base.encoding.KeyHash;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.EntryCursor;

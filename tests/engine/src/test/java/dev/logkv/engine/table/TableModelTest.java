@@ -2,9 +2,9 @@ package dev.logkv.engine.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.BlockCompressor;
 import dev.logkv.Compression;
 import dev.logkv.build.Effort;
+import dev.logkv.engine.base.compression.BlockCompressor;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.Operation;
 import dev.logkv.engine.base.entry.RangeDeletion;

@@ -1,6 +1,7 @@
 package dev.logkv.engine.table;
 
-import dev.logkv.BlockCompressor;
+import dev.logkv.engine.base.compression.BlockCompressor;
+import java.util.Arrays;
 
 /**
  * A test compressor, loaded as a service, that run-length encodes zero bytes and copies all others.
@@ -41,7 +42,9 @@ public final class ZeroRuns implements BlockCompressor {
             if (source[from] != 0) {
                 target[to++] = source[from];
             } else {
-                to += source[++from] & 0xff;
+                int run = source[++from] & 0xff;
+                Arrays.fill(target, to, to + run, (byte) 0);
+                to += run;
             }
         }
         if (to != targetBytes) {

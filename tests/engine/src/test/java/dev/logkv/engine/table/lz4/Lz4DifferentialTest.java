@@ -3,8 +3,8 @@ package dev.logkv.engine.table.lz4;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.logkv.BlockCompressor;
 import dev.logkv.build.Effort;
+import dev.logkv.engine.base.compression.BlockCompressor;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.logkv.engine.table.lz4;
 import static dev.logkv.testkit.fuzz.FuzzOracle.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.logkv.BlockCompressor;
+import dev.logkv.engine.base.compression.BlockCompressor;
 import dev.logkv.testkit.fuzz.FuzzOracle;
 import dev.logkv.testkit.fuzz.FuzzTarget;
 import java.util.Arrays;

@@ -3,8 +3,8 @@ package dev.logkv.engine.table.lz4;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.logkv.BlockCompressor;
 import dev.logkv.Compression;
+import dev.logkv.engine.base.compression.BlockCompressor;
 import dev.logkv.engine.table.Compressors;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -3,7 +3,7 @@ package dev.logkv.engine.tree.compaction;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.logkv.BlockCompressor;
+import dev.logkv.engine.base.compression.BlockCompressor;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.table.TableSettings;
 import dev.logkv.engine.table.ZeroRuns;

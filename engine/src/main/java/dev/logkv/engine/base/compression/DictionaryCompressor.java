@@ -1,4 +1,4 @@
-package dev.logkv;
+package dev.logkv.engine.base.compression;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
  * trains a dictionary on entries of a table, and stores it in that table. All tables of such a
  * compressor have format version 3.
  *
- * <p>A process has one instance, which all stores share. The engine creates it even if it needs
- * only another compressor, so the constructor must not load native code. A {@link RuntimeException}
- * from a decompression counts as corruption. A method therefore throws {@link OutOfMemoryError} if
- * it cannot allocate memory, and {@link LinkageError} if its library does not work.
+ * <p>A process has one instance, which all stores share. The constructor must not load native code,
+ * so that {@link #initialize} can report a failure. A {@link RuntimeException} from a decompression
+ * counts as corruption. A method therefore throws {@link OutOfMemoryError} if it cannot allocate
+ * memory, and {@link LinkageError} if its library does not work.
  */
 public interface DictionaryCompressor extends BlockCompressor {
 
@@ -34,14 +34,11 @@ public interface DictionaryCompressor extends BlockCompressor {
 
     /**
      * Returns a longer form of a result of {@link #train}, which loads as the same dictionary. The
-     * engine pads a dictionary so that no page of a table holds parts of both its copies. The
-     * default returns the dictionary as it is, so one lost page can destroy both.
+     * engine pads a dictionary so that no page of a table holds parts of both its copies.
      *
      * @param paddingBytes the number of bytes to add, less than 4 KiB
      */
-    default byte[] pad(byte[] content, int paddingBytes) {
-        return content;
-    }
+    byte[] pad(byte[] content, int paddingBytes);
 
     /**
      * Loads a result of {@link #train}, of this release or an earlier one.

@@ -1,27 +1,18 @@
-package dev.logkv;
+package dev.logkv.engine.base.compression;
 
-import java.util.Arrays;
+import dev.logkv.Compression;
 import java.util.function.IntUnaryOperator;
 
 /**
- * The service provider interface for compressing table blocks. {@link Compression#LZ4} is built in.
- * The engine finds the other implementations with {@link java.util.ServiceLoader}, in modules such
- * as {@code logkv-zstd}. One that can use dictionaries implements {@link DictionaryCompressor}.
- *
- * <p>Implementations must be thread-safe. The engine creates and calls them on its own threads,
- * possibly while a caller is blocked in {@link LogKV#open}, so their static initializers must not
- * open a store.
+ * Compresses table blocks. Thread-safe. {@link Compression#LZ4} is built in, and the engine finds
+ * {@link Compression#ZSTD} with {@link java.util.ServiceLoader} in {@code logkv-zstd}.
  *
  * <p>Every release of an implementation must be able to decompress the output of all earlier
  * releases, and must keep the same id.
  */
 public interface BlockCompressor {
 
-    /**
-     * Returns the id that identifies this algorithm in tables, from 1 to 127. Ids below 64 are
-     * {@linkplain Compression assigned by LogKV}, and 0 marks an uncompressed block. The id is
-     * stored on disk and must never change.
-     */
+    /** Returns the {@link Compression#id} that identifies this algorithm in tables. */
     byte id();
 
     /**
@@ -36,11 +27,12 @@ public interface BlockCompressor {
     int compress(byte[] source, int sourceBytes, byte[] target);
 
     /**
-     * Decompresses the output of {@link #compress}. The engine has already verified its checksum.
+     * Decompresses the output of {@link #compress}. It must check bounds, because a forged checksum
+     * admits any input.
      *
      * @param source the compressed bytes; not modified
      * @param sourceBytes the number of compressed bytes, from the start of {@code source}
-     * @param target receives the output at offset 0
+     * @param target receives the output at offset 0; may still contain an earlier block
      * @param targetBytes the uncompressed length, in bytes
      * @throws RuntimeException if the output is not exactly {@code targetBytes} bytes long
      */
@@ -57,8 +49,6 @@ public interface BlockCompressor {
      */
     default IntUnaryOperator decompressOnDemand(
             byte[] source, int sourceBytes, byte[] target, int targetBytes) {
-        // Clear the reused array, since all other callers pass decompress a zeroed array.
-        Arrays.fill(target, 0, targetBytes, (byte) 0);
         decompress(source, sourceBytes, target, targetBytes);
         return ignored -> targetBytes;
     }
