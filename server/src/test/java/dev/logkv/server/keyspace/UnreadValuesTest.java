@@ -1,5 +1,6 @@
 package dev.logkv.server.keyspace;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -7,6 +8,7 @@ import dev.logkv.server.testing.TestServer;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Locale;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,19 +18,26 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UnreadValuesTest {
     private static final int KEYS = 64;
 
-    /** Nearly the longest inline string. */
-    private static final String VALUE = "v".repeat(8_000);
+    /**
+     * Nearly the longest inline string. It is incompressible, so a flush leaves it in the value
+     * log.
+     */
+    private static final String VALUE =
+            new Random(1)
+                    .ints(8_000, 'a', 'z' + 1)
+                    .mapToObj(Character::toString)
+                    .collect(joining());
 
     @RegisterExtension final TestServer server = new TestServer();
 
-    /** A scan of the log copies each entry once to verify it. The server must add no copy. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void listing_ofLargeValues_addsNoCopy(boolean expiring) {
+    void listing_ofLargeValues_copiesNone(boolean expiring) {
         for (int i = 0; i < KEYS; i++) {
             server.expect("SET k" + i + " " + VALUE + (expiring ? " EX 100" : ""), "+OK");
             server.expect("HSET h f" + i + " " + VALUE, ":1");
         }
+        server.store().flush(); // a scan of a memtable copies each entry to verify it
         for (String command :
                 List.of(
                         "KEYS *",
@@ -38,7 +47,7 @@ class UnreadValuesTest {
                         "SCAN 0 COUNT 100 TYPE string",
                         "HKEYS h",
                         "HSCAN h 0 COUNT 100 MATCH none")) {
-            assertThat(allocatedBytes(command)).as(command).isLessThan(KEYS * VALUE.length() * 5 / 4);
+            assertThat(allocatedBytes(command)).as(command).isLessThan(KEYS * VALUE.length() / 4);
         }
         assertThat(allocatedBytes("RANDOMKEY")).isLessThan(8L * VALUE.length());
     }
