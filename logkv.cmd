@@ -21,7 +21,7 @@ set "jars=%here%..\lib"
 set "parts=%here%..\launcher"
 if not exist "%here%mvnw.cmd" goto run
 set "jars=%here%cli\target\cmd\lib"
-set "parts=%here%launcher"
+set "parts=%here%packaging\launcher"
 pushd "%here%"
 call :build
 set "status=%errorlevel%"
@@ -57,7 +57,7 @@ for /f %%h in ('git rev-parse --short HEAD 2^>nul') do set "stamp=%stamp%-%%h"
 for /f %%h in ('git diff HEAD -- *pom.xml */src/main/* 2^>nul ^| git hash-object --stdin 2^>nul') do set "stamp=%stamp%-%%h"
 if exist "%stamp%" exit /b 0
 echo logkv: building; Maven and missing libraries are downloaded >&2
-set "modules=engine zstd s3 encryption integrations\micrometer server cluster lua cli"
+set "modules=engine plugins\zstd plugins\s3 plugins\encryption plugins\micrometer server cluster plugins\lua cli"
 for %%m in (%modules%) do if exist "%%m\target\cmd" rmdir /s /q "%%m\target\cmd"
 call "%here%mvnw.cmd" -B -q -Dlogkv.output=target/cmd -Dmaven.test.skip=true -Dtestkit.skip=true -pl cli -am package <nul >&2
 if errorlevel 1 goto failed

@@ -113,7 +113,7 @@ scriptName="$(basename "$0")"
 case "$(uname)" in
 CYGWIN* | MINGW*) ;; # there JAVA_HOME has to be set by hand
 *)
-  JAVA_HOME="$(sh "$scriptDir/launcher/find-jdk25.sh")" || exit 1
+  JAVA_HOME="$(sh "$scriptDir/packaging/launcher/find-jdk25.sh")" || exit 1
   export JAVA_HOME
   ;;
 esac

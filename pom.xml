@@ -36,19 +36,19 @@
 
     <!-- Here and in the profiles, each module follows those it depends on: .mvn/fast-build.sh relies on it. -->
     <modules>
-        <module>bom</module>
+        <module>packaging/bom</module>
         <module>engine</module>
         <module>tests/testkit</module>
-        <module>zstd</module>
-        <module>s3</module>
-        <module>encryption</module>
-        <module>integrations/micrometer</module>
+        <module>plugins/zstd</module>
+        <module>plugins/s3</module>
+        <module>plugins/encryption</module>
+        <module>plugins/micrometer</module>
         <module>server</module>
         <module>cluster</module>
-        <module>lua</module>
+        <module>plugins/lua</module>
         <module>cli</module>
-        <module>integrations/kafka-streams</module>
-        <module>integrations/jcache</module>
+        <module>plugins/kafka-streams</module>
+        <module>plugins/jcache</module>
     </modules>
 
     <properties>
@@ -78,7 +78,7 @@
         <lz4.version>1.17.1</lz4.version>
         <!-- Later versions can call another library's Zstandard functions. See NativeLibrary in the module zstd. -->
         <zstd.version>1.5.7-17</zstd.version>
-        <!-- Keep distribution/src/copyright in sync. -->
+        <!-- Keep packaging/distribution/src/copyright in sync. -->
         <aws.version>2.61.10</aws.version>
         <tink.version>1.24.0</tink.version>
         <jedis.version>8.0.2</jedis.version>
@@ -892,11 +892,11 @@
                 <module>tests/applications</module>
             </modules>
         </profile>
-        <!-- Packages the CLI as archives and a Debian package, in distribution/target. -->
+        <!-- Packages the CLI as archives and a Debian package, in packaging/distribution/target. -->
         <profile>
             <id>distribution</id>
             <modules>
-                <module>distribution</module>
+                <module>packaging/distribution</module>
             </modules>
         </profile>
         <!-- Adapters for other engines, and microbenchmarks: 130 MB of libraries that the default

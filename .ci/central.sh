@@ -18,7 +18,7 @@ version=${version%-SNAPSHOT}
 [ -z "$(git status --porcelain)" ] || fail "the checkout has uncommitted changes"
 command -v gpg >/dev/null || fail "gpg must be on the PATH"
 gpg --list-secret-keys "$key" >/dev/null || fail "gpg has no secret key '$key'"
-jar=$(sh launcher/find-jdk25.sh)/bin/jar
+jar=$(sh packaging/launcher/find-jdk25.sh)/bin/jar
 
 work=$(mktemp -d "${TMPDIR:-/tmp}/logkv-central.XXXXXX")
 trap 'rm -rf "$work"' EXIT

@@ -3,7 +3,7 @@
 # and tests them outside the checkout. When run as root on Debian, it installs the package and removes it at the end.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
-JAVA_HOME=$(sh "$root/launcher/find-jdk25.sh")
+JAVA_HOME=$(sh "$root/packaging/launcher/find-jdk25.sh")
 work=$(mktemp -d "${TMPDIR:-/tmp}/logkv command.XXXXXX")
 installed=
 server=
@@ -32,18 +32,18 @@ expect() {
 }
 
 build() {
-    (cd "$root" && ./mvnw -B -DskipTests -Pdistribution -pl distribution -am clean package) >"$work/log" 2>&1 || {
+    (cd "$root" && ./mvnw -B -DskipTests -Pdistribution -pl packaging/distribution -am clean package) >"$work/log" 2>&1 || {
         grep '^\[ERROR\]' "$work/log" >&2
         return 1
     }
-    (cd "$root/distribution/target" && sha256sum ./*.tar.gz ./*.deb)
+    (cd "$root/packaging/distribution/target" && sha256sum ./*.tar.gz ./*.deb)
 }
 first=$(build)
 expect "two builds are equal, byte for byte" "$first" build
 
 # Run with a clean environment, from another directory, through a symbolic link, with spaces in the path.
 mkdir "$work/home" "$work/elsewhere"
-tar -xzf "$root/distribution/target/logkv-$("$root/.ci/version.sh").tar.gz" -C "$work"
+tar -xzf "$root/packaging/distribution/target/logkv-$("$root/.ci/version.sh").tar.gz" -C "$work"
 ln -s "$work"/logkv-*/bin/logkv "$work/elsewhere/kv"
 cd "$work/elsewhere"
 command=(env -i PATH=/usr/bin:/bin "HOME=$work/home" "JAVA_HOME=$JAVA_HOME")
@@ -89,7 +89,7 @@ expect "no warning from the JVM or a library" "none" \
 
 if [ "$(id -u)" = 0 ] && command -v dpkg >/dev/null && ! dpkg -s logkv >/dev/null 2>&1; then
     installed=yes
-    JAVA_HOME=$JAVA_HOME dpkg --install "$root"/distribution/target/*.deb >/dev/null
+    JAVA_HOME=$JAVA_HOME dpkg --install "$root"/packaging/distribution/target/*.deb >/dev/null
     # Use an account without a home directory or write access to the installation.
     chmod 755 "$work"
     mkdir -m 777 "$work/everybody's"

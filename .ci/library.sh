@@ -4,7 +4,7 @@
 # last commit from a clone, which is deleted before those programs are built.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
-JAVA_HOME=$(sh "$root/launcher/find-jdk25.sh")
+JAVA_HOME=$(sh "$root/packaging/launcher/find-jdk25.sh")
 export JAVA_HOME
 . "$root/.ci/tools.sh"
 work=$(mktemp -d "${TMPDIR:-/tmp}/logkv-library.XXXXXX")
@@ -36,7 +36,7 @@ expect() {
 
 git clone --quiet --depth 1 "file://$root" "$work/clone"
 cd "$work/clone"
-maven -DskipTests -pl bom,zstd,s3,encryption,integrations/jcache,integrations/kafka-streams,integrations/micrometer -am install
+maven -DskipTests -pl packaging/bom,plugins/zstd,plugins/s3,plugins/encryption,plugins/jcache,plugins/kafka-streams,plugins/micrometer -am install
 version=$(.ci/version.sh)
 cd "$work"
 rm -rf clone

@@ -3,7 +3,7 @@
 # It also tests the other versions of zstd-jni that a program may resolve.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-JAVA_HOME=$(sh launcher/find-jdk25.sh)
+JAVA_HOME=$(sh packaging/launcher/find-jdk25.sh)
 export JAVA_HOME
 work=$(mktemp -d "${TMPDIR:-/tmp}/logkv-native.XXXXXX")
 trap 'rm -rf "$work"' EXIT
@@ -13,8 +13,8 @@ rocksdb=$(sed -n '/>rocksdbjni</{n;s|.*<version>\(.*\)</.*|\1|p}' benchmarks/pee
 system=$(PATH=$PATH:/sbin ldconfig -p | awk '$1 == "libzstd.so.1" && !found { print $NF; found = 1 }')
 oldest=1.5.5-1 too_old=1.5.2-1 without_jni=1.6.0-1
 
-./mvnw -B -q -DskipTests -Dlint.skip -Dspotless.check.skip -pl zstd -am package
-cp engine/target/logkv.jar zstd/target/logkv-zstd.jar "$work"
+./mvnw -B -q -DskipTests -Dlint.skip -Dspotless.check.skip -pl plugins/zstd -am package
+cp engine/target/logkv.jar plugins/zstd/target/logkv-zstd.jar "$work"
 for artifact in "org.rocksdb:rocksdbjni:$rocksdb" com.github.luben:zstd-jni:{"$own",$oldest,$too_old,$without_jni}; do
     ./mvnw -B -q -N org.apache.maven.plugins:maven-dependency-plugin:copy "-Dartifact=$artifact" "-DoutputDirectory=$work"
 done

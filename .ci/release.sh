@@ -21,7 +21,7 @@ if [[ $version != *-SNAPSHOT ]]; then
     [ -z "$(git status --porcelain)" ] || fail "the checkout has uncommitted changes"
     grep -qxF "## $version" CHANGELOG.md || fail "CHANGELOG.md needs the heading '## $version'"
     # A trial release's artifacts name no real project, and are never published.
-    [[ ${1:-} == *.invalid ]] || [ ! -h "$(sh launcher/find-jdk25.sh)/lib/security/cacerts" ] ||
+    [[ ${1:-} == *.invalid ]] || [ ! -h "$(sh packaging/launcher/find-jdk25.sh)/lib/security/cacerts" ] ||
         fail "the runtime would trust this machine's certificate authorities; set JAVA_HOME to a JDK from its vendor's archive"
 fi
 
@@ -32,7 +32,7 @@ trap 'rm -rf "$work"' EXIT
 mkdocs build -f site/mkdocs.yml --site-dir "$work/logkv-$version-site"
 
 mkdir -p "$release"
-cp distribution/target/*.tar.gz distribution/target/*.deb "$release"
+cp packaging/distribution/target/*.tar.gz packaging/distribution/target/*.deb "$release"
 helm package deploy/chart --destination "$release" >/dev/null
 for name in "logkv-$version-maven" "logkv-$version-site"; do
     tar -czf "$release/$name.tar.gz" --sort=name --owner=0 --group=0 -C "$work" "$name"

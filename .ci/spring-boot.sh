@@ -3,7 +3,7 @@
 # versions of LogKV's dependencies. It installs the last commit from a clone.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
-JAVA_HOME=$(sh "$root/launcher/find-jdk25.sh")
+JAVA_HOME=$(sh "$root/packaging/launcher/find-jdk25.sh")
 export JAVA_HOME
 work=$(mktemp -d "${TMPDIR:-/tmp}/logkv-spring-boot.XXXXXX")
 trap 'rm -rf "$work"' EXIT

@@ -3,7 +3,7 @@
 # The bundle is signed with a throwaway key. Nothing is uploaded.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
-jar=$(sh "$root/launcher/find-jdk25.sh")/bin/jar
+jar=$(sh "$root/packaging/launcher/find-jdk25.sh")/bin/jar
 work=$(mktemp -d "${TMPDIR:-/tmp}/logkv-trial.XXXXXX")
 GNUPGHOME=$(mktemp -d /tmp/logkv-key.XXXXXX) # short, because it contains the agent's socket
 export GNUPGHOME

@@ -4,7 +4,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=/dev/null
 . .ci/tools.sh
-JAVA_HOME=$(sh launcher/find-jdk25.sh)
+JAVA_HOME=$(sh packaging/launcher/find-jdk25.sh)
 export JAVA_HOME
 
 # Builds a module and its dependencies, without tests or the format check. Prints only errors.
@@ -95,5 +95,5 @@ else
 fi
 # The engine's jar is used because the report gives its size. This JVM only waits, hence the serial collector.
 exec "$JAVA_HOME/bin/java" -XX:+UseSerialGC \
-    -cp "engine/target/logkv.jar:zstd/target/classes:tests/testkit/target/classes:benchmarks/target/classes:benchmarks/peers/target/classes:benchmarks/target/lib/*:benchmarks/peers/target/lib/*" \
+    -cp "engine/target/logkv.jar:plugins/zstd/target/classes:tests/testkit/target/classes:benchmarks/target/classes:benchmarks/peers/target/classes:benchmarks/target/lib/*:benchmarks/peers/target/lib/*" \
     dev.logkv.benchmarks.Benchmarks "$@"

@@ -30,7 +30,7 @@ snapshot() (
     archive "$1" | tar -x -m -C "$work" || exit
     [ -z "$2" ] || benchmarks/seed-losses.sh "$work" || exit
     key=$(cd "$work" && find . -type f ! -path './benchmarks/*' ! -path './tests/*' \
-        \( -path '*/src/main/*' -o -path './.mvn/*' -o -path './launcher/*' -o -name pom.xml -o -path ./logkv \) -print0 |
+        \( -path '*/src/main/*' -o -path './.mvn/*' -o -path '*/launcher/*' -o -name pom.xml -o -path ./logkv \) -print0 |
         LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum | cut -c 1-12) || exit
     [ -d "$builds/$key" ] || mv -T "$work" "$builds/$key" || exit
     touch "$builds/$key" && echo "$builds/$key"

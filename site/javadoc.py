@@ -15,10 +15,10 @@ PAGE = "javadoc/index.md"
 LIBRARIES = {
     "logkv": ("engine", "the store"),
     "logkv-server": ("server", "an embedded server or cluster node"),
-    "logkv-s3": ("s3", "backups in S3"),
-    "logkv-jcache": ("integrations/jcache", "the JCache provider"),
-    "logkv-kafka-streams": ("integrations/kafka-streams", "state stores for Kafka Streams"),
-    "logkv-micrometer": ("integrations/micrometer", "Micrometer meters"),
+    "logkv-s3": ("plugins/s3", "backups in S3"),
+    "logkv-jcache": ("plugins/jcache", "the JCache provider"),
+    "logkv-kafka-streams": ("plugins/kafka-streams", "state stores for Kafka Streams"),
+    "logkv-micrometer": ("plugins/micrometer", "Micrometer meters"),
 }
 
 

@@ -3,7 +3,7 @@
 # checkout, and run with the jars of the release. Files that exist are kept, since a release's files never change.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-JAVA_HOME=$(sh launcher/find-jdk25.sh)
+JAVA_HOME=$(sh packaging/launcher/find-jdk25.sh)
 export JAVA_HOME
 release=$(cat tests/last-release)
 work=$(mktemp -d)
@@ -68,8 +68,8 @@ JSON
 
 archive tests/engine files dev.logkv.tests.compat.ReleasedFilesTest
 archive tests/engine objects dev.logkv.tests.compat.ReleasedObjectsTest
-archive integrations/jcache caches dev.logkv.jcache.ReleasedTest
-archive integrations/kafka-streams state dev.logkv.kafka.streams.ReleasedTest long-keys
+archive plugins/jcache caches dev.logkv.jcache.ReleasedTest
+archive plugins/kafka-streams state dev.logkv.kafka.streams.ReleasedTest long-keys
 generate tests/engine "store-$release-closed.zip" run tests/engine dev.logkv.testkit.golden.GoldenStoreMaker "$release" "$out"
 generate cluster "node-$release.zip" run cluster dev.logkv.cluster.node.GoldenServerMaker "$release" "$out"
 generate cli "copy-$release.zip" copy_and_stream

@@ -20,11 +20,12 @@ BASE = f"localhost/{IMAGE_RELEASE}"
 
 def archive():
     """Returns the archive that has a runtime."""
-    directory = CHECKOUT / "distribution/target"
+    directory = CHECKOUT / "packaging/distribution/target"
     pattern = f"logkv-{run(CHECKOUT / '.ci/version.sh')}-linux-*.tar.gz"
     if not (os.environ.get("REUSE") and any(directory.glob(pattern))):
         print("building the archive")
-        run("./mvnw", "-B", "-q", "-DskipTests", "-Pdistribution", "-pl", "distribution", "-am", "package", cwd=CHECKOUT)
+        run("./mvnw", "-B", "-q", "-DskipTests", "-Pdistribution", "-pl", "packaging/distribution", "-am", "package",
+            cwd=CHECKOUT)
     return next(directory.glob(pattern))
 
 

@@ -13,7 +13,7 @@ TESTS = "target/wine-tests"
 COMMAND = "target/wine-24"
 # Not a release, which would refuse ScopedValue as a preview API.
 JAVA_24 = ("-Dmaven.compiler.release=", "-Dmaven.compiler.source=24", "-Dmaven.compiler.target=24")
-MODULES = "engine zstd s3 encryption integrations/micrometer server cluster lua cli".split()
+MODULES = "engine plugins/zstd plugins/s3 plugins/encryption plugins/micrometer server cluster plugins/lua cli".split()
 DRIVE = Path("prefix/drive_c")
 EXCLUSIONS = CHECKOUT / ".ci/wine-exclusions.txt"
 RUNNER = "dev.logkv.tests.platform.OtherSystemsTest$Runner"
@@ -54,7 +54,7 @@ def copy_command() -> None:
     for module in MODULES:
         for jar in (CHECKOUT / module / COMMAND).glob("*.jar"):
             shutil.copy(jar, DRIVE / "logkv/lib")
-    shutil.copytree(CHECKOUT / "launcher", DRIVE / "logkv/launcher")
+    shutil.copytree(CHECKOUT / "packaging/launcher", DRIVE / "logkv/launcher")
     launcher = (CHECKOUT / "logkv.cmd").read_bytes()
     assert b" geq 25 " in launcher
     (DRIVE / "logkv/bin").mkdir()

@@ -47,7 +47,9 @@ refuse() {
 
 # Prints the class path of the engine and its compressors in checkout $1.
 class_path() {
-    local jars=("$1"/{engine,zstd}/target/launcher/logkv*.jar "$1"/cli/target/launcher/lib/zstd-jni-*.jar)
+    local zstd=plugins/zstd
+    [ -d "$1/$zstd" ] || zstd=zstd # until 0.9.0
+    local jars=("$1"/{engine,"$zstd"}/target/launcher/logkv*.jar "$1"/cli/target/launcher/lib/zstd-jni-*.jar)
     [ ! -d "$1/lz4" ] || jars+=("$1/lz4/target/launcher/logkv-lz4.jar") # a module of its own until 0.8.0
     (IFS=: && echo "${jars[*]}")
 }
@@ -110,7 +112,7 @@ done
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 declare -A checkouts=([old]=$(cd "$1" && pwd) [new]=${here%/*/*})
-JAVA_HOME=$(sh "${checkouts[new]}/launcher/find-jdk25.sh" javac)
+JAVA_HOME=$(sh "${checkouts[new]}/packaging/launcher/find-jdk25.sh" javac)
 export JAVA_HOME
 java=("$JAVA_HOME/bin/java" -XX:+UseSerialGC -Xmx1g --enable-native-access=ALL-UNNAMED)
 work=$(mktemp -d)

@@ -8,8 +8,8 @@ jdk=$(dirname "$(dirname "$(readlink -f "$(command -v jlink)")")")
 
 if [ -f pom.xml ]; then
     JAVA_HOME=$jdk sh ./mvnw -B -q -Dmaven.test.skip=true -Dtestkit.skip=true -Dspotless.check.skip -Djdeb.skip \
-        -Pdistribution,-runtime-archive -pl distribution -am package
-    cd distribution/target/logkv-*/logkv-*/
+        -Pdistribution,-runtime-archive -pl packaging/distribution -am package
+    cd packaging/distribution/target/logkv-*/logkv-*/
 fi
 mkdir -p "$target/image"
 cp -R bin launcher lib LICENSE copyright "$target"

@@ -50,7 +50,7 @@ class DevScriptTest {
         for (String script : List.of("dev", ".mvn/fast-build.sh", ".ci/tools.sh")) {
             create(script, Files.readString(ROOT.resolve(script)));
         }
-        create("launcher/find-jdk25.sh", "echo /jdk");
+        create("packaging/launcher/find-jdk25.sh", "echo /jdk");
         create(".ci/suites.ini", SUITES);
         create(".gitignore", "target/");
         installMaven("echo \"maven $*\"");
@@ -207,7 +207,7 @@ class DevScriptTest {
     void modules_ofTheProject_followTheirDependencies() throws IOException {
         List<String> built = new ArrayList<>();
         List<String> modules = matches("<module>(.*)</module>", ROOT.resolve("pom.xml"));
-        for (String module : modules.stream().distinct().filter(m -> !m.equals("bom")).toList()) {
+        for (String module : modules.stream().distinct().filter(m -> !m.endsWith("bom")).toList()) {
             List<String> ids =
                     matches("<artifactId>(logkv.*)</", ROOT.resolve(module).resolve("pom.xml"));
 

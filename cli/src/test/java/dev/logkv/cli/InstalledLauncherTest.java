@@ -46,7 +46,7 @@ class InstalledLauncherTest {
                 Files.readString(root.resolve("logkv"))
                         .replace("/proc/self/", "./")
                         .replace("/sys/fs/cgroup", "./groups"));
-        String layout = Files.readString(root.resolve("launcher/installation.sh"));
+        String layout = Files.readString(root.resolve("packaging/launcher/installation.sh"));
         Files.writeString(
                 parts.resolve("installation.sh"), layout.replace("${project.version}", "1.0"));
 

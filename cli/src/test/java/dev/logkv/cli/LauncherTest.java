@@ -26,8 +26,8 @@ class LauncherTest {
     private static final List<String> JARS =
             List.of(
                     "engine/target/launcher/logkv.jar",
-                    "zstd/target/launcher/logkv-zstd.jar",
-                    "integrations/micrometer/target/launcher/logkv-micrometer.jar",
+                    "plugins/zstd/target/launcher/logkv-zstd.jar",
+                    "plugins/micrometer/target/launcher/logkv-micrometer.jar",
                     "server/target/launcher/logkv-server.jar",
                     "cli/target/launcher/logkv-cli.jar");
 
@@ -44,13 +44,13 @@ class LauncherTest {
 
     private static final List<String> SCRIPT_JARS =
             List.of(
-                    "lua/target/launcher/logkv-lua.jar",
+                    "plugins/lua/target/launcher/logkv-lua.jar",
                     "cli/target/launcher/lib/infinispan-lua51-platform-1.jar");
 
     private static final List<String> STORAGE_JARS =
             List.of(
-                    "s3/target/launcher/logkv-s3.jar",
-                    "encryption/target/launcher/logkv-encryption.jar",
+                    "plugins/s3/target/launcher/logkv-s3.jar",
+                    "plugins/encryption/target/launcher/logkv-encryption.jar",
                     "cli/target/launcher/lib/sdk-core-2.5.jar",
                     "cli/target/launcher/lib/utils-2.5.jar",
                     "cli/target/launcher/lib/tink-1.jar");
@@ -67,7 +67,7 @@ class LauncherTest {
         Files.createDirectories(checkout.resolve(".mvn"));
         Files.copy(given.resolve("logkv"), checkout.resolve("logkv"));
         Files.copy(given.resolve(".mvn/fast-build.sh"), checkout.resolve(".mvn/fast-build.sh"));
-        copyLauncherFiles(checkout);
+        copyLauncherFiles(checkout.resolve("packaging"));
         for (String jar : JARS) {
             create(checkout.resolve(jar), "");
         }
@@ -86,7 +86,7 @@ class LauncherTest {
     /** Copies the directory {@code launcher} into a directory, and returns the copy. */
     static Path copyLauncherFiles(Path parent) throws IOException {
         Path copy = Files.createDirectories(parent.resolve("launcher"));
-        try (Stream<Path> files = Files.list(FindJdkTest.root().resolve("launcher"))) {
+        try (Stream<Path> files = Files.list(FindJdkTest.root().resolve("packaging/launcher"))) {
             for (Path file : files.toList()) {
                 Files.copy(file, copy.resolve(file.getFileName()));
             }
@@ -102,7 +102,7 @@ class LauncherTest {
         assertThat(modulePath(arguments))
                 .containsExactlyInAnyOrder(
                         "engine/target/launcher/logkv.jar",
-                        "zstd/target/launcher/logkv-zstd.jar",
+                        "plugins/zstd/target/launcher/logkv-zstd.jar",
                         "cli/target/launcher/logkv-cli.jar",
                         "cli/target/launcher/lib/picocli-4.jar");
     }
@@ -115,7 +115,7 @@ class LauncherTest {
             assertThat(modulePath(arguments)).containsAll(JARS).containsAll(LIBRARIES);
             assertThat(arguments)
                     .contains("-Dio.netty.noUnsafe=true", "-XX:+UseSerialGC", "-Xmn32m")
-                    .contains("-XX:CompileCommandFile=" + checkout.resolve("launcher/jit-commands"))
+                    .contains("-XX:CompileCommandFile=" + checkout.resolve("packaging/launcher/jit-commands"))
                     .doesNotContain("-XX:TieredStopAtLevel=1");
         }
     }
@@ -318,7 +318,7 @@ class LauncherTest {
         installJdk("older");
         installJdk("jdk");
         Path link = Files.createSymbolicLink(temp.resolve("current"), temp.resolve("jdk"));
-        Files.writeString(checkout.resolve("launcher/find-jdk25.sh"), "echo '" + link + "'\n");
+        Files.writeString(checkout.resolve("packaging/launcher/find-jdk25.sh"), "echo '" + link + "'\n");
         assertThat(run(Map.of())).startsWith("jdk");
 
         Files.delete(link);
@@ -347,7 +347,7 @@ class LauncherTest {
                                 + name
                                 + " \"$LC_ALL\" \"$@\"\n");
         assertThat(java.toFile().setExecutable(true)).isTrue();
-        Files.writeString(checkout.resolve("launcher/find-jdk25.sh"), "echo '" + home + "'\n");
+        Files.writeString(checkout.resolve("packaging/launcher/find-jdk25.sh"), "echo '" + home + "'\n");
     }
 
     /** Returns the lines that the JVM prints. */

@@ -14,7 +14,7 @@ class WindowsLauncherTest {
     void script_readsEveryArgumentFile() throws IOException {
         String[] files =
                 FindJdkTest.root()
-                        .resolve("launcher")
+                        .resolve("packaging/launcher")
                         .toFile()
                         .list((_, name) -> name.endsWith(".args"));
         String script = Files.readString(FindJdkTest.root().resolve("logkv.cmd"));

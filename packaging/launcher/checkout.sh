@@ -2,7 +2,7 @@
 # shellcheck shell=sh disable=SC2034,SC2154 # variables are shared with the launcher
 
 root=$here
-parts=$root/launcher
+parts=$root/packaging/launcher
 program=javac
 output=target/launcher # each module's build directory
 state=$root/cli/target
@@ -12,10 +12,10 @@ node_cache=$state/launcher-serve-node.aot
 # The modules that the command needs, each named by its jar relative to the root (no spaces or wildcards).
 # The module path and the sources to watch are derived from these lists. zstd is for compressed
 # tables, and the command line compiles against the server. Only servers, S3 and encryption need the extensions.
-core_jars="engine/$output/logkv.jar zstd/$output/logkv-zstd.jar
-    integrations/micrometer/$output/logkv-micrometer.jar server/$output/logkv-server.jar cli/$output/logkv-cli.jar"
-extension_jars="cluster/$output/logkv-cluster.jar lua/$output/logkv-lua.jar
-    s3/$output/logkv-s3.jar encryption/$output/logkv-encryption.jar"
+core_jars="engine/$output/logkv.jar plugins/zstd/$output/logkv-zstd.jar
+    plugins/micrometer/$output/logkv-micrometer.jar server/$output/logkv-server.jar cli/$output/logkv-cli.jar"
+extension_jars="cluster/$output/logkv-cluster.jar plugins/lua/$output/logkv-lua.jar
+    plugins/s3/$output/logkv-s3.jar plugins/encryption/$output/logkv-encryption.jar"
 all_jars="$core_jars $extension_jars"
 
 lib=$root/cli/$output/lib # third-party libraries

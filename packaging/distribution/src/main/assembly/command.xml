@@ -9,13 +9,13 @@
             <fileMode>0755</fileMode>
         </file>
         <file>
-            <source>${maven.multiModuleProjectDirectory}/launcher/installation.sh</source>
+            <source>${maven.multiModuleProjectDirectory}/packaging/launcher/installation.sh</source>
             <outputDirectory>launcher</outputDirectory>
             <filtered>true</filtered>
             <fileMode>0644</fileMode>
         </file>
         <file>
-            <source>${maven.multiModuleProjectDirectory}/launcher/find-jdk25.sh</source>
+            <source>${maven.multiModuleProjectDirectory}/packaging/launcher/find-jdk25.sh</source>
             <outputDirectory>launcher</outputDirectory>
             <fileMode>0755</fileMode>
         </file>
@@ -40,7 +40,7 @@
     </files>
     <fileSets>
         <fileSet>
-            <directory>${maven.multiModuleProjectDirectory}/launcher</directory>
+            <directory>${maven.multiModuleProjectDirectory}/packaging/launcher</directory>
             <outputDirectory>launcher</outputDirectory>
             <includes>
                 <include>*.args</include>

@@ -8,6 +8,7 @@
         <groupId>dev.logkv</groupId>
         <artifactId>logkv-parent</artifactId>
         <version>${revision}</version>
+        <relativePath>../../pom.xml</relativePath>
     </parent>
 
     <artifactId>logkv-distribution</artifactId>

@@ -8,31 +8,30 @@
         <groupId>dev.logkv</groupId>
         <artifactId>logkv-parent</artifactId>
         <version>${revision}</version>
+        <relativePath>../../pom.xml</relativePath>
     </parent>
 
-    <artifactId>logkv-zstd</artifactId>
-    <name>LogKV Zstandard</name>
-    <description>Zstandard compression with dictionaries for LogKV's table blocks.</description>
+    <artifactId>logkv-encryption</artifactId>
+    <name>LogKV encryption</name>
+    <description>Encrypts the backups of LogKV, with Tink.</description>
 
-    <properties>
-        <test.jvm.args>--enable-native-access=ALL-UNNAMED</test.jvm.args>
-    </properties>
-
+    <!-- No module descriptor: Tink's jar is not a module. -->
     <dependencies>
         <dependency>
             <groupId>dev.logkv</groupId>
             <artifactId>logkv</artifactId>
         </dependency>
+        <!-- Protocol Buffers and Gson are only for serialized keysets, which are not used. -->
         <dependency>
-            <groupId>com.github.luben</groupId>
-            <artifactId>zstd-jni</artifactId>
-        </dependency>
-        <!-- The compiler reads the type annotations in the classes of zstd-jni. -->
-        <dependency>
-            <groupId>org.jetbrains</groupId>
-            <artifactId>annotations</artifactId>
-            <version>26.1.0</version>
-            <scope>provided</scope>
+            <groupId>com.google.crypto.tink</groupId>
+            <artifactId>tink</artifactId>
+            <version>${tink.version}</version>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
         </dependency>
         <dependency>
             <groupId>dev.logkv</groupId>
